@@ -2,16 +2,17 @@
  * What `npm run fuzz` does: texts of rules' examples, `examples/` and the folders that are named are changed at random, and everything that reads
  * code reads them. One thread works and says what it begins; the other waits, and so knows where it hangs. Each change has a seed.
  */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { createExtractor, type Extract } from '../core/elixir/extract';
 import { OutOfSteps } from '../core/elixir/step-budget';
 import { lint } from '../core/lint/linter';
-import { buildProject } from '../core/project/build';
 import { reviewProject } from '../core/review/review';
 import { rules } from '../core/rules/index';
 import { dedent } from '../core/text/positions';
 import { withoutCarets } from '../test/support/carets';
+import { parsedProject } from '../test/support/project';
 import { inManyFunctions, inOneFunction } from '../test/support/repeat';
 import { elixirFilesAt } from './elixir-files';
 
@@ -151,7 +152,7 @@ function defectsOf(text: string, extract: Extract): readonly string[] {
   try {
     const file = extract('lib/shop/a.ex', text);
     if (file.exprs.length > 4 * text.length + 1000) return ['lowering grows'];
-    const project = buildProject({ root: '', texts: new Map([['mix.exs', mix]]), facts: [file] });
+    const project = parsedProject({ texts: new Map([['mix.exs', mix]]), facts: [file] });
     const { failures } = lint(file, { rules, context: { rpcWrappers: [], project }, levelOf: (rule) => rule.severity });
     reviewProject({ project, name: 'shop', findings: [], textOf: () => text });
     return failures

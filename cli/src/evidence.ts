@@ -45,12 +45,11 @@ function sizes(project: ProjectFacts, place: (at: Place) => string): readonly st
 }
 
 /** `lib/a.ex:3:5`, from the working directory. */
-function placeOf({ root, files }: ProjectFacts, at: Place, cwd: string, disk: Disk): string {
+function placeOf({ root }: ProjectFacts, at: Place, cwd: string, disk: Disk): string {
   const file = path.resolve(root, at.path);
   const shown = relativePath(cwd, file);
   const source = disk.read(file);
-  const text = files.get(at.path)?.text ?? (source.kind === 'text' ? source.text : undefined);
-  if (text === undefined) return shown;
-  const { line, column } = positionAt(lineStarts(text), at.range.start);
+  if (source.kind !== 'text') return shown;
+  const { line, column } = positionAt(lineStarts(source.text), at.range.start);
   return `${shown}:${line}:${column}`;
 }

@@ -1,6 +1,6 @@
 /** The workspace of one run: the working directory and the paths that are named, on the disk. */
 import path from 'node:path';
-import { createExtractor, type Extract } from '../../core/elixir/extract';
+import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules/index';
 import { pathWithin } from '../../core/workspace/places';
 import { createWorkspace, type Workspace } from '../../core/workspace/workspace';
@@ -28,8 +28,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const { disk = createDisk(), timings = noTimings, past } = options;
   const opened = slashed(cwd);
   const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
-  const extractor = await createExtractor();
-  const extract = past ? onceForEachText(extractor) : extractor;
+  const extract = await createExtractor();
   const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
   const open = (files: RunDisk): RunWorkspace => ({
     disk: files,
@@ -38,7 +37,6 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
       folders: () => [opened, ...others],
       rules,
       extract: (file, text) => timings.measure('parse', () => extract(file, text)),
-      measure: (read) => timings.measure('read projects', read),
       ...(configuration !== undefined && { configuration }),
     }),
   });
@@ -47,15 +45,4 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   // What is asked for on the command line holds for both.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
   return { ...open(disk), past: open(before) };
-}
-
-/** Most files are the same in both, and parsing them is most of the work. */
-function onceForEachText(extract: Extract): Extract {
-  const known = new Map<string, Map<string, ReturnType<Extract>>>();
-  return (file, text) => {
-    const ofText = known.get(text) ?? new Map<string, ReturnType<Extract>>();
-    const facts = ofText.get(file) ?? extract(file, text);
-    known.set(text, ofText.set(file, facts));
-    return facts;
-  };
 }

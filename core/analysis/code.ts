@@ -1,14 +1,13 @@
 /** All code of a project, summarised file by file where somebody asks for it. */
-import { type FileFacts, groupBy } from '../elixir/facts';
-import { roleOf } from './role';
-import { type FileSummary, type ModuleSummary, type Summary, summaryOf } from './summary';
 
-/** An Elixir file that is read when its code is asked for. */
-export interface SourceFile {
-  readonly path: string;
-  readonly text: string;
-  facts(): FileFacts;
-}
+import { type FileFacts, groupBy } from '../elixir/facts';
+import type { Place } from '../text/positions';
+import { type MayReach, outlined } from './outline';
+import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from './sources';
+import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
+
+/** What must stand in the text of a file, all of it, for the file to be parsed. The rarest word comes first. */
+export type Words = readonly [string | RegExp, ...(string | RegExp)[]];
 
 /** The code that runs: without tests. */
 export interface Code {
@@ -16,8 +15,10 @@ export interface Code {
   functionsOf(module: string): readonly Summary[];
   /** The functions of that name: one, or several with different arities. */
   functionsNamed(name: string): readonly Summary[];
-  /** Whether a function of the module may get to a call whose file has such a word: told by the texts alone, so that files need not be read for it. */
-  mayReach(module: string, word: RegExp, hops: number): boolean;
+  /** Whether `Module.function` may get to a word within so many calls: told by the texts alone, so that no file is parsed for it. */
+  mayReach(name: string, word: RegExp, hops: number): boolean;
+  /** The same of a function in a file, or of any there. */
+  readonly mayReachFrom: MayReach;
   /** The files that may call the function: where it stands, and those that name it with its module, however they do. */
   filesCalling(callee: Pick<Summary, 'module' | 'name' | 'isPrivate'>): readonly FileSummary[];
   /** Whether another file names the module, in comments aside. */
@@ -27,7 +28,20 @@ export interface Code {
   /** Whether the word stands in the text of any file. */
   mentions(word: string): boolean;
   /** The files in whose text all the words stand, in the order of their paths. */
-  filesWith(words: readonly string[]): readonly FileSummary[];
+  filesWith(words: Words): readonly FileSummary[];
+  /** What a function finds in each of these files, as plain data. It is kept with the file, so the function must be the same one each time. */
+  gather<Item>(words: Words, find: Derive<readonly Item[]>): readonly Item[];
+  /** The IR of these files, for what no summary tells. It is not kept: choose words that few files have. */
+  factsWith(words: Words): readonly FileFacts[];
+  factsAt(path: string): FileFacts | undefined;
+  /** The file that defines a module, be it only for tests. */
+  homeOf(module: string | undefined): FileFacts | undefined;
+  /** Where `Module.function` is called. */
+  callsTo(name: string): readonly Place[];
+  /** Whether it is called, or stands in a file that does not parse. */
+  mayCall(name: string): boolean;
+  /** Whether code has this atom, key or module, in comments aside: `inconsistent_database`. */
+  names(word: string): boolean;
 }
 
 interface Module {
@@ -36,53 +50,16 @@ interface Module {
   readonly byName: ReadonlyMap<string, readonly Summary[]>;
 }
 
-export function codeOf(sources: readonly SourceFile[]): Code {
-  const running = sources.filter(({ path }) => roleOf(path) !== 'test').sort((a, b) => (a.path < b.path ? -1 : 1));
-  const summaries = new Map<SourceFile, FileSummary>();
-  const summarised = (source: SourceFile): FileSummary => {
-    const known = summaries.get(source) ?? summaryOf(source.facts());
-    summaries.set(source, known);
-    return known;
-  };
+export function codeOf(sources: Sources): Code {
+  const summarised = (source: SourceFile): FileSummary => source.derived(summarise);
+  const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
+  const holding = ([first, ...others]: Words): readonly SourceFile[] =>
+    sources
+      .where(`has ${first}`, (source) => runs(source) && has(source, first))
+      .filter((source) => others.every((word) => has(source, word)));
+  const factsWith: Code['factsWith'] = (words) => holding(words).map((source) => source.facts());
 
-  /** Files by the last part of the names of their modules. */
-  let homes: Map<string, SourceFile[]> | undefined;
-  const allHomes = (): ReadonlyMap<string, readonly SourceFile[]> => {
-    if (!homes) {
-      homes = new Map();
-      for (const source of running) {
-        for (const [, module = ''] of source.text.matchAll(/\bdef(?:module|protocol)[\s(]{1,20}([\w.]{1,300})/g)) {
-          const name = lastPart(module);
-          const home = homes.get(name);
-          if (home) home.push(source);
-          else homes.set(name, [source]);
-        }
-      }
-    }
-    return homes;
-  };
-  const homesOf = (module: string): readonly SourceFile[] => allHomes().get(lastPart(module)) ?? [];
-
-  const named = new Map<SourceFile, readonly SourceFile[]>();
-  /** The files of the modules that a text names. */
-  const namedIn = (source: SourceFile): readonly SourceFile[] => {
-    const known = named.get(source) ?? [
-      ...new Set([...new Set(source.text.match(/\b[A-Z]\w*/g))].flatMap((name) => allHomes().get(name) ?? [])),
-    ];
-    named.set(source, known);
-    return known;
-  };
-  const reaching = new Map<string, Map<SourceFile, boolean>>();
-  const reaches = (source: SourceFile, word: RegExp, hops: number): boolean => {
-    const key = `${word.source} ${hops}`;
-    const answers = reaching.get(key) ?? new Map<SourceFile, boolean>();
-    reaching.set(key, answers);
-    const before = answers.get(source);
-    if (before !== undefined) return before;
-    const answer = word.test(source.text) || (hops > 0 && namedIn(source).some((other) => reaches(other, word, hops - 1)));
-    answers.set(source, answer);
-    return answer;
-  };
+  const reaches = outlined(sources);
 
   const modules = new Map<string, Module | undefined>();
   const find = (name: string): Module | undefined => {
@@ -100,13 +77,6 @@ export function codeOf(sources: readonly SourceFile[]): Code {
     return found;
   };
 
-  const holding = new Map<string, ReadonlySet<SourceFile>>();
-  const filesHolding = (word: string): ReadonlySet<SourceFile> => {
-    const known = holding.get(word) ?? new Set(running.filter(({ text }) => text.includes(word)));
-    holding.set(word, known);
-    return known;
-  };
-
   return {
     moduleNamed: (name) => find(name)?.module,
     functionsOf: (module) => find(module)?.functions ?? [],
@@ -114,7 +84,8 @@ export function codeOf(sources: readonly SourceFile[]): Code {
       const dot = name.lastIndexOf('.');
       return find(name.slice(0, dot))?.byName.get(name.slice(dot + 1)) ?? [];
     },
-    mayReach: (module, word, hops) => homesOf(module).some((home) => reaches(home, word, hops)),
+    mayReach: (name, word, hops) => homesOf(name.slice(0, name.lastIndexOf('.'))).some((home) => reaches(home, lastPart(name), word, hops)),
+    mayReachFrom: reaches,
     filesCalling({ module, name, isPrivate }) {
       const last = lastPart(module);
       const ways = [`${last}.${name}`, `${last}, as:`, `import ${last}`, `import ${module}`, `to: ${last}`, `to: ${module}`];
@@ -125,14 +96,14 @@ export function codeOf(sources: readonly SourceFile[]): Code {
         const { text } = source;
         return text.includes(name) && (ways.some((way) => text.includes(way)) || text.includes(`:${name}`));
       };
-      return [...filesHolding(last)].filter(isCalling).map(summarised);
+      return holding([last]).filter(isCalling).map(summarised);
     },
     isNamedElsewhere(module) {
       const last = lastPart(module);
       const own = new Set(homesOf(module));
       const named = new RegExp(String.raw`^(?!\s*#|\s*defmodule\b).*\b${last}\b`, 'm');
       const hasOthers = ({ text }: SourceFile): boolean => text.split('defmodule ').length > 2;
-      return [...filesHolding(last)].some((source) => (!own.has(source) || hasOthers(source)) && named.test(source.text));
+      return holding([last]).some((source) => (!own.has(source) || hasOthers(source)) && named.test(source.text));
     },
     isNamedAsValue(module, name) {
       const last = lastPart(module);
@@ -140,18 +111,67 @@ export function codeOf(sources: readonly SourceFile[]): Code {
       const escaped = name.replace(/[?!]$/, '\\$&');
       const asValue = new RegExp(String.raw`(?::|&(?:[\w.]+\.)?|(?:\b[a-z_]\w*|[)\]])\.)${escaped}(?![\w?!])`);
       const inQuote = /\bquote\b/;
-      return [...filesHolding(name)].some(
+      return holding([name]).some(
         (source) =>
           (own.has(source) || source.text.includes(last) || source.text.includes('apply(')) &&
           (asValue.test(source.text) || (own.has(source) && inQuote.test(source.text))),
       );
     },
-    mentions: (word) => filesHolding(word).size > 0,
-    filesWith(words) {
-      const [first = new Set<SourceFile>(), ...others] = words.map(filesHolding);
-      return [...first].filter((source) => others.every((other) => other.has(source))).map(summarised);
+    mentions: (word) => holding([word]).length > 0,
+    filesWith: (words) => holding(words).map(summarised),
+    gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
+    factsWith,
+    factsAt: (path) => sources.at(path)?.facts(),
+    homeOf(module = '') {
+      const homes = [...homesOf(module), ...sources.homesOf(module)];
+      return homes.find((home) => home.facts().modules.some(({ name }) => name === module))?.facts();
     },
+    callsTo: (name) =>
+      factsWith(partsOf(name)).flatMap(({ path, calls }) => (calls.get(name) ?? []).map(({ callee }) => ({ path, range: callee }))),
+    mayCall: (name) => factsWith(partsOf(name)).some(({ calls, broken }) => broken || calls.has(name)),
+    names: (word) => holding(partsOf(word)).some((source) => source.derived(namesIn).has(word)),
   };
+}
+
+const runs = ({ role }: SourceFile): boolean => role !== 'test';
+
+const has = ({ text }: SourceFile, word: Words[0]): boolean => (typeof word === 'string' ? text.includes(word) : word.test(text));
+
+/** However a name is written, through aliases or imports, its parts stand in the file. */
+const partsOf = (name: string): Words => [
+  lastPart(name),
+  ...name
+    .split('.')
+    .slice(0, -1)
+    .filter((part) => part !== '?'),
+];
+
+/**
+ * Atoms, keys and modules that the file mentions; atoms of Erlang modules without their colon. In quoted code, which has no facts,
+ * and in files that do not parse, every word counts: what is not here is not in the file.
+ */
+function namesIn(file: FileFacts): ReadonlySet<string> {
+  const found = new Set<string>();
+  const scan = (text: string): void => {
+    for (const [word] of text.matchAll(/[A-Za-z_][\w.]*[\w?!]|[A-Za-z_]/g)) {
+      found.add(word);
+      if (word.includes('.')) for (const part of word.split('.')) found.add(part);
+    }
+  };
+  for (const e of file.exprs) {
+    if (e.kind === 'atom') found.add(e.value);
+    else if (e.kind === 'alias') found.add(e.name);
+    else if (e.kind === 'call' || e.kind === 'capture') {
+      if (e.module !== undefined) found.add(e.module.replace(/^:/, ''));
+    } else if (e.kind === 'quote' && !file.broken) scan(file.text.slice(e.range.start, e.range.end));
+  }
+  for (const module of file.modules) {
+    found.add(module.name);
+    for (const { module: used } of module.uses) found.add(used.replace(/^:/, ''));
+    for (const name of [...module.behaviours, ...module.imports]) found.add(name.replace(/^:/, ''));
+  }
+  if (file.broken) scan(file.text);
+  return found;
 }
 
 /** Answers about a thing that hold for one state of a project. */
@@ -171,10 +191,7 @@ const alone = new WeakMap<FileFacts, Code>();
 /** The code of the project; of the file where that is all there is. */
 export function codeAround(file: FileFacts, project: { readonly code: Code } | undefined): Code {
   if (project) return project.code;
-  const code = alone.get(file) ?? codeOf([{ path: file.path, text: file.text, facts: () => file }]);
+  const code = alone.get(file) ?? codeOf(aloneIn(file));
   alone.set(file, code);
   return code;
 }
-
-/** `Users` of `Shop.Users`: the part that stands wherever the module is named. */
-export const lastPart = (module: string): string => module.slice(module.lastIndexOf('.') + 1);

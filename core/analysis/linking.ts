@@ -6,7 +6,8 @@ import { apart, step } from '../elixir/step-budget';
 import { libraryFunctions, usedCaches } from '../libraries/functions';
 import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
-import { type Code, lastPart, onceInCode } from './code';
+import { type Code, onceInCode } from './code';
+import { lastPart } from './sources';
 import { type FileSummary, type Step, type Summary, summaryOf, type Term } from './summary';
 
 /** A call in a function of the project. */
@@ -55,10 +56,9 @@ type Asked = Pick<Step, 'calls'> & Partial<Step>;
 export function calleesOf(code: Code, call: Asked): readonly Summary[] {
   step();
   const library = libraryOf(code, call);
-  const { arity, args = [] } = call;
-  if (library?.callback)
-    return args.flatMap(({ constant }) => (constant === undefined ? [] : code.functionsNamed(`${constant}.${library.callback}`)));
-  return library ? [] : code.functionsNamed(call.calls).filter((each) => arity === undefined || takes(each, arity));
+  if (library && !library.callback) return [];
+  const named = targetsOf(code, call).flatMap(code.functionsNamed);
+  return named.filter((each) => library || call.arity === undefined || takes(each, call.arity));
 }
 
 const takes = ({ minArity, arity }: Summary, given: number): boolean => minArity <= given && given <= arity;
@@ -118,11 +118,9 @@ const spots = onceInCode<FileSummary, ReadonlyMap<string, readonly Spot[]>>();
 function spotsByCallee(code: Code, file: FileSummary): ReadonlyMap<string, readonly Spot[]> {
   const found = new Map<string, Spot[]>();
   for (const by of file.functions) {
-    for (const [at, { calls, args }] of by.steps.entries()) {
+    for (const [at, call] of by.steps.entries()) {
       step();
-      const callback = libraryOf(code, { calls })?.callback;
-      const names = callback ? args.flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [calls];
-      for (const name of names) {
+      for (const name of targetsOf(code, call)) {
         const before = found.get(name);
         if (before) before.push({ by, at });
         else found.set(name, [{ by, at }]);
@@ -142,7 +140,7 @@ const isOneOf = (wanted: ReadonlySet<Doing>, library: LibraryFunction | undefine
 export type Search = (code: Code, at: Spot, hops?: number) => Spot | undefined;
 
 /**
- * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each file that
+ * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each function that
  * has such a call.
  */
 export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean): Search {
@@ -150,7 +148,7 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean)
   const search: Search = (code, at, hops = depth) => {
     const call = stepAt(at);
     if (is(code, call)) return at;
-    if (hops === 0 || !modulesOf(code, call).some((module) => code.mayReach(module, word, hops - 1))) return undefined;
+    if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
     for (const callee of calleesOf(code, call)) {
       const sent = isServer(callee) ? messageOf(callee, call.args) : undefined;
       const found = inFunctions(code, `${keyOf(callee)} ${hops} ${sent ?? ''}`, () => apart(() => inside(code, callee, call, hops - 1)));
@@ -171,16 +169,18 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean)
   return search;
 }
 
-/** The modules in which the functions of a call may stand: its own, or the server that is called. */
-const modulesOf = (code: Code, { calls, args }: Step): readonly string[] =>
-  libraryOf(code, { calls })?.callback ? args.flatMap(({ constant }) => constant ?? []) : [calls.slice(0, calls.lastIndexOf('.'))];
+/** The names of the functions that a call may run: its own, or the callback of the server that is called. */
+function targetsOf(code: Code, call: Asked): readonly string[] {
+  const callback = libraryOf(code, call)?.callback;
+  return callback ? (call.args ?? []).flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [call.calls];
+}
 
 /** Whether another process runs the call, counted from `around` functions that are given code. */
 export const runsElsewhere = (code: Code, { under }: Step, around = 0): boolean =>
   under.slice(around).some((name) => libraryOf(code, { calls: name })?.does === 'another process');
 
 /** The functions of a file by where their names stand. */
-const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((by) => [by.places.name, by])));
+const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by])));
 
 const knownPlaces = new WeakMap<Summary, readonly { readonly start: number; readonly at: number }[]>();
 
@@ -205,7 +205,7 @@ function firstFrom(places: readonly { readonly start: number }[], start: number)
 /** The function in which an expression stands. */
 export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
   const def = functionClauseOf(file, e)?.def;
-  return def && byName(file, file).get(def.nameRange);
+  return def && byName(file, file).get(def.nameRange.start);
 }
 
 /** A call of the file as a step of its function; undefined where it is none. */

@@ -1,8 +1,9 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
 import { libraryFunctions } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
-import { type Code, lastPart, onceInCode } from './code';
+import { type Code, onceInCode } from './code';
 import { type Answer, calleesOf, callersOf, does, libraryOf, type Spot, schemasIn, schemasNamed, schemasOf, stepAt } from './linking';
+import { lastPart } from './sources';
 import type { Step, Summary, Term } from './summary';
 
 /** A call that does something to a cache. */

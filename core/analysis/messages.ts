@@ -27,6 +27,6 @@ const plain = /^(?:GenServer|GenStage|Agent|Supervisor|DynamicSupervisor|Applica
 export function mayHaveHiddenClauses(module: ModuleDef, code?: Code): boolean {
   return module.uses.some(({ module: used }) => {
     if (plain.test(used)) return false;
-    return !code?.moduleNamed(used) || code.mayReach(used, /\bhandle_info\b/, 0);
+    return !code?.moduleNamed(used) || code.homeOf(used)?.text.includes('handle_info');
   });
 }

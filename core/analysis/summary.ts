@@ -1,6 +1,6 @@
 /** What each function of a file does, as plain data: whom it calls, with what, and under what. Made once from the IR, which it does not hold. */
 
-import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, onceFor } from '../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, stringValue } from '../elixir/ir';
 import { callbacks } from '../elixir/kernel';
 import { apart, OutOfSteps } from '../elixir/step-budget';
@@ -8,6 +8,7 @@ import type { Range } from '../text/positions';
 import { bindingOf } from './bindings';
 import { evaluate } from './evaluation/evaluate';
 import type { Value } from './evaluation/value';
+import { sourceOf } from './sources';
 import { definitionOf, inputsOf, resultsOf } from './values';
 
 export interface FileSummary {
@@ -18,6 +19,7 @@ export interface FileSummary {
 
 export interface ModuleSummary {
   readonly name: string;
+  readonly behaviours: readonly string[];
   /** Its fields are rows of a database. */
   readonly schema: boolean;
   /** Any of its functions may be called by a module that it uses or whose behaviour it has. */
@@ -84,20 +86,21 @@ export interface Term {
 export type Options = Readonly<Record<string, string | undefined>>;
 
 /** The summary of a file, made once. */
-export const summaryOf = (file: FileFacts): FileSummary => summaries(file, file);
+export const summaryOf = (file: FileFacts): FileSummary => sourceOf(file).derived(summarise);
 
-const summaries = onceFor((file: FileFacts): FileSummary => {
+export function summarise(file: FileFacts): FileSummary {
   try {
     return apart(() => ({
       path: file.path,
       modules: file.modules.map(({ name, schema, uses, behaviours }) => ({
         name,
+        behaviours,
         schema,
         hasUnknownCallbacks: [...uses.map(({ module }) => module), ...behaviours].some((module) => callbacks[module] === undefined),
         uses: uses.map(({ module, options }) => ({ module, options: optionsOf(file, options) })),
       })),
       functions: [
-        ...file.modules.flatMap((module) => module.functions.filter(isFunction).map((def) => summarise(file, module, def))),
+        ...file.modules.flatMap((module) => module.functions.filter(isFunction).map((def) => ofFunction(file, module, def))),
         ofScript(file),
       ],
     }));
@@ -105,11 +108,11 @@ const summaries = onceFor((file: FileFacts): FileSummary => {
     if (error instanceof OutOfSteps) return { path: file.path, modules: [], functions: [] };
     throw error;
   }
-});
+}
 
 const isFunction = ({ kind }: FunctionDef): boolean => kind === 'def' || kind === 'defp' || kind === 'defdelegate';
 
-function summarise(file: FileFacts, module: ModuleDef, def: FunctionDef): Summary {
+function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summary {
   const steps: Step[] = [];
   const names = new Set<string>();
   const ranges: Range[] = [];
@@ -296,14 +299,7 @@ function templateOf(file: FileFacts, e: Expr): string | undefined {
   return value.parts.map((part) => (typeof part === 'string' ? part : shown(part))).join('');
 }
 
-/** Few ask what a value is made of, and it takes longer than all else: it is worked out when somebody does. */
-function withSources(file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term {
-  let from: Term['from'] | undefined;
-  return Object.defineProperty({ ...term } as Term, 'from', {
-    enumerable: true,
-    get: () => (from ??= apart(() => sourcesOf(file, e))),
-  });
-}
+const withSources = (file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term => ({ ...term, from: sourcesOf(file, e) });
 
 function onlyNames(message: Expr): boolean {
   const parts = partsOf(message);
@@ -354,7 +350,7 @@ function numberOf(file: FileFacts, e: Expr): string | undefined {
 }
 
 /** Parts of a value that are looked at: what a long chain of changes began with says little about it. */
-const maxParts = 200;
+const maxParts = 100;
 
 function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
   const found = new Set<number | string>();

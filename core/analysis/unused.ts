@@ -21,10 +21,10 @@ const known = onceInCode<string, boolean>();
 
 /** The clauses of a file's functions, inner modules first. */
 const clausesOf = onceFor((file: FileFacts) => {
-  const functions = new Map(summaryOf(file).functions.map((by) => [by.places.name, by]));
+  const functions = new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by]));
   return [...file.modules].reverse().flatMap((module) =>
     module.functions.flatMap(({ nameRange, clauses }) => {
-      const by = functions.get(nameRange);
+      const by = functions.get(nameRange.start);
       return by ? clauses.map(({ clause }) => ({ range: clause.range, by })) : [];
     }),
   );

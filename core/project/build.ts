@@ -1,37 +1,25 @@
 /** Texts and facts of a project's files → what its cluster is. */
 
-import { codeOf, type SourceFile } from '../analysis/code';
-import { roleOf } from '../analysis/role';
-import type { FileFacts } from '../elixir/facts';
+import { type Code, codeOf } from '../analysis/code';
+import type { SourceFile, Sources } from '../analysis/sources';
 import type { Place, Range } from '../text/positions';
 import { mergeConfig } from './config';
-import { contributionOf, wordsOf } from './contribution';
+import { childrenOf, cookiesIn, signsInCode, sizesInCode, topologiesOf } from './contribution';
 import { isNamedLike, isOfAnotherApp, readFly, readYaml, type Workload } from './deploy';
 import { isForTrial, kindOf, type ManifestKind } from './manifests';
 import { migrationsOf } from './migrations';
-import { lowestVersion, type MixFacts, otpForElixir, readLock } from './mix';
-import type { App, Dependency, ProjectFacts, ProjectModule, Topology } from './project';
+import { lowestVersion, type MixFacts, otpForElixir, readLock, readMix } from './mix';
+import type { App, Dependency, ProjectFacts } from './project';
 import { type ImageFacts, type ReleaseSetting, readDockerfile, readFlags, readShell, readToolVersions } from './release';
 import { lostSignals } from './shutdown';
-import { LazyMap, LazySet } from './view';
 
 export interface ProjectInput {
   /** Directory of the project as the host names it. */
   readonly root: string;
-  /** Manifests and configuration by path relative to the root: see `isProjectFile`. */
+  /** The files that are not Elixir, by path relative to the root: see `isProjectFile`. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Facts of the project's Elixir files, at least of `mix.exs` and configuration, with paths relative to the root. */
-  readonly facts: readonly FileFacts[];
-  /** The other Elixir files, which are read when somebody asks about the code. */
-  readonly others?: Others;
-}
-
-export interface Others {
-  readonly sources: readonly SourceFile[];
-  /** The paths of those that tell what the project is; of the rest only what their functions do is asked for, when a call leads there. */
-  relevant(): ReadonlySet<string>;
-  /** Runs the reading, to measure it. */
-  measure?<Result>(read: () => Result): Result;
+  /** Its Elixir files. */
+  readonly sources: Sources;
 }
 
 /** What one text says, beside Elixir. */
@@ -76,14 +64,15 @@ const yamlLimit = 500;
 
 /** Puts together what is known of a project. Never throws; what is missing or broken is not known. */
 export function buildProject(input: ProjectInput): ProjectFacts {
-  const manifests = byPathOf(input.facts);
+  const { sources } = input;
+  const scripts = new Map(sources.where('scripts', isScript).map((source) => [source.path, source]));
   const texts = [...input.texts]
     .sort((a, b) => compare(a[0], b[0]))
     .flatMap(([path, text]) => {
       const kind = kindOf(path);
       return kind === undefined ? [] : [{ path, text, kind, facts: readText(kind, text) }];
     });
-  const mixes = mixFiles(manifests);
+  const mixes = mixFiles(scripts);
   const own = mixes.find((m) => m.directory === '')?.mix;
   const apps = mixes.flatMap(({ mix, directory }): App[] => {
     const name = mix.app ?? (directory === '' ? undefined : directory.slice(directory.lastIndexOf('/') + 1));
@@ -94,7 +83,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
   const workloads = texts
     .flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path })))
     .filter((w) => !isOfAnotherApp(w, appNames));
-  const release = releaseOf(mixes, [...manifests.values()], texts);
+  const release = releaseOf(mixes, [...scripts.values()], texts);
   const elixir = elixirOf(mixes, texts);
   const otp = otpOf(mixes, texts, own);
   const replicas = workloads.map(({ count, kind, name, path, range }) => ({
@@ -104,34 +93,16 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     range,
     ...(name !== undefined && { name }),
   }));
-  const code = once(() => {
-    const { sources = [], relevant = () => new Set<string>(), measure = run } = input.others ?? {};
-    return measure(() => {
-      const isRelevant = relevant();
-      const read = sources.filter(({ path }) => isRelevant.has(path)).map((source) => source.facts());
-      const files = read.length === 0 ? manifests : byPathOf([...input.facts, ...read]);
-      const facts = [...files.values()];
-      return {
-        ...contentsOf(facts),
-        files,
-        config: mergeConfig(
-          files,
-          rootsOf(mixes).map(({ mix, directory }) => ({ directory, ...(mix?.configPath !== undefined && { configPath: mix.configPath }) })),
-        ),
-        clusterSize: clusterSizeOf(facts, workloads, appNames),
-        signs: signsOf(facts, dependencies, release, replicas),
-        code: codeOf([
-          ...facts.map((file) => ({ path: file.path, text: file.text, facts: () => file })),
-          ...sources.filter(({ path }) => !isRelevant.has(path)),
-        ]),
-        calls: callsOf(facts),
-        words: new LazySet(
-          (word) => facts.some((file) => wordsOf(file).has(word)),
-          () => facts.flatMap((file) => [...wordsOf(file)]),
-        ),
-      };
-    });
-  });
+  const code = codeOf(sources);
+  const roots = rootsOf(mixes).map(({ mix, directory }) => ({
+    directory,
+    ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
+  }));
+  const config = once(() => mergeConfig(scripts, roots));
+  const topologies = once(() => topologiesOf(code));
+  const clusterSize = once(() => clusterSizeOf(code, workloads, appNames));
+  const signs = once(() => signsOf(code, dependencies, release, replicas));
+  const children = once(() => childrenOf(code));
   return {
     root: input.root,
     umbrella: own?.appsPath !== undefined,
@@ -146,65 +117,27 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     migrations: migrationsOf(texts),
     releaseImages: texts.flatMap(({ path, facts }) => (facts.release && !isForTrial(path) ? [{ path, range: facts.release }] : [])),
     ...packageOf(mixes),
+    code,
     // Many questions are answered by the manifests alone: for these no code is read.
     get config() {
-      return code().config;
+      return config();
     },
     get topologies() {
-      return code().topologies;
+      return topologies();
     },
     get clusterSize() {
-      return code().clusterSize;
+      return clusterSize();
     },
     get signs() {
-      return code().signs;
-    },
-    get files() {
-      return code().files;
-    },
-    get code() {
-      return code().code;
-    },
-    get modules() {
-      return code().modules;
-    },
-    get calls() {
-      return code().calls;
+      return signs();
     },
     get children() {
-      return code().children;
-    },
-    get words() {
-      return code().words;
+      return children();
     },
   };
 }
 
-/** The modules, topologies and supervised children of all files. */
-function contentsOf(files: readonly FileFacts[]): Pick<ProjectFacts, 'modules' | 'topologies' | 'children'> {
-  const modules = new Map<string, ProjectModule>();
-  const topologies: Topology[] = [];
-  const children = new Map<string, Place[]>();
-  for (const file of files) {
-    const contribution = contributionOf(file);
-    for (const module of contribution.modules)
-      if (!modules.has(module.name) || roleOf(file.path) !== 'test') modules.set(module.name, module);
-    topologies.push(...contribution.topologies);
-    for (const { module, range } of contribution.children) {
-      const places = children.get(module);
-      if (places) places.push({ path: file.path, range });
-      else children.set(module, [{ path: file.path, range }]);
-    }
-  }
-  return { modules, topologies, children };
-}
-
-/** In the order of their paths. */
-function byPathOf(files: readonly FileFacts[]): ReadonlyMap<string, FileFacts> {
-  return new Map([...files].sort((a, b) => compare(a.path, b.path)).map((file) => [file.path, file]));
-}
-
-const run = <Result>(work: () => Result): Result => work();
+const isScript = ({ path }: SourceFile): boolean => path.endsWith('.exs') && !/_test\.exs$|migrations\//.test(path);
 
 function once<Result>(work: () => Result): () => Result {
   let done: { readonly result: Result } | undefined;
@@ -228,11 +161,8 @@ interface TextFile {
 }
 
 /** The project's own `mix.exs` first, then those of an umbrella's applications. */
-function mixFiles(byPath: ReadonlyMap<string, FileFacts>): readonly MixFile[] {
-  const read = (path: string): MixFacts | undefined => {
-    const file = byPath.get(path);
-    return file && contributionOf(file).mix;
-  };
+function mixFiles(byPath: ReadonlyMap<string, SourceFile>): readonly MixFile[] {
+  const read = (path: string): MixFacts | undefined => byPath.get(path)?.derived(readMix);
   const own = read('mix.exs');
   const found: MixFile[] = own ? [{ directory: '', path: 'mix.exs', mix: own }] : [];
   if (own?.appsPath === undefined) return found;
@@ -278,10 +208,12 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
   return found;
 }
 
-function releaseOf(mixes: readonly MixFile[], files: readonly FileFacts[], texts: readonly TextFile[]): ProjectFacts['release'] {
+function releaseOf(mixes: readonly MixFile[], files: readonly SourceFile[], texts: readonly TextFile[]): ProjectFacts['release'] {
   const cookies = [
     ...mixes.map(({ path, mix }) => ({ path, cookies: mix.cookies })),
-    ...files.map((file) => ({ path: file.path, cookies: contributionOf(file).cookies })),
+    ...files
+      .filter(({ path }) => /(?:^|\/)rel\/config\.exs$/.test(path))
+      .map((file) => ({ path: file.path, cookies: file.derived(cookiesIn) })),
   ];
   return [
     ...texts.flatMap(({ path, facts }) => facts.settings.map((setting) => ({ ...setting, path }))),
@@ -358,11 +290,11 @@ function lowestOf(floors: readonly Floor[]): Floor | undefined {
 // --- the cluster
 
 function clusterSizeOf(
-  files: readonly FileFacts[],
+  code: Code,
   workloads: readonly (Workload & { readonly path: string })[],
   apps: readonly string[],
 ): ProjectFacts['clusterSize'] {
-  const sizes = files.flatMap((file) => contributionOf(file).sizes.map((size) => ({ ...size, path: file.path })));
+  const sizes = [...sizesInCode(code)];
   const scaled = new Set(workloads.filter((w) => w.kind === 'HorizontalPodAutoscaler').map((w) => w.name));
   const sets = workloads.filter((w) => w.kind === 'StatefulSet' && !scaled.has(w.name));
   for (const { count, path, range } of sets.filter((w) => isNamedLike(w, apps))) {
@@ -389,7 +321,7 @@ const clustering: ReadonlySet<string> = new Set(
 );
 
 function signsOf(
-  files: readonly FileFacts[],
+  code: Code,
   dependencies: ReadonlyMap<string, Dependency>,
   release: ProjectFacts['release'],
   replicas: ProjectFacts['replicas'],
@@ -402,7 +334,7 @@ function signsOf(
     const runs = only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
     if (place && runs && isClusterPackage(name)) add(name, place);
   }
-  for (const file of files) for (const { what, range } of contributionOf(file).signs) add(what, { path: file.path, range });
+  for (const sign of signsInCode(code)) add(sign.what, sign);
   for (const setting of release) {
     if (/remote\.vm\.args/.test(setting.path)) continue;
     if (setting.name === 'DNS_CLUSTER_QUERY') add('DNS_CLUSTER_QUERY', setting);
@@ -414,13 +346,4 @@ function signsOf(
     if (many) add(`${many.count} replicas`, many);
   }
   return [...signs.values()];
-}
-
-function callsOf(files: readonly FileFacts[]): ReadonlyMap<string, readonly Place[]> {
-  const find = (name: string): readonly Place[] | undefined => {
-    if (name.startsWith('?')) return undefined;
-    const places = files.flatMap((file) => (file.calls.get(name) ?? []).map((call) => ({ path: file.path, range: call.callee })));
-    return places.length > 0 ? places : undefined;
-  };
-  return new LazyMap(find, () => files.flatMap((file) => [...file.calls.keys()]));
 }

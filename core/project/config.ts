@@ -2,6 +2,7 @@
 
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/evaluation/value';
+import type { SourceFile } from '../analysis/sources';
 import { type FileFacts, moduleOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';
@@ -49,14 +50,14 @@ export interface ConfigRoot {
  * The settings of a project in Mix's order: `config.exs` with what it imports, then `runtime.exs`. `roots` are the project's own
  * directory, first, and those of an umbrella's applications, whose files count where nothing imports them.
  */
-export function mergeConfig(files: ReadonlyMap<string, FileFacts>, roots: readonly ConfigRoot[]): readonly ConfigEntry[] {
-  const paths = [...files.keys()].filter((path) => path.endsWith('.exs')).sort();
+export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: readonly ConfigRoot[]): readonly ConfigEntry[] {
+  const paths = [...files.keys()];
   const visited = new Map<string, number>();
   let globs = 0;
   let entries: ConfigEntry[] = [];
 
   const visit = (path: string, reached: Environments, stack: readonly string[]): void => {
-    const file = files.get(path);
+    const file = files.get(path)?.facts();
     const times = visited.get(path) ?? 0;
     if (!file || stack.includes(path) || stack.length > 50 || times >= 8) return;
     visited.set(path, times + 1);

@@ -34,7 +34,7 @@ function tablesOf(project: ProjectFacts): Tables {
   const add = (table: string, columns: readonly string[]): void => {
     unique.set(table, [...(unique.get(table) ?? []), columns]);
   };
-  for (const file of project.files.values()) {
+  for (const file of project.code.factsWith(['Migration'])) {
     if (!/(?:^|\/)\w*migrations\//.test(file.path)) continue;
     for (const [, table] of file.text.matchAll(uniqueInSql)) if (table) add(table, []);
     for (const call of [...file.calls.values()].flat()) {

@@ -8,7 +8,7 @@ const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/con
 
 /**
  * Whether a file, by its path relative to the project's root, is one that says what the project is: a manifest, configuration, release
- * or deployment file. Of these the Elixir files go into the `facts` of a project, the others into its `texts`.
+ * or deployment file. Of these the Elixir files go into the `sources` of a project, the others into its `texts`.
  */
 export function isProjectFile(path: string): boolean {
   if (isFetchedOrBuilt(path)) return false;

@@ -33,7 +33,7 @@ export function startedOnDemand(file: FileFacts, project: ProjectFacts | undefin
   const known = project ? ofProject.get(project) : ofFile.get(file);
   if (known) return known;
   const found = new Map<string, StartedChild[]>();
-  for (const each of project ? project.files.values() : [file]) {
+  for (const each of project ? project.code.factsWith(['start_child']) : [file]) {
     if (roleOf(each.path) === 'test') continue;
     for (const call of callsTo(each, starts)) {
       const horde = call.module?.startsWith('Horde.') ?? false;
@@ -73,8 +73,8 @@ function childrenOf(
       const child = passed && functionClauseOf(other, by)?.def !== def ? childOf(other, definitionOf(other, passed)) : undefined;
       return child ? [{ ...child, file: other, call: by, horde }] : [];
     });
-  const places = project?.calls.get(`${def.module.name}.${def.name}`) ?? [];
-  const files = project ? new Set(places.flatMap(({ path }) => project.files.get(path) ?? [])) : [file];
+  const places = project?.code.callsTo(`${def.module.name}.${def.name}`) ?? [];
+  const files = project ? new Set(places.flatMap(({ path }) => project.code.factsAt(path) ?? [])) : [file];
   return [...files].filter((other) => roleOf(other.path) !== 'test').flatMap(callers);
 }
 

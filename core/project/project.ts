@@ -1,7 +1,6 @@
 /** What is known of a project beyond one file: types. Built by `build.ts` from texts and facts. */
 
 import type { Code } from '../analysis/code';
-import type { FileFacts } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import type { Place, Range } from '../text/positions';
 import type { MigrationsOfDeployment } from './migrations';
@@ -51,18 +50,10 @@ export interface ProjectFacts {
   readonly package?: Place;
   /** Evidence that this project's nodes talk to each other; empty: no sign of a cluster. */
   readonly signs: readonly (Place & { readonly what: string })[];
-  /** Facts of every Elixir file of the project, by path: for questions that follow a call into another file. */
-  readonly files: ReadonlyMap<string, FileFacts>;
-  /** What all its functions do, also those of files that are not among `files`. */
+  /** Whatever is asked of its Elixir files. */
   readonly code: Code;
-  /** Modules of the project by full name. */
-  readonly modules: ReadonlyMap<string, ProjectModule>;
-  /** Calls by `Module.function`, over all files of the project. */
-  readonly calls: ReadonlyMap<string, readonly Place[]>;
   /** Every module named in a child list of a supervisor, or in the `child_spec` of another one; the place of a wrapper holds that of its child. */
   readonly children: ReadonlyMap<string, readonly Place[]>;
-  /** Atoms, keys and module names of all files, to prove that something is never mentioned: `inconsistent_database`. */
-  readonly words: ReadonlySet<string>;
 }
 
 /** What is known beside the file that a question is about. */
@@ -109,13 +100,6 @@ export interface Topology extends Place {
   /** Full module name, where it is a literal. */
   readonly strategy?: string;
   readonly environment?: Environment;
-}
-
-export interface ProjectModule extends Place {
-  readonly name: string;
-  readonly behaviours: readonly string[];
-  /** Public functions as `name/arity`. */
-  readonly functions: ReadonlySet<string>;
 }
 
 /** The locked version of a dependency, else the lowest that its requirement names; undefined when neither is known. */

@@ -20,7 +20,9 @@ export function inPartition({ id, partition, glance }: PartKind, items: readonly
   });
   switch (id) {
     case 'syn': {
-      const [resolver] = [...project.files.values()].flatMap((file) => (isBeside(file.path) ? [] : conflictResolvers(file)));
+      const [resolver] = project.code
+        .factsWith(['resolve_registry_conflict'])
+        .flatMap((file) => (isBeside(file.path) ? [] : conflictResolvers(file)));
       if (!resolver) break;
       return healed(
         `\`${resolver.module.name}.resolve_registry_conflict/4\` chooses the process that keeps the name. It must also stop the other one.`,
@@ -38,7 +40,7 @@ export function inPartition({ id, partition, glance }: PartKind, items: readonly
           );
     }
     case 'mnesia': {
-      if (project.words.has('inconsistent_database')) return healed(partition.heal, 'The handler decides');
+      if (project.code.names('inconsistent_database')) return healed(partition.heal, 'The handler decides');
       return healed(
         'Both sides keep their own data, and no code here handles `:inconsistent_database`. They stay inconsistent until the nodes of one side are restarted.',
         glance[2],

@@ -37,7 +37,7 @@ interface Found {
 export function itemsOf(project: ProjectFacts): readonly Item[] {
   const items = new Map<string, { kind: KindId; name: string; places: Place[]; note?: string }>();
   const spreads = spreadsMnesia(project);
-  for (const file of project.files.values()) {
+  for (const file of project.code.factsWith([''])) {
     if (isBeside(file.path) || /(?:^|\/)(?:mix\.exs|config\/)/.test(file.path)) continue;
     const found = finders.flatMap((find) => [...find(file, project)]);
     for (const { kind: told, name, range, note } of found.sort((a, b) => a.range.start - b.range.start)) {
@@ -267,7 +267,9 @@ function* mnesiaCopies(file: FileFacts, project: ProjectFacts): Iterable<Found> 
 
 /** The copies are of the tables that are known. */
 function copiedKind(project: ProjectFacts): KindId {
-  const majorities = [...project.files.values()].flatMap((file) => tablesIn(file).map((table) => isOn(file, table, 'majority')));
+  const majorities = project.code
+    .factsWith([/:mnesia|Memento/])
+    .flatMap((file) => tablesIn(file).map((table) => isOn(file, table, 'majority')));
   return majorities.length > 0 && majorities.every(Boolean) ? 'mnesia-majority' : 'mnesia';
 }
 

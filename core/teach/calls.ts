@@ -94,7 +94,7 @@ function primitiveOf(place: Place, call: Call): Primitive | undefined {
 function ofOwnModule({ file, project }: Place, { module, name }: Call): Primitive | undefined {
   if (module === undefined) return undefined;
   const uses = (of: string): boolean =>
-    [file, project?.files.get(project.modules.get(module)?.path ?? '')].some((facts) =>
+    [file, project?.code.homeOf(module)].some((facts) =>
       facts?.modules.some((def) => def.name === module && def.uses.some((use) => use.module === of)),
     );
   if (tracker.functions.includes(`Phoenix.Presence.${name}`) && uses('Phoenix.Presence')) return tracker;
@@ -115,7 +115,7 @@ function isRemote(file: FileFacts, target: Expr): boolean {
  * where no table has; a project that creates none is taken to share those of somebody else.
  */
 function mnesiaOf({ file, project }: Place, call: Call): Primitive | undefined {
-  const files = filesOf(file, project);
+  const files = filesOf(file, project, /:mnesia|Memento/);
   const own = tablesIn(file).filter(({ created }) => created === call);
   const tables =
     own.length > 0 ? own.map((table) => ({ table, at: file })) : files.flatMap((at) => tablesIn(at).map((table) => ({ table, at })));
@@ -128,7 +128,7 @@ function mnesiaOf({ file, project }: Place, call: Call): Primitive | undefined {
 /** By the strategy of the supervisor that is named, or of all supervisors where they agree. */
 function hordeOf({ file, project }: Place, supervisor: Expr | undefined): Primitive {
   const name = supervisor && definitionOf(file, supervisor);
-  const all = filesOf(file, project).flatMap((other) =>
+  const all = filesOf(file, project, /Horde|Supervisor/).flatMap((other) =>
     hordesIn(other, project).filter((parts) => parts.some(({ start }) => start.module === 'Horde.DynamicSupervisor')),
   );
   const named = all.filter((parts) => parts.some((part) => name?.kind === 'alias' && isNamed(part, name.name)));
@@ -143,8 +143,8 @@ function isNamed({ file, start }: HordePart, name: string): boolean {
   return value?.kind === 'alias' ? value.name === name : module?.name === name;
 }
 
-function filesOf(file: FileFacts, project: ProjectFacts | undefined): readonly FileFacts[] {
-  return [file, ...[...(project?.files.values() ?? [])].filter((other) => other.path !== file.path)];
+function filesOf(file: FileFacts, project: ProjectFacts | undefined, word: RegExp): readonly FileFacts[] {
+  return [file, ...(project?.code.factsWith([word]) ?? []).filter((other) => other.path !== file.path)];
 }
 
 /** `:global` with the resolver that this registration names. */

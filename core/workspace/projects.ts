@@ -1,15 +1,14 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
-import type { SourceFile } from '../analysis/code';
 import { isFetchedOrBuilt } from '../analysis/role';
+import { noSources, type SourceFile, type Sources } from '../analysis/sources';
+import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
 import { isElixir, isProjectFile, kindOf } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
-import { relevantFiles } from '../project/relevance';
 import type { Around } from './around';
 import { type FileSystem, textOf } from './files';
 import { folderOf, nameOf, pathWithin, placeIn } from './places';
-import type { Sources } from './sources';
 import { appsPathOf } from './umbrella';
 import { type Walk, walk } from './walk';
 
@@ -18,8 +17,11 @@ const width = 16;
 
 interface Project {
   readonly root: string;
-  /** By path relative to the root. */
-  readonly files: Map<string, SourceFile>;
+  /** The texts of all its files, by path relative to the root. */
+  readonly files: Map<string, string>;
+  /** Those of them that are Elixir, and those that are not. */
+  sources: Sources;
+  readonly manifests: Map<string, string>;
   /** Paths whose text may have changed. */
   readonly stale: Set<string>;
   /** Absent until the folder has been walked, and again when what belongs to the project may have changed. */
@@ -37,7 +39,7 @@ export interface Projects {
   outermostOf(root: string): Promise<string>;
   /**
    * What the project is, with every change made so far; undefined when it has too many files to be read. `asking` are the files that the answer is for:
-   * they are part of the project though a `.gitignore` names them, and what no rule asks about them is not parsed. Absent: any file may ask.
+   * they are part of the project though a `.gitignore` names them.
    */
   factsOf(root: string, asking?: readonly string[]): Promise<ProjectFacts | undefined>;
   /** Whether it is known to have too many files. */
@@ -61,16 +63,15 @@ export interface Projects {
 export interface ProjectsOptions {
   readonly files: FileSystem;
   readonly around: Around;
-  readonly sources: Sources;
+  readonly extract: Extract;
   /** More files than this, and the project is not read; absent: all are. */
   maxFiles?(root: string): Promise<number>;
   /** A project has more files than that. */
   onTooLarge?(root: string, limit: number): void;
-  /** Runs the reading of a project's code, to measure it. */
-  measure?<Result>(read: () => Result): Result;
 }
 
-export function createProjects({ files, around, sources, maxFiles, onTooLarge, measure }: ProjectsOptions): Projects {
+export function createProjects({ files, around, extract, maxFiles, onTooLarge }: ProjectsOptions): Projects {
+  const loneFiles = noSources(extract);
   const projects = new Map<string, Project>();
   /** Text of `mix.exs` by folder. */
   const mixFiles = new Map<string, Promise<string | undefined>>();
@@ -98,7 +99,14 @@ export function createProjects({ files, around, sources, maxFiles, onTooLarge, m
   }
 
   function projectAt(root: string): Project {
-    const project = projects.get(root) ?? { root, files: new Map(), stale: new Set(), updating: Promise.resolve() };
+    const project = projects.get(root) ?? {
+      root,
+      files: new Map(),
+      sources: noSources(extract),
+      manifests: new Map(),
+      stale: new Set(),
+      updating: Promise.resolve(),
+    };
     projects.set(root, project);
     return project;
   }
@@ -117,14 +125,14 @@ export function createProjects({ files, around, sources, maxFiles, onTooLarge, m
       ...(limit !== undefined && { limit }),
     });
     const paths = new Set(found.complete ? found.files.flatMap(({ file }) => pathWithin(root, file) ?? []) : []);
-    for (const path of project.files.keys()) if (!paths.has(path)) project.files.delete(path);
+    change(project, new Map([...project.files.keys()].filter((path) => !paths.has(path)).map((path) => [path, undefined])));
     for (const path of paths) project.stale.add(path);
     if (!found.complete && limit !== undefined && isKept(project)) onTooLarge?.(root, limit);
     return found;
   }
 
   /** Reads what is stale; false when there are too many files. */
-  async function update(project: Project, isWhole: boolean): Promise<boolean> {
+  async function update(project: Project): Promise<boolean> {
     if (!project.walk) {
       project.walk = await scan(project);
       project.whole = undefined;
@@ -132,22 +140,20 @@ export function createProjects({ files, around, sources, maxFiles, onTooLarge, m
     if (!project.walk.complete) return false;
     const pending = [...project.stale];
     project.stale.clear();
+    const changes = new Map<string, string | undefined>();
     for (let i = 0; i < pending.length && isKept(project); i += width) {
       const batch = pending.slice(i, i + width);
       const texts = await Promise.all(batch.map((path) => textOf(files, placeIn(project.root, path))));
       batch.forEach((path, at) => {
-        const [text, before] = [texts[at], project.files.get(path)?.text];
+        const [text, before] = [texts[at], project.files.get(path)];
         if (text === before) return;
-        project.whole = undefined;
+        changes.set(path, text);
         // Other folders are the project's own now.
         if (path === 'mix.exs' && before !== undefined && appsPathOf(text ?? '') !== appsPathOf(before)) delete project.walk;
-        const source = text === undefined ? undefined : sources.of(path, text);
-        if (!source) project.files.delete(path);
-        else project.files.set(path, source);
-        if (isWhole && isElixir(path)) source?.facts();
       });
     }
-    return project.walk ? true : update(project, isWhole);
+    change(project, changes);
+    return project.walk ? true : update(project);
   }
 
   return {
@@ -162,8 +168,7 @@ export function createProjects({ files, around, sources, maxFiles, onTooLarge, m
       const updated = project.updating.then(async () => {
         const paths = asking?.flatMap((file) => pathWithin(root, file) ?? []);
         for (const path of paths ?? []) if (!project.files.has(path)) project.stale.add(path);
-        if (!(await update(project, !paths))) return undefined;
-        if (paths) return build(project, paths, measure);
+        if (!(await update(project))) return undefined;
         project.whole ??= build(project);
         return project.whole;
       });
@@ -171,19 +176,15 @@ export function createProjects({ files, around, sources, maxFiles, onTooLarge, m
       return updated;
     },
     isTooLarge: (root) => projects.get(root)?.walk?.complete === false,
-    sourceOf(root, path, text) {
-      const kept = root === undefined ? undefined : projects.get(root)?.files.get(path);
-      // A project's files change by `update` alone, which knows what must be built again.
-      return kept?.text === text ? kept : sources.of(path, text);
-    },
+    sourceOf: (root, path, text) => ((root === undefined ? undefined : projects.get(root)?.sources) ?? loneFiles).of(path, text),
     withText(root, path, text) {
       const project = projects.get(root);
       if (!project?.walk?.complete) return undefined;
-      if (project.whole && project.files.get(path)?.text === text) return project.whole;
-      return build({ ...project, files: new Map(project.files).set(path, sources.of(path, text)) });
+      if (project.whole && project.files.get(path) === text) return project.whole;
+      return build({ ...project, manifests: new Map(project.manifests).set(path, text) });
     },
     pathsOf: (root) => [...(projects.get(root)?.files.keys() ?? [])].sort(),
-    textOf: (root, path) => projects.get(root)?.files.get(path)?.text,
+    textOf: (root, path) => projects.get(root)?.files.get(path),
     changed(file) {
       const isMix = nameOf(file) === 'mix.exs';
       let concerned = isMix && mixFiles.delete(folderOf(file) ?? '');
@@ -213,26 +214,21 @@ export function createProjects({ files, around, sources, maxFiles, onTooLarge, m
 
 const isWanted = (path: string): boolean => isElixir(path) || isProjectFile(path);
 
-/** `asking`: what these paths do not ask for is left for later. */
-function build({ root, files }: Project, asking?: readonly string[], measure?: ProjectsOptions['measure']): ProjectFacts {
-  const all = [...files.values()];
-  const elixir = all.filter(({ path }) => kindOf(path) === undefined);
-  const texts = new Map(all.filter(({ path }) => kindOf(path) !== undefined).map(({ path, text }) => [path, text]));
-  if (!asking) return buildProject({ root, texts, facts: elixir.map((file) => file.facts()) });
-  const asks = new Set(asking);
-  const code = elixir.filter(({ path }) => !isProjectFile(path));
-  const asked = elixir.filter(({ path }) => asks.has(path)).map(({ text }) => text);
-  return buildProject({
-    root,
-    texts,
-    facts: elixir.filter(({ path }) => isProjectFile(path)).map((file) => file.facts()),
-    others: {
-      sources: code,
-      relevant: () => relevantFiles(new Map(code.map(({ path, text }) => [path, text])), asked),
-      ...(measure && { measure }),
-    },
-  });
+/** Undefined: the file is gone. */
+function change(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
+  if (changes.size === 0) return;
+  const elixir = new Map([...changes].filter(([path]) => kindOf(path) === undefined));
+  for (const [path, text] of changes) {
+    for (const texts of elixir.has(path) ? [project.files] : [project.files, project.manifests]) {
+      if (text === undefined) texts.delete(path);
+      else texts.set(path, text);
+    }
+  }
+  project.sources = project.sources.with(elixir);
+  project.whole = undefined;
 }
+
+const build = ({ root, manifests, sources }: Project): ProjectFacts => buildProject({ root, texts: manifests, sources });
 
 /** Whether `mix.exs` is an umbrella's that holds the app at `path`, relative to it. */
 function isAppOf(mix: string | undefined, path: string | undefined): boolean {

@@ -1,5 +1,3 @@
-/** The files that a user works on, and what holds for each of them: the same in an editor, in a terminal and in CI. */
-import type { Extract } from '../elixir/extract';
 import { type Configuration, emptyConfiguration, isConfigured, isExcluded, levelOf } from '../lint/configuration';
 import type { Level } from '../lint/linter';
 import type { Rule } from '../lint/rule';
@@ -9,13 +7,11 @@ import { type ConfigurationFile, type Configurations, createConfigurations } fro
 import type { FileSystem } from './files';
 import { folderOf, nameOf, pathWithin } from './places';
 import { createProjects, type Projects, type ProjectsOptions } from './projects';
-import { createSources } from './sources';
 import { type Walk, type WalkOptions, walk } from './walk';
 
-export interface WorkspaceOptions extends Pick<ProjectsOptions, 'files' | 'maxFiles' | 'onTooLarge' | 'measure'> {
+export interface WorkspaceOptions extends Pick<ProjectsOptions, 'files' | 'maxFiles' | 'onTooLarge' | 'extract'> {
   /** The folders that the user has opened or named. */
   folders(): readonly string[];
-  readonly extract: Extract;
   /** All rules that a configuration may name. */
   readonly rules: readonly Rule[];
   /** A configuration that holds for all files; absent: for each the nearest one. */
@@ -56,9 +52,9 @@ export interface FileSettings {
 }
 
 export function createWorkspace(options: WorkspaceOptions): Workspace {
-  const { files, folders, extract, rules, configuration: given, onConfiguration } = options;
+  const { files, folders, rules, configuration: given, onConfiguration } = options;
   const around = createAround(files, folders);
-  const projects = createProjects({ ...options, around, sources: createSources(extract) });
+  const projects = createProjects({ ...options, around });
   const configurations = createConfigurations(files, around, rules, onConfiguration);
 
   const rootOf = (file: string): Promise<string | undefined> => projects.rootOf(folderOf(file) ?? file);

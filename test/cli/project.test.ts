@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { openWorkspace } from '../../cli/src/workspace';
 import { clean, directory, late, mix, netsplit } from './netsplit';
 
 const umbrella = `defmodule Umbrella.MixProject do
@@ -101,13 +100,4 @@ end
   const found = (text: string) => directory(t, { 'mix.exs': mix, 'lib/storage.ex': text, 'lib/counter.ex': counter });
   assert.deepEqual(await severities(found(storage), 'lib/counter.ex'), { 'lib/counter.ex': 'info' });
   assert.deepEqual(await severities(found(pure), 'lib/counter.ex'), {});
-});
-
-test('what manifests say of a project is the same whether or not its code is read', async () => {
-  const cwd = path.resolve('examples/inventory');
-  const { projects } = (await openWorkspace(cwd, [])).workspace;
-  const [some, whole] = [await projects.factsOf(cwd, []), await projects.factsOf(cwd)];
-  assert.ok(some && whole && whole.modules.size > some.modules.size);
-  for (const key of ['root', 'umbrella', 'apps', 'dependencies', 'otp', 'elixir', 'replicas', 'release', 'config'] as const)
-    assert.deepEqual(some[key], whole[key], key);
 });

@@ -4,11 +4,11 @@ import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
 import { createPrefilter } from '../../core/lint/prefilter';
 import type { Example, Fix, Rule } from '../../core/lint/rule';
-import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
+import { parsedProject } from '../support/project';
 import { startOracle } from './oracle';
 
 const oracle = await startOracle();
@@ -63,5 +63,5 @@ function fixesOf(rule: Rule, example: Example, text: string): readonly Fix[] {
 function projectWith(files: Readonly<Record<string, string>>) {
   const texts = Object.entries(files).map(([path, text]) => [path, dedent(text)] as const);
   const facts = texts.filter(([path]) => /\.exs?$/.test(path)).map(([path, text]) => extract(path, text));
-  return buildProject({ root: '', texts: new Map(texts.filter(([path]) => isProjectFile(path))), facts });
+  return parsedProject({ texts: new Map(texts.filter(([path]) => isProjectFile(path))), facts });
 }

@@ -1,10 +1,10 @@
 /** Everything that must hold for a rule and its examples. A rule's author writes none of it. */
+
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
 import { createManifestPrefilter, createPrefilter } from '../../core/lint/prefilter';
 import type { Example, Rule } from '../../core/lint/rule';
-import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
 import {
@@ -19,6 +19,7 @@ import {
   type TextEdit,
 } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
+import { parsedProject } from './project';
 
 /** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
 export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract): readonly string[] {
@@ -99,7 +100,7 @@ function linter(example: Example, rules: readonly Rule[], subject: Rule, extract
 }
 
 function projectOf(texts: ReadonlyMap<string, string>, facts: readonly FileFacts[]): ProjectFacts {
-  return buildProject({ root: '', texts: new Map([...texts].filter(([path]) => isProjectFile(path))), facts });
+  return parsedProject({ texts: new Map([...texts].filter(([path]) => isProjectFile(path))), facts });
 }
 
 function* defectsOfWords(rule: Rule): Iterable<string> {

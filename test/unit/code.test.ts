@@ -4,7 +4,6 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { emptyConfiguration, levelOf } from '../../core/lint/configuration';
 import { lint } from '../../core/lint/linter';
-import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { type CodeFile, codeFor, codeOf, type ProjectFacts } from '../../design/code/code';
@@ -12,6 +11,7 @@ import { type Recipe, recipes } from '../../design/code/recipes';
 import { kinds } from '../../design/decide/kinds/index';
 import type { OptionId } from '../../design/decide/options/index';
 import type { Decision } from '../../design/decide/types';
+import { parsedProject } from '../support/project';
 
 const nothingKnown: ProjectFacts = { dependencies: [], files: new Map() };
 
@@ -66,7 +66,7 @@ function findingsIn(files: readonly CodeFile[]): readonly string[] {
   const facts = files.map(({ path, text }) => extract(path, text));
   const manifest = 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n';
   const texts = new Map(files.filter(({ path }) => isProjectFile(path)).map(({ path, text }) => [path, text]));
-  const project = buildProject({ root: '', texts, facts: [...facts, extract('mix.exs', manifest)] });
+  const project = parsedProject({ texts, facts: [...facts, extract('mix.exs', manifest)] });
   return facts.flatMap((file) => {
     assert.ok(!file.broken, `${file.path} cannot be parsed`);
     const context = { rpcWrappers: [], project };

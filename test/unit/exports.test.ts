@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { buildProject } from '../../core/project/build';
 import { compareVersions } from '../../core/project/project';
 import { unknownFunctions } from '../../core/rules/library/shared/exports';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
 /** What is said to be missing in a text; with a lock file, in a project. */
 function missing(text: string, lock?: string): readonly string[] {
   const file = extract('lib/shop.ex', text);
-  const project = lock === undefined ? undefined : buildProject({ root: '/shop', texts: new Map([['mix.lock', lock]]), facts: [file] });
+  const project = lock === undefined ? undefined : parsedProject({ root: '/shop', texts: new Map([['mix.lock', lock]]), facts: [file] });
   const found = unknownFunctions(file, { rpcWrappers: [], ...(project && { project }) });
   return found.map(({ module, name, arity, versions }) => `${module}.${name}/${arity} ${versions.join(' ')}`);
 }

@@ -1,19 +1,20 @@
 /** What a fix must not do: each of these was offered once, and would have made the program worse. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { applyEdits } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
 /** The rules that find something in the first file, and the text after every fix that they offer. */
 function fixed(files: Readonly<Record<string, string>>): { readonly rules: readonly string[]; readonly texts: readonly string[] } {
   const facts = Object.entries(files).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
-  const project = buildProject({ root: '', texts: new Map(Object.entries(files).filter(([path]) => isProjectFile(path))), facts });
+  const project = parsedProject({ texts: new Map(Object.entries(files).filter(([path]) => isProjectFile(path))), facts });
   const [file] = facts;
   assert.ok(file && !file.broken);
   const { findings } = lint(file, { rules, context: { rpcWrappers: [], project }, levelOf: (rule) => rule.severity, strict: true });

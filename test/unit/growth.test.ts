@@ -2,17 +2,18 @@
  * A rule gets through a file that has its example 1,000 times, in one function or in many, before its steps are spent. Texts of that length take
  * minutes to parse, so a few copies foretell the count, and only where that is too high are they really made.
  */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { withBudget } from '../../core/elixir/step-budget';
 import { ruleBudget } from '../../core/lint/linter';
 import type { Example, Rule } from '../../core/lint/rule';
-import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { dedent } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
+import { parsedProject } from '../support/project';
 import { inManyFunctions, inOneFunction } from '../support/repeat';
 
 const extract = await createExtractor();
@@ -24,7 +25,7 @@ function stepsFor(rule: Rule, example: Example, text: string): number {
   const texts = new Map(Object.entries(others ?? {}).map(([name, other]) => [name, dedent(other)]));
   const facts = [...texts].flatMap(([name, other]) => (/\.exs?$/.test(name) && name !== path ? [extract(name, other)] : []));
   const files = new Map([...texts, [path, text] as const].filter(([name]) => isProjectFile(name)));
-  const project = others && buildProject({ root: '', texts: files, facts: [...facts, file] });
+  const project = others && parsedProject({ texts: files, facts: [...facts, file] });
   return withBudget(Number.POSITIVE_INFINITY, () => {
     Array.from(rule.check(file, { rpcWrappers: [], ...(project && { project }) }));
   });

@@ -1,4 +1,5 @@
 /** Code that is legal, or half typed, and that nothing may take longer for than for other code. Steps are counted, not time. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createTimings } from '../../cli/src/timings';
@@ -7,9 +8,9 @@ import { createExtractor } from '../../core/elixir/extract';
 import { callsTo } from '../../core/elixir/facts';
 import { step, withBudget } from '../../core/elixir/step-budget';
 import { lint } from '../../core/lint/linter';
-import { buildProject } from '../../core/project/build';
 import { reviewProject } from '../../core/review/review';
 import { rules } from '../../core/rules';
+import { parsedProject } from '../support/project';
 import { callRule, rule } from '../support/rules';
 
 const extract = await createExtractor();
@@ -72,7 +73,7 @@ test('code that is nested too deeply costs no other file its findings, and the r
   const other = extract('lib/other.ex', 'defmodule Other do\n def f(node), do: :rpc.call(node, Deep0, :f, [1])\nend');
   const mix = 'defmodule Shop.MixProject do\n use Mix.Project\n def project, do: [app: :shop, deps: []]\nend';
   const findingsOf = (facts: readonly (typeof other)[]) => {
-    const project = buildProject({ root: '', texts: new Map([['mix.exs', mix]]), facts });
+    const project = parsedProject({ texts: new Map([['mix.exs', mix]]), facts });
     const results = facts.map((file) => lint(file, { rules, context: { ...context, project }, levelOf }));
     assert.deepEqual(
       results.flatMap((result) => result.failures),

@@ -1,11 +1,12 @@
 /** What functions do together is the same in whatever order it is asked, and follows every edit. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Code } from '../../core/analysis/code';
-import { codeOf } from '../../core/analysis/code';
 import { callersOf, does, isRunBy, searchFor, stepAt } from '../../core/analysis/linking';
 import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
@@ -30,8 +31,7 @@ end`,
 
 const files = Object.fromEntries(Object.entries(texts).map(([path, text]) => [path, extract(path, text)]));
 
-const codeWith = (facts: readonly FileFacts[]): Code =>
-  codeOf(facts.map((file) => ({ path: file.path, text: file.text, facts: () => file })));
+const codeWith = (facts: readonly FileFacts[]): Code => parsedProject({ facts }).code;
 
 const writes = new Set(['inserts rows'] as const);
 const inserts = searchFor(/Repo/, (_, step) => step.calls === 'Repo.insert!');

@@ -5,8 +5,8 @@ import { createExtractor } from '../../core/elixir/extract';
 import { type Level, type LintOptions, lint } from '../../core/lint/linter';
 import { createPrefilter } from '../../core/lint/prefilter';
 import type { Finding, Rule } from '../../core/lint/rule';
-import { buildProject } from '../../core/project/build';
 import { rules as allRules } from '../../core/rules';
+import { parsedProject } from '../support/project';
 import { callRule, rule } from '../support/rules';
 
 const extract = await createExtractor();
@@ -242,7 +242,7 @@ test('the prefilter of a text with all words of a trigger lets its rule through'
 test('a rule that only matters in a cluster speaks as info in a project without a sign of one', () => {
   const mix = (more: string) => `defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, deps: []${more}]\nend\n`;
   const project = (files: Readonly<Record<string, string>>) =>
-    buildProject({ root: '', texts: new Map(), facts: Object.entries(files).map(([path, text]) => extract(path, text)) });
+    parsedProject({ facts: Object.entries(files).map(([path, text]) => extract(path, text)) });
   const text = 'A.b()';
   const apart = { ...callRule('cluster-rule', 'A.b'), onlyInCluster: true } as const;
   const severityIn = (files: Readonly<Record<string, string>>, options: Partial<LintOptions> = {}) =>

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 import { lintManifest, lintProject } from '../../core/lint/linter';
 import { createManifestPrefilter } from '../../core/lint/prefilter';
 import type { Rule } from '../../core/lint/rule';
-import { buildProject } from '../../core/project/build';
 import { isForTrial, isManifest, manifestFacts } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
+import { parsedProject } from '../support/project';
 import { rule } from '../support/rules';
 
 /** A rule that finds every setting of a name. */
@@ -26,7 +26,7 @@ const broken = settingRule('broken-rule', 'RELEASE_MODE', {
     throw new Error('broken');
   },
 });
-const projectOf = (texts: Readonly<Record<string, string>>) => buildProject({ root: '', texts: new Map(Object.entries(texts)), facts: [] });
+const projectOf = (texts: Readonly<Record<string, string>>) => parsedProject({ texts: new Map(Object.entries(texts)), facts: [] });
 
 test('which files are manifests', () => {
   const manifests = [

@@ -3,16 +3,16 @@ import test from 'node:test';
 import { evaluate } from '../../core/analysis/evaluation/evaluate';
 import { lookUp, textOf, type Value } from '../../core/analysis/evaluation/value';
 import { createExtractor } from '../../core/elixir/extract';
-import { buildProject } from '../../core/project/build';
 import { configIn, settingOf } from '../../core/project/config';
 import type { ConfigEntry } from '../../core/project/project';
 import { dedent } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
 function configOf(files: Readonly<Record<string, string>>): readonly ConfigEntry[] {
   const facts = Object.entries(files).map(([path, text]) => extract(path, dedent(text)));
-  return buildProject({ root: '', texts: new Map(), facts }).config;
+  return parsedProject({ facts }).config;
 }
 
 /** `app keys environment` of each setting, in order. */

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { buildProject } from '../../core/project/build';
-import { contributionOf } from '../../core/project/contribution';
 import { isProjectFile } from '../../core/project/manifests';
 import { compareVersions, type ProjectFacts, versionOf } from '../../core/project/project';
 import type { Place } from '../../core/text/positions';
 import { dedent } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
@@ -17,7 +16,7 @@ function project(files: Files): ProjectFacts & { at(place: Place | undefined): s
   const texts = new Map(Object.entries(files).map(([path, text]) => [path, dedent(text)]));
   const elixir = [...texts].filter(([path]) => /\.exs?$/.test(path)).map(([path, text]) => extract(path, text));
   const others = new Map([...texts].filter(([path]) => !/\.exs?$/.test(path)));
-  const facts = buildProject({ root: '/shop', texts: others, facts: elixir });
+  const facts = parsedProject({ root: '/shop', texts: others, facts: elixir });
   return { ...facts, at: (place) => place && texts.get(place.path)?.slice(place.range.start, place.range.end) };
 }
 
@@ -192,15 +191,13 @@ test('the cluster: topologies, children, modules, calls, replicas and the signs 
   );
   assert.deepEqual([...facts.children.keys()], ['Cluster.Supervisor', 'Shop.Stock', 'Highlander', 'Shop.Billing']);
   assert.equal(facts.at(facts.children.get('Highlander')?.[0]), '{Highlander, {Shop.Billing, interval: 5_000}}');
-  const stock = facts.modules.get('Shop.Stock');
-  assert.equal(facts.at(stock), 'Shop.Stock');
-  assert.deepEqual(stock?.behaviours, ['GenServer']);
-  assert.deepEqual([...(stock?.functions ?? [])].sort(), ['count/1', 'count/2', 'init/1', 'local_count/1', 'start_link/1']);
+  assert.equal(facts.code.homeOf('Shop.Stock')?.path, 'lib/shop/stock.ex');
+  assert.deepEqual(facts.code.moduleNamed('Shop.Stock')?.behaviours, ['GenServer']);
   assert.deepEqual(
-    facts.calls.get(':erpc.call')?.map((place) => [place.path, facts.at(place)]),
+    facts.code.callsTo(':erpc.call').map((place) => [place.path, facts.at(place)]),
     [['lib/shop/stock.ex', ':erpc.call']],
   );
-  assert.equal(facts.calls.get(':rpc.call'), undefined);
+  assert.equal(facts.code.mayCall(':rpc.call'), false);
   assert.deepEqual(
     facts.replicas.map(({ kind, name, count }) => [kind, name, count]),
     [['StatefulSet', 'shop', 3]],
@@ -302,35 +299,18 @@ test('words: what is nowhere mentioned can be proven; quoted and broken code cou
     'lib/c.ex': 'defmodule C do\n  def f(, do: {:half_written\nend',
   });
   for (const word of ['known_key', 'an_atom', 'mnesia', 'A', 'inconsistent_database', 'half_written'])
-    assert.ok(facts.words.has(word), word);
-  assert.equal(facts.words.has('only_in_a_comment'), false);
-  assert.equal(facts.words.has('unsplit'), false);
-  assert.ok([...facts.words].includes('an_atom'));
-});
-
-test('a change of one file derives that file again, and no other', () => {
-  const [a, b] = [extract('lib/a.ex', 'defmodule A do\nend'), extract('lib/b.ex', 'defmodule B do\nend')];
-  const [ofA, ofB] = [contributionOf(a), contributionOf(b)];
-  buildProject({ root: '', texts: new Map(), facts: [a, b] });
-  const changed = extract('lib/b.ex', 'defmodule B2 do\nend');
-  const facts = buildProject({ root: '', texts: new Map(), facts: [a, changed] });
-  assert.deepEqual([...facts.modules.keys()], ['A', 'B2']);
-  assert.equal(contributionOf(a), ofA);
-  assert.notEqual(contributionOf(changed), ofB);
-  assert.equal(facts.modules.get('A'), ofA.modules[0]);
+    assert.ok(facts.code.names(word), word);
+  assert.equal(facts.code.names('only_in_a_comment'), false);
+  assert.equal(facts.code.names('unsplit'), false);
 });
 
 test('the order of the files does not matter', () => {
   const texts = Object.entries(shop).filter(([path]) => !/\.exs?$/.test(path));
   const files = Object.entries(shop).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, dedent(text))] : []));
-  const plain = ({ calls, words, files: _, code: __, ...facts }: ProjectFacts): unknown => ({
-    ...facts,
-    calls: [...calls].sort(([a], [b]) => (a < b ? -1 : 1)),
-    words: [...words].sort(),
-  });
+  const plain = ({ code: _, ...facts }: ProjectFacts): unknown => facts;
   assert.deepEqual(
-    plain(buildProject({ root: '', texts: new Map([...texts].reverse()), facts: [...files].reverse() })),
-    plain(buildProject({ root: '', texts: new Map(texts), facts: files })),
+    plain(parsedProject({ texts: new Map([...texts].reverse()), facts: [...files].reverse() })),
+    plain(parsedProject({ texts: new Map(texts), facts: files })),
   );
 });
 
@@ -387,7 +367,7 @@ test('every prefix of every file gives facts and no error', () => {
     for (let end = 0; end < text.length; end += 23) {
       const cut = text.slice(0, end);
       const texts = new Map(/\.exs?$/.test(path) ? [] : [[path, cut]]);
-      const facts = buildProject({ root: '', texts, facts: /\.exs?$/.test(path) ? [extract(path, cut)] : [] });
+      const facts = parsedProject({ texts, facts: /\.exs?$/.test(path) ? [extract(path, cut)] : [] });
       assert.ok(facts.dependencies.size <= 8, path);
     }
   }
@@ -423,7 +403,7 @@ test('hostile texts take neither the process nor the time', () => {
     ['mix.lock', `"a": {:hex, `.repeat(many)],
   ]);
   const facts = Object.entries(elixir).map(([path, text]) => extract(path, text));
-  const built = buildProject({ root: '', texts, facts });
+  const built = parsedProject({ texts, facts });
   assert.deepEqual(built.replicas, []);
   assert.ok(built.config.length < 100_000);
   assert.ok(built.config.some(({ app }) => app === 'd'));

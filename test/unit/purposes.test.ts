@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { buildProject } from '../../core/project/build';
 import { rules } from '../../core/rules';
 import { differencesIn } from '../../core/rules/clock/shared/clocks';
 import { purposeOf } from '../../core/rules/clock/shared/purposes';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
@@ -65,7 +65,7 @@ for (const [body, severity] of [
   test(`with OTP 27 a time measured with the wall clock is ${severity}: ${body}`, () => {
     const text = `defmodule A do\n  def run(fun) do\n    started = System.os_time(:millisecond)\n    fun.()\n    ${body}\n  end\nend`;
     const file = extract('lib/a.ex', text);
-    const project = buildProject({ root: '/shop', texts: new Map([['.tool-versions', 'erlang 27.1\nelixir 1.17.3\n']]), facts: [file] });
+    const project = parsedProject({ root: '/shop', texts: new Map([['.tool-versions', 'erlang 27.1\nelixir 1.17.3\n']]), facts: [file] });
     const { findings } = lint(file, { rules, context: { project, rpcWrappers: [] }, levelOf: (rule) => rule.severity, strict: true });
     assert.deepEqual(
       findings.map((finding) => [finding.rule.id, finding.strict ? 'strict' : finding.severity]),

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { buildProject } from '../../core/project/build';
 import { splitBrainRules } from '../../core/review/answers';
 import { documentOf } from '../../core/review/document';
 import { partKinds } from '../../core/review/kinds';
@@ -10,13 +9,14 @@ import { reviewMermaid } from '../../core/review/mermaid';
 import { type Review, reviewProject } from '../../core/review/review';
 import { rules } from '../../core/rules';
 import { lineAt, lineStarts } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
 function review(files: Readonly<Record<string, string>>): Review {
   const texts = new Map(Object.entries(files).filter(([path]) => !/\.exs?$/.test(path)));
   const facts = Object.entries(files).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
-  return reviewProject({ project: buildProject({ root: '', texts, facts }), name: 'app', findings: [], textOf: (path) => files[path] });
+  return reviewProject({ project: parsedProject({ texts, facts }), name: 'app', findings: [], textOf: (path) => files[path] });
 }
 
 const mix = (deps: string) => `defmodule App.MixProject do

@@ -14,12 +14,12 @@ import { visibleNodesCaveat } from '../../core/libraries/quorum';
 import { ra } from '../../core/libraries/ra';
 import { swarm } from '../../core/libraries/swarm';
 import { syn } from '../../core/libraries/syn';
-import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { hordeQuorum, mnesiaMajority, primitives, remoteCall, remoteSend } from '../../core/teach/primitives';
 import { lessonAt } from '../../core/teach/teach';
 import { dedent } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
@@ -37,8 +37,7 @@ function taught(marked: string, others?: Readonly<Record<string, string>>): Taug
   const file = extract('lib/example.ex', marked.replace('‸', ''));
   const texts = Object.entries(others ?? {}).map(([path, text]) => [path, dedent(text)] as const);
   const facts = texts.flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
-  const project =
-    others && buildProject({ root: '', texts: new Map(texts.filter(([path]) => isProjectFile(path))), facts: [file, ...facts] });
+  const project = others && parsedProject({ texts: new Map(texts.filter(([path]) => isProjectFile(path))), facts: [file, ...facts] });
   const lesson = lessonAt(file, offset, project);
   return lesson && { on: textOf(file, lesson.range), text: lesson.text, rules: lesson.rules, reference: lesson.reference };
 }

@@ -1,9 +1,10 @@
 /** Which code of an application nothing runs. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { codeOf } from '../../core/analysis/code';
 import { unusedFunctionAt } from '../../core/analysis/unused';
 import { createExtractor } from '../../core/elixir/extract';
+import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
@@ -64,7 +65,7 @@ end`,
 };
 
 const files = new Map(Object.entries(texts).map(([path, text]) => [path, extract(path, text)]));
-const code = codeOf([...files.values()].map((file) => ({ path: file.path, text: file.text, facts: () => file })));
+const code = parsedProject({ facts: [...files.values()] }).code;
 
 test('functions that nothing calls, names or starts', () => {
   const unused = [...files.values()]
@@ -90,7 +91,7 @@ test('a plug without a behaviour runs where a router names it', () => {
   const router = extract('lib/router.ex', 'defmodule Router do\n  plug Limit\nend');
   const start = plug.text.indexOf('call');
   const unusedWith = (...files: (typeof plug)[]) =>
-    unusedFunctionAt(codeOf(files.map((file) => ({ path: file.path, text: file.text, facts: () => file }))), plug, {
+    unusedFunctionAt(parsedProject({ facts: files }).code, plug, {
       start,
       end: start + 1,
     });

@@ -2,12 +2,13 @@
  * The lists of words that guess what a name means, and who needs each. Every case has another result when its list matches nothing, and so has the
  * project after which it is written. Projects whose findings were judged wrong do not count.
  */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { buildProject } from '../../core/project/build';
 import { rules } from '../../core/rules';
+import { parsedProject } from '../support/project';
 
 interface Case {
   /** Absent: no real project is known to need the list. */
@@ -519,7 +520,7 @@ for (const [list, { cases }] of Object.entries(lists)) {
       const asked = rules.filter(({ id }) => id === rule);
       assert.equal(asked.length, 1);
       const file = extract('lib/shop.ex', `defmodule ${module} do\n${code}\nend`);
-      const project = buildProject({ root: '', texts: new Map(), facts: [file, cluster] });
+      const project = parsedProject({ facts: [file, cluster] });
       const { findings } = lint(file, { rules: asked, context: { rpcWrappers: [], project }, levelOf: ({ severity }) => severity });
       assert.equal(findings.map(({ severity, fix }) => (fix ? `${severity} with a fix` : severity)).join() || 'nothing', says);
     });

@@ -79,7 +79,7 @@ export async function decide(cwd: string, situation: Situation): Promise<string>
 async function projectSituation(cwd: string): Promise<Situation> {
   const { projects } = (await openProject(cwd)).workspace;
   const root = await projects.rootOf(slashed(cwd));
-  const project = root === undefined ? undefined : await projects.factsOf(root, []);
+  const project = root === undefined ? undefined : await projects.factsOf(root);
   if (!project) return {};
   const { dependencies, clusterSize } = project;
   return situationOf({ dependencies: dependencies.keys(), ...(clusterSize && { nodes: clusterSize.size }) });

@@ -59,7 +59,7 @@ function defaultOf(e: Expr): Expr | undefined {
 
 /** What a call of another file's function answers, where it has one clause and one result. */
 function madeElsewhere(call: Call, project: ProjectFacts): { readonly file: FileFacts; readonly result: Expr } | undefined {
-  const file = project.files.get((call.module !== undefined && project.modules.get(call.module)?.path) || '');
+  const file = project.code.homeOf(call.module);
   const module = file?.modules.find(({ name }) => name === call.module);
   const def = module && findFunction(module, call.name, call.args.length);
   const [clause, ...others] = def?.clauses ?? [];

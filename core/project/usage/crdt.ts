@@ -68,7 +68,7 @@ export function crdtChildren(file: FileFacts): readonly { readonly child: Expr; 
 
 /** Whether a replica may be of a type that the project defines: then its operations are its own. */
 export function mayHaveOwnTypes(file: FileFacts, context: ProjectContext): boolean {
-  const files = [file, ...(context.project?.files.values() ?? [])];
+  const files = [file, ...(context.project?.code.factsWith(['DeltaCrdt']) ?? [])];
   return files.some((f) =>
     startedTypes(f).some((type) => {
       const value = definitionOf(f, type);
@@ -78,7 +78,7 @@ export function mayHaveOwnTypes(file: FileFacts, context: ProjectContext): boole
 }
 
 function isDefined(file: FileFacts, context: ProjectContext, name: string): boolean {
-  return file.modules.some((m) => m.name === name) || context.project?.modules.has(name) === true;
+  return file.modules.some((m) => m.name === name) || context.project?.code.homeOf(name) !== undefined;
 }
 
 /** `DeltaCrdt.set_neighbours(crdt, neighbours)`, with the neighbours where they are written out. */

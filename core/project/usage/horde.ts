@@ -1,5 +1,6 @@
 /** Registries and supervisors of Horde that code starts, with their options. */
 
+import { lastPart } from '../../analysis/sources';
 import { calledFunction, definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
 import { type Alias, type Call, descendants, type Expr, type Pair } from '../../elixir/ir';
@@ -67,7 +68,7 @@ export function hordesIn(file: FileFacts, project: ProjectFacts | undefined): re
   for (const module of file.modules) if (hordeBehaviour(module.behaviours)) named.add(module.name);
   for (const e of file.exprs) {
     const [first] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
-    if (first?.kind === 'alias' && hordeBehaviour(project?.modules.get(first.name)?.behaviours ?? [])) named.add(first.name);
+    if (first?.kind === 'alias' && hordeBehaviour(project?.code.moduleNamed(first.name)?.behaviours ?? [])) named.add(first.name);
   }
   return [...plain.map((start) => [{ file, start }]), ...[...named].map((name) => partsOf(name, file, project))];
 }
@@ -77,7 +78,7 @@ function hordeBehaviour(behaviours: readonly string[]): HordeModule | undefined 
 }
 
 function partsOf(name: string, file: FileFacts, project: ProjectFacts | undefined): readonly HordePart[] {
-  const files = [file, ...[...(project?.files.values() ?? [])].filter((other) => other.path !== file.path)];
+  const files = [file, ...(project?.code.factsWith([lastPart(name)]) ?? []).filter((other) => other.path !== file.path)];
   const home = files.find((other) => other.modules.some((m) => m.name === name));
   const module = home?.modules.find((m) => m.name === name);
   const behaviour = module && hordeBehaviour(module.behaviours);

@@ -20,7 +20,7 @@ export function raBefore(context: ProjectContext, version: string): boolean {
 
 /** Modules that are `:ra` machines: by behaviour, or named as one where a server is started in this file or the project. */
 export function machinesIn(file: FileFacts, context: ProjectContext): readonly ModuleDef[] {
-  const named = new Set([file, ...(context.project?.files.values() ?? [])].flatMap((f) => [...startedMachines(f)]));
+  const named = new Set([file, ...(context.project?.code.factsWith([':module']) ?? [])].flatMap((f) => [...startedMachines(f)]));
   return file.modules.filter(
     (m) => (m.behaviours.includes(':ra_machine') || named.has(m.name)) && findFunction(m, 'apply', 3) !== undefined,
   );

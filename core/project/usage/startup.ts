@@ -27,9 +27,9 @@ function reaching(file: FileFacts, def: FunctionDef, context: ProjectContext, ho
     const found = caller && caller !== def ? reaching(file, caller, context, hops - 1) : undefined;
     if (found) return found;
   }
-  const places = def.kind === 'def' ? (context.project?.calls.get(`${def.module.name}.${def.name}`) ?? []) : [];
+  const places = def.kind === 'def' ? (context.project?.code.callsTo(`${def.module.name}.${def.name}`) ?? []) : [];
   for (const { path, range } of places) {
-    const other = path === file.path ? undefined : context.project?.files.get(path);
+    const other = path === file.path ? undefined : context.project?.code.factsAt(path);
     const call = other?.calls.get(`${def.module.name}.${def.name}`)?.find(({ callee }) => callee.start === range.start);
     const caller = other && call && functionClauseOf(other, call)?.def;
     const found = other && caller && reaching(other, caller, context, hops - 1);

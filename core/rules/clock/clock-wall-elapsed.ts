@@ -251,8 +251,8 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
       const reading = result.length === 1 ? result[0] : undefined;
       if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
       const name = `${module.name}.${def.name}`;
-      const related = (context.project.calls.get(name) ?? []).flatMap((place) => {
-        const other = context.project?.files.get(place.path);
+      const related = context.project.code.callsTo(name).flatMap((place) => {
+        const other = context.project?.code.factsAt(place.path);
         return other && other !== file ? measuredWith(other, `${name}/0`, place.path) : [];
       });
       const unique = related.filter((r, i) => related.findIndex((o) => o.path === r.path && o.range.start === r.range.start) === i);

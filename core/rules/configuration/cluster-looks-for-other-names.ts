@@ -128,8 +128,8 @@ export default {
   },
 } satisfies Rule;
 
-const startsCluster = ({ children, calls }: ProjectFacts): boolean =>
-  children.has('Cluster.Supervisor') || calls.has('Cluster.Supervisor.start_link') || calls.has('Cluster.Supervisor.child_spec');
+const startsCluster = ({ children, code }: ProjectFacts): boolean =>
+  children.has('Cluster.Supervisor') || code.mayCall('Cluster.Supervisor.start_link') || code.mayCall('Cluster.Supervisor.child_spec');
 
 /** What stands before the `@` in the names that nodes are given; none where one of them is not known. */
 function namesIn(given: readonly string[], { releaseNames }: ProjectFacts): readonly string[] {

@@ -435,16 +435,24 @@ const moments = {
 // --- the whole project
 
 const isCommentedOut = (project: ProjectFacts): boolean =>
-  [...project.files.values()].some((file) => file.comments.some(({ range }) => textOf(file, range).includes('Cluster.Supervisor')));
+  project.code
+    .factsWith(['Cluster.Supervisor'])
+    .some((file) => file.comments.some(({ range }) => textOf(file, range).includes('Cluster.Supervisor')));
 
 /** Where topologies are configured for a `Cluster.Supervisor` that no file mentions. */
 function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
   const dependency = project.dependencies.get('libcluster');
   if (!dependency?.place || (dependency.only && !dependency.only.includes('prod'))) return undefined;
   // Without an application of its own the project starts nothing: its configuration is for whoever tries it out.
-  if (![...project.modules.values()].some(({ behaviours }) => behaviours.includes('Application'))) return undefined;
+  if (
+    !project.code
+      .filesWith([/Application\b(?!\.)/])
+      .flatMap(({ modules }) => modules)
+      .some(({ behaviours }) => behaviours.includes('Application'))
+  )
+    return undefined;
   // Before 3.0 the application started them itself.
-  if (compareVersions(versionOf(project, 'libcluster') ?? '3', '3') < 0 || project.words.has('Cluster.Supervisor')) return undefined;
+  if (compareVersions(versionOf(project, 'libcluster') ?? '3', '3') < 0 || project.code.names('Cluster.Supervisor')) return undefined;
   return project.config.find(({ app, keys, environment, value }) => {
     if (app !== 'libcluster' || keys.length !== 1 || keys[0] !== 'topologies') return false;
     return (environment === undefined || environment === 'prod') && value.kind === 'list' && value.items.length > 0;

@@ -137,7 +137,7 @@ function isUnknown(file: FileFacts, context: Context, name: string): boolean {
   const { project } = context;
   if (!project) return true;
   const foreign = [...project.dependencies.keys()].some((dependency) => dependency.startsWith('libcluster_'));
-  return !foreign && !project.modules.has(name);
+  return !foreign && !project.code.homeOf(name);
 }
 
 function meantBy(name: string): string | undefined {

@@ -236,7 +236,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   const isInvented =
     entry.value.kind === 'atom'
       ? /^(?:partisan_\w+|hyparview|full_?mesh|pluggable|default|client_server|static)$/.test(name)
-      : /^Partisan\./.test(name) && !context.project?.modules.has(name);
+      : /^Partisan\./.test(name) && !context.project?.code.homeOf(name);
   if (partisanManagers.has(name) || !isInvented) return;
   const meant = partisanManagerFor(name);
   yield {
@@ -250,7 +250,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
 function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): Iterable<Finding> {
   const config = context.project?.config ?? configIn(file);
   const setting = settingOf(config, 'partisan', ['peer_service_manager']);
-  const isNowhere = context.project && !context.project.words.has('peer_service_manager') && !config.some(isMisnamedManager);
+  const isNowhere = context.project && !context.project.code.names('peer_service_manager') && !config.some(isMisnamedManager);
   const manager = setting ? valueName(setting) : isNowhere ? 'partisan_pluggable_peer_service_manager' : undefined;
   if (manager === undefined || !partisanManagers.has(manager) || manager.includes('hyparview')) return;
   yield {

@@ -165,7 +165,7 @@ const found = new WeakMap<ProjectFacts, ReadonlySet<string>>();
 function schedulersOf(project: ProjectFacts): ReadonlySet<string> {
   let schedulers = found.get(project);
   if (schedulers) return schedulers;
-  const modules = project.dependencies.has('quantum') ? [...project.files.values()].flatMap((file) => file.modules) : [];
+  const modules = project.dependencies.has('quantum') ? project.code.factsWith(['Quantum']).flatMap((file) => file.modules) : [];
   schedulers = new Set(
     modules.filter(({ uses }) => uses.some(({ module }) => /^Quantum(?:\.Scheduler)?$/.test(module))).map(({ name }) => name),
   );
@@ -185,7 +185,7 @@ function jobForOne(project: ProjectFacts, scheduler: string): Related | undefine
   );
   const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;
   for (const { keys, value, path } of settings) {
-    const config = project.files.get(path);
+    const config = project.code.factsAt(path);
     if (!config || keys.length !== 2 || keys[1] !== 'jobs') continue;
     for (const task of descendants(value)) {
       const [module, name, args] = task.kind === 'tuple' ? task.items : [];

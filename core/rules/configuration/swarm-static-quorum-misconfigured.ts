@@ -121,7 +121,7 @@ function hasStrategy(file: FileFacts, { project }: Context): boolean {
 }
 
 function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
-  if (!isQuorumRing(entry) || !project || project.words.has('static_quorum_size') || (nodes && nodes.count < 2 * byDefault)) return;
+  if (!isQuorumRing(entry) || !project || project.code.names('static_quorum_size') || (nodes && nodes.count < 2 * byDefault)) return;
   yield {
     range: entry.value.range,
     message: `Without \`static_quorum_size\` two nodes are a quorum: in a cluster of four both halves run everything. Set it to ${nodes ? majority(nodes.count) : 'a majority of the nodes'}.`,

@@ -151,13 +151,13 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
 
 /** Anything that may set it: configuration, an argument, a library that brings `:ra` with it. */
 function namesDirectory(project: ProjectFacts): boolean {
-  if (['data_dir', 'start_in', 'khepri'].some((word) => project.words.has(word))) return true;
+  if (['data_dir', 'start_in', 'khepri'].some((word) => project.code.names(word))) return true;
   return project.dependencies.has('khepri') || project.release.some(({ name, value }) => /\bra\b|data_dir/.test(`${name} ${value}`));
 }
 
 function isDeployed(project: ProjectFacts): boolean {
   if (project.release.length > 0 || project.replicas.length > 0) return true;
-  return [...project.files.keys()].some((path) => /(?:^|\/)config\/(?:runtime|prod|releases)\.exs$/.test(path));
+  return ['runtime', 'prod', 'releases'].some((name) => project.code.factsAt(`config/${name}.exs`));
 }
 
 function addressedName(project: ProjectFacts): Place | undefined {
@@ -172,7 +172,7 @@ function isFirst(file: FileFacts, project: ProjectFacts): boolean {
 }
 
 function startsOf(project: ProjectFacts): readonly Place[] {
-  return servers.flatMap((name) => project.calls.get(name) ?? []).filter(({ path }) => !isScript(path));
+  return servers.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !isScript(path));
 }
 
 function isScript(path: string): boolean {

@@ -101,8 +101,8 @@ export default {
 } satisfies Rule;
 
 function startsSystem(project: ProjectFacts): boolean {
-  if (project.words.has('ra_system') || systems.some((name) => project.calls.has(name))) return true;
-  return [...project.files.values()].some((file) => file.exprs.some(namesStart));
+  if (project.code.names('ra_system') || systems.some((name) => project.code.mayCall(name))) return true;
+  return project.code.factsWith([':ra,']).some((file) => file.exprs.some(namesStart));
 }
 
 /** `:rpc.call(node, :ra, :start, [])`, `{:ra, :start_in, [dir]}`: a start on another node, or later. */
@@ -116,7 +116,7 @@ function namesStart(e: Expr): boolean {
 
 /** Once for a project, in the first file. */
 function isFirst(file: FileFacts, project: ProjectFacts): boolean {
-  const places = servers.flatMap((name) => project.calls.get(name) ?? []).filter(({ path }) => !/(?:^|\/)test\//.test(path));
+  const places = servers.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !/(?:^|\/)test\//.test(path));
   return !places.some(({ path }) => path < file.path);
 }
 

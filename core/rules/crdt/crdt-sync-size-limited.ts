@@ -105,5 +105,7 @@ function isWrittenOut(options: Expr): options is List {
 }
 
 function setsNeighbours(file: FileFacts, { project }: Context): boolean {
-  return [file, ...(project?.files.values() ?? [])].some((one) => callsTo(one, ['DeltaCrdt.set_neighbours']).length > 0);
+  return [file, ...(project?.code.factsWith(['set_neighbours']) ?? [])].some(
+    (one) => callsTo(one, ['DeltaCrdt.set_neighbours']).length > 0,
+  );
 }

@@ -164,7 +164,7 @@ function workerOf(file: FileFacts, insert: Call, project: ProjectFacts): Work | 
   for (const arg of insert.args) {
     const job: Expr = definitionOf(file, arg, 2);
     if (job.kind !== 'call' || job.name !== 'new' || job.module === undefined) continue;
-    const home = project.files.get(project.modules.get(job.module)?.path ?? '');
+    const home = project.code.homeOf(job.module);
     const module = home && workersIn(home).find(({ name }) => name === job.module);
     return (
       module && {

@@ -179,7 +179,7 @@ function startOf(file: FileFacts, run: Call, context: Context): Related | undefi
   const { project } = context;
   const callback = startCallbackOf(file, run, context);
   if (callback) {
-    const home = project?.modules.get(callback.module.name);
+    const home = project?.code.homeOf(callback.module.name);
     return { message: 'This runs when an instance starts.', range: callback.nameRange, ...(home && { path: home.path }) };
   }
   const [child] = project?.children.get(moduleOf(file, run)?.name ?? '') ?? [];

@@ -1,6 +1,6 @@
-import { lastPart } from '../../analysis/code';
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import type { Value } from '../../analysis/evaluation/value';
+import { lastPart } from '../../analysis/sources';
 import { ancestorsOf, exprsAt, type FileFacts, groupBy, type ModuleDef, textOf } from '../../elixir/facts';
 import { type Expr, stringValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -164,7 +164,12 @@ export default {
 
   *check(file, { project }) {
     // Before 2.11 there is no such plugin. What a package configures is for its own development.
-    const workers = project ? [...project.files.values()].flatMap(workersIn).filter((worker) => !hasOneAttempt(worker)) : [];
+    const workers = project
+      ? project.code
+          .factsWith(['Oban', 'Worker'])
+          .flatMap(workersIn)
+          .filter((worker) => !hasOneAttempt(worker))
+      : [];
     const hasWorkers = workers.length > 0;
     if (
       !project ||
@@ -235,7 +240,7 @@ function hasQueues(settings: readonly ConfigEntry[]): boolean {
 /** The settings that may hold: the last one that stands under no condition but that of the environment, and those after it. */
 function holding(project: ProjectFacts, settings: readonly ConfigEntry[]): readonly ConfigEntry[] {
   const certain = settings.map((entry) => {
-    const file = project.files.get(entry.path);
+    const file = project.code.factsAt(entry.path);
     const [at] = file ? exprsAt(file, entry.range) : [];
     if (!file || !at) return false;
     const conditions = [...ancestorsOf(file, at)].filter(({ kind }) => kind === 'if' || kind === 'case' || kind === 'cond');
@@ -253,7 +258,7 @@ function pluginsOf(file: FileFacts, plugins: Expr): readonly string[] | undefine
 }
 
 function mayRescue(project: ProjectFacts, { path, value }: ConfigEntry): boolean {
-  const file = project.files.get(path);
+  const file = project.code.factsAt(path);
   const plugins = file && pluginsOf(file, value);
   if (!plugins) return value.kind !== 'atom';
   return plugins.some((plugin) => plugin.endsWith('Lifeline') || !plugin.startsWith('Oban.'));
@@ -275,7 +280,7 @@ function isRescuedByAnother(project: ProjectFacts, production: readonly ConfigEn
 function tableOf(project: ProjectFacts, settings: readonly ConfigEntry[]): string {
   const written = ['repo', 'prefix'].map((name) => {
     const entry = settings.filter(isSetting(name)).at(-1);
-    const file = entry && project.files.get(entry.path);
+    const file = entry && project.code.factsAt(entry.path);
     return file ? textOf(file, entry.value.range) : '';
   });
   return written.join(' ');
@@ -283,7 +288,7 @@ function tableOf(project: ProjectFacts, settings: readonly ConfigEntry[]): strin
 
 /** Whether code names Lifeline, and may add the plugin when Oban starts, or looks for jobs that are `executing` itself. */
 function isNamedInCode(project: ProjectFacts): boolean {
-  for (const file of project.files.values()) {
+  for (const file of project.code.factsWith([/Lifeline|"executing"/])) {
     if (/\.exs$/.test(file.path) || !isProduction(file.path)) continue;
     if (file.exprs.some((e) => e.kind === 'alias' && /Lifeline$/.test(e.name))) return true;
     const isAboutJobs = file.exprs.some((e) => e.kind === 'alias' && e.name === 'Oban.Job');

@@ -171,7 +171,7 @@ interface Slow {
 
 /** Workers whose jobs may take longer, the slowest first. */
 function slowerThan(project: ProjectFacts, limit: number): readonly Slow[] {
-  const found = [...project.files.values()].flatMap((file) =>
+  const found = project.code.factsWith(['Oban', 'def timeout']).flatMap((file) =>
     workersIn(file).flatMap((worker): Slow[] => {
       const timeout = timeoutOf(file, worker);
       if (!timeout || timeout.milliseconds <= limit || hasOneAttempt(worker)) return [];

@@ -106,7 +106,7 @@ export default {
 } satisfies Rule;
 
 function isReleased(file: FileFacts, { project }: Context): boolean {
-  return file.calls.has(':global.del_lock') || project?.calls.has(':global.del_lock') === true;
+  return file.calls.has(':global.del_lock') || project?.code.mayCall(':global.del_lock') === true;
 }
 
 /** Whether what is done with the lock is done here: in a `case` or `if` on the answer. */

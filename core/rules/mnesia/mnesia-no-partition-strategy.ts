@@ -125,7 +125,7 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    if (!project || strategies.some((word) => project.words.has(word))) return;
+    if (!project || strategies.some((word) => project.code.names(word))) return;
     if (['unsplit', 'reunion'].some((name) => project.dependencies.has(name))) return;
     const first = firstReplicated(file, project);
     if (!first) return;
@@ -145,7 +145,7 @@ interface Replicated {
 
 /** The first replicated table of the project, where it is in this file. */
 function firstReplicated(file: FileFacts, project: ProjectFacts): Replicated | undefined {
-  const files = [...project.files.values()].filter((f) => f.path !== file.path && !isTest(f.path));
+  const files = project.code.factsWith([/:mnesia|Memento/]).filter((f) => f.path !== file.path && !isTest(f.path));
   const isFirst = (of: (f: FileFacts) => Replicated | undefined): boolean => !files.some((f) => f.path < file.path && of(f));
   const created = replicatedTable(file);
   if (created) return isFirst(replicatedTable) ? created : undefined;

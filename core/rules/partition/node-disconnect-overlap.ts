@@ -96,7 +96,7 @@ function allowsOverlap(project: ProjectFacts): boolean {
 }
 
 /** `:global` takes no part in hidden connections. */
-const isHidden = ({ calls }: ProjectFacts): boolean => calls.has(':net_kernel.hidden_connect_node');
+const isHidden = ({ code }: ProjectFacts): boolean => code.mayCall(':net_kernel.hidden_connect_node');
 
 /** The module connects to nodes itself, or uses hidden connections. */
 function isOwnConnection(file: FileFacts, call: Parameters<typeof moduleOf>[1]): boolean {

@@ -186,7 +186,7 @@ function removalBy(project: ProjectFacts, file: FileFacts, call: Call, hops = de
   if (/^(?::ets|DeltaCrdt)$/.test(call.module ?? '') && call.name === 'delete' && call.args.length > 1)
     return { path: file.path, range: call.range };
   if (call.module === 'GenServer') return removalByServer(project, file, call);
-  const home = project.files.get(project.modules.get(call.module ?? '')?.path ?? '');
+  const home = project.code.homeOf(call.module);
   const module = home?.modules.find(({ name }) => name === call.module);
   const def = module && findFunction(module, call.name, call.args.length);
   if (!home || !def) return undefined;
@@ -203,7 +203,7 @@ function removalBy(project: ProjectFacts, file: FileFacts, call: Call, hops = de
 function removalByServer(project: ProjectFacts, file: FileFacts, call: Call): Place | undefined {
   const [server, message] = call.args;
   const named = server && definitionOf(file, server);
-  const home = named?.kind === 'alias' ? project.files.get(project.modules.get(named.name)?.path ?? '') : file;
+  const home = named?.kind === 'alias' ? project.code.homeOf(named.name) : file;
   const module = named?.kind === 'alias' ? home?.modules.find(({ name }) => name === named.name) : moduleOf(file, call);
   const tag = message && tagOf(message);
   const handler = module && findFunction(module, `handle_${call.name}`, call.name === 'call' ? 3 : 2);

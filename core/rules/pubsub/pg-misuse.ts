@@ -199,9 +199,9 @@ function isGlobal(name: Expr | undefined): boolean {
 
 /** `start_pg` in any file, a call of `:pg.start…`, or a child `{:pg, :start_link, []}`. */
 function startsScope(project: ProjectFacts): boolean {
-  if (project.words.has('start_pg') || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
-  if ([':pg.start_link', ':pg.start'].some((name) => project.calls.has(name))) return true;
-  for (const file of project.files.values()) {
+  if (project.code.names('start_pg') || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
+  if ([':pg.start_link', ':pg.start'].some((name) => project.code.mayCall(name))) return true;
+  for (const file of project.code.factsWith([/:pg\b/])) {
     if (file.exprs.some((e) => e.kind === 'tuple' && e.items[0]?.kind === 'atom' && e.items[0].value === 'pg')) return true;
   }
   return false;

@@ -148,7 +148,7 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
       if (next.module === 'System' && /^(?:get_env|fetch_env!?)$/.test(next.name)) variable ??= { file, call: next };
     }
     const setting = project && settingRead(file, next, project.config);
-    const home = setting && project.files.get(setting.path);
+    const home = setting && project.code.factsAt(setting.path);
     const configured = home && varyingSource(home, setting.value, undefined);
     if (configured && isMachine(configured.call)) return configured;
     variable ??= configured;

@@ -208,11 +208,11 @@ function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionC
 
 /** What subscribes when a call runs, whatever the page has done before. */
 function subscribingBy(project: ProjectFacts, spot: Spot, hops = 3): Spot | undefined {
-  const { code, files } = project;
+  const { code } = project;
   const found = subscribes(code, spot, hops);
   if (!found || found === spot) return found;
   for (const by of calleesOf(code, stepAt(spot))) {
-    const file = files.get(by.path);
+    const file = code.factsAt(by.path);
     // `apply_action(socket, :show, params)`: what runs depends on the page.
     if (!file || by.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
     for (const [at, { start }] of by.places.steps.entries()) {

@@ -158,7 +158,7 @@ export default {
       );
     }
     const calls = membersSetOnNodedown(file);
-    const files = calls.length > 0 ? [file, ...(project?.files.values() ?? [])] : [];
+    const files = calls.length > 0 ? [file, ...(project?.code.factsWith([/Horde|Supervisor/]) ?? [])] : [];
     const quorate = files.flatMap((other) => hordesIn(other, project)).filter(usesQuorum);
     for (const call of calls) {
       const [name, members] = call.args;

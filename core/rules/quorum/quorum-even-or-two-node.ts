@@ -142,7 +142,7 @@ export default {
     if (!project.replicas.some(({ kind, count }) => kind === 'StatefulSet' && count % 2 === 0)) return;
     const size = project.clusterSize;
     if (!size || !isManifest(size.path) || size.size % 2 !== 0) return;
-    for (const file of project.files.values()) {
+    for (const file of project.code.factsWith([/start_cluster|majority|Quorum/])) {
       const open = electoratesIn(file).find(({ voters }) => voters === undefined);
       if (!open) continue;
       const related = { message: 'They vote here.', range: open.range, path: file.path };

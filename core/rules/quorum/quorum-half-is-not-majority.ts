@@ -263,7 +263,9 @@ function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { projec
   }
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? `${def.module.name}.${def.name}` : '';
-  const callers = (project?.calls.get(name) ?? []).flatMap(({ path }) => (path === file.path ? [] : (project?.files.get(path) ?? [])));
+  const callers = (project?.code.callsTo(name) ?? []).flatMap(({ path }) =>
+    path === file.path ? [] : (project?.code.factsAt(path) ?? []),
+  );
   return (
     callers.some((caller) => quorumComparisonsIn(caller).length > 0) ||
     choosesCase(file, expr) ||

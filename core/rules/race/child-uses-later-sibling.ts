@@ -1,7 +1,8 @@
-import { type Code, codeAround, lastPart, onceInCode } from '../../analysis/code';
+import { type Code, codeAround, onceInCode } from '../../analysis/code';
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { calleesOf, libraryOf, placeOf, type Spot } from '../../analysis/linking';
 import { roleOf } from '../../analysis/role';
+import { lastPart } from '../../analysis/sources';
 import type { Step, Summary } from '../../analysis/summary';
 import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
 import type { Context, Rule } from '../../lint/rule';
@@ -187,7 +188,7 @@ const moments = 5000;
 function firstMessages(module: string, functions: readonly Summary[], context: Context): ReadonlyMap<string, number> {
   const messages = new Map<string, number>();
   for (const { path, steps, places } of functions) {
-    const file = context.project?.files.get(path);
+    const file = context.project?.code.factsAt(path);
     for (const [at, { calls, args }] of steps.entries()) {
       const message = args[1]?.constant;
       if (!file || message === undefined || !/^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) continue;

@@ -1,6 +1,7 @@
-import { type Code, lastPart } from '../../analysis/code';
+import type { Code } from '../../analysis/code';
 import { type Spot, spotOf, stepAt } from '../../analysis/linking';
 import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes';
+import { lastPart } from '../../analysis/sources';
 import { etsApi, lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';

@@ -189,8 +189,7 @@ function isOwnAgent(file: FileFacts, { write: { store } }: LostUpdate): boolean 
 
 /** A module of the project that keeps nothing: it calls no store, process or file, so that its functions only compute. */
 function isPureData(module: string, context: Context): boolean {
-  const place = context.project?.modules.get(module)?.path;
-  const file = place === undefined ? undefined : context.project?.files.get(place);
+  const file = context.project?.code.homeOf(module);
   if (!file) return false;
   for (const name of file.calls.keys()) {
     if (

@@ -405,10 +405,10 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     if (children.length === 0 && project?.children.has(module)) return undefined;
     // Nobody but a supervisor, perhaps one of those who use the package, calls `start_link`.
     if (taken.kind === 'foreign') {
-      const isSupervised = !project?.calls.has(`${module}.start_link`);
+      const isSupervised = !project?.code.mayCall(`${module}.start_link`);
       return { range: taken.at.range, severity: isSupervised ? 'warning' : 'info', message: foreign, related };
     }
-    const isHandled = project?.words.has('already_started') ?? file.text.includes('already_started');
+    const isHandled = project?.code.names('already_started') ?? file.text.includes('already_started');
     if (shared !== 'same' || isHandled) return undefined;
   }
   const severity = everywhere ? ('warning' as const) : ('info' as const);
@@ -487,8 +487,8 @@ function staticChildren(project: ProjectFacts, module: string): readonly Place[]
 function isWrapped(project: ProjectFacts, place: Place, hops = 3): boolean {
   const wrapped = wrappers.flatMap((name) => project.children.get(name) ?? []);
   if (wrapped.some((w) => w.path === place.path && contains(w.range, place.range))) return true;
-  const supervisor = project.files
-    .get(place.path)
+  const supervisor = project.code
+    .factsAt(place.path)
     ?.modules.filter(({ range }) => contains(range, place.range))
     .at(-1);
   const above = supervisor && hops > 0 ? (project.children.get(supervisor.name) ?? []) : [];
@@ -497,7 +497,7 @@ function isWrapped(project: ProjectFacts, place: Place, hops = 3): boolean {
 
 /** Whether what the child is given where it is listed is the same on every node. */
 function isGivenTheSame(project: ProjectFacts, { path, range }: Place): boolean {
-  const file = project.files.get(path);
+  const file = project.code.factsAt(path);
   const child = file?.exprs.find((e) => e.kind === 'tuple' && e.range.start === range.start && e.range.end === range.end);
   const argument = child?.kind === 'tuple' ? child.items[1] : undefined;
   return file !== undefined && argument !== undefined && isSharedName(file, argument) === 'same';
@@ -533,7 +533,7 @@ interface Home {
 }
 
 function moduleNamed(project: ProjectFacts, name: string): Home | undefined {
-  const file = project.files.get(project.modules.get(name)?.path ?? '');
+  const file = project.code.homeOf(name);
   const module = file?.modules.find((m) => m.name === name);
   return file && module && { file, module };
 }

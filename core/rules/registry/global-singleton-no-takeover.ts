@@ -117,7 +117,7 @@ export default {
       if (!ignored || watches(start.clause.def.module, file)) continue;
       const module = start.clause.def.module.name;
       const places = project?.children.get(module) ?? [];
-      const isSeen = project && places.some((place) => !isOnOneNode(project, place)) && !project.calls.has(`${module}.start_link`);
+      const isSeen = project && places.some((place) => !isOnOneNode(project, place)) && !project.code.mayCall(`${module}.start_link`);
       yield {
         range: ignored.range,
         ...(!isSeen && { strict: true }),

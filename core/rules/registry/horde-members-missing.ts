@@ -142,7 +142,7 @@ const halfJoined = {
 
 /** Where a Horde of this kind follows the nodes. */
 function withMembers(file: FileFacts, project: ProjectFacts, module: HordeModule): Related | undefined {
-  for (const other of [file, ...project.files.values()]) {
+  for (const other of [file, ...project.code.factsWith(['Horde'])]) {
     if (other !== file && (other.path === file.path || roleOf(other.path) !== 'production')) continue;
     for (const start of hordeStartsIn(other)) {
       const members = start.module === module ? hordeOption(other, start, 'members') : undefined;
@@ -159,7 +159,7 @@ function areMembersSet(file: FileFacts, start: HordeStart, project: ProjectFacts
   const name = hordeOption(file, start, 'name');
   const own = name && nameIn(file, name.value);
   const setters = ['Horde.Cluster.set_members', 'Horde.Cluster.join_hordes'];
-  return [file, ...project.files.values()].some((other) =>
+  return [file, ...project.code.factsWith(['Horde'])].some((other) =>
     callsTo(other, setters).some((call) => {
       const set = call.args[0] && nameIn(other, call.args[0]);
       return own === undefined || set === undefined || set === own;

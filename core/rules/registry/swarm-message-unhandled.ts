@@ -128,7 +128,7 @@ export default {
       const module = call.args.length >= 4 ? startedBy(file, call, project) : undefined;
       const message = module && !mayHaveHiddenClauses(module) ? missing(module) : undefined;
       if (!module || !message) continue;
-      const path = project?.modules.get(module.name)?.path;
+      const path = project?.code.homeOf(module.name)?.path;
       const isElsewhere = !file.modules.includes(module) && path !== undefined;
       yield {
         range: call.callee,
@@ -155,7 +155,7 @@ function startedBy(file: FileFacts, { args }: Call, project: ProjectFacts | unde
 }
 
 function moduleNamed(file: FileFacts, name: string, project: ProjectFacts | undefined): ModuleDef | undefined {
-  const home = project?.files.get(project.modules.get(name)?.path ?? '') ?? file;
+  const home = project?.code.homeOf(name) ?? file;
   return home.modules.find((module) => module.name === name);
 }
 

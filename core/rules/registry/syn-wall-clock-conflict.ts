@@ -201,7 +201,8 @@ export default {
     const version = versionOf(project, 'syn');
     if (!project || (version !== undefined && compareVersions(version, '3') < 0) || hasResolver(file, project)) return;
     const place = registration(file);
-    const isFirst = place && ![...project.files.values()].some((f) => f.path < file.path && roleOf(f.path) !== 'test' && registration(f));
+    const isFirst =
+      place && !project.code.factsWith([/:syn\b/]).some((f) => f.path < file.path && roleOf(f.path) !== 'test' && registration(f));
     if (!place || !isFirst) return;
     yield {
       range: place.kind === 'call' ? place.callee : place.range,
@@ -212,7 +213,7 @@ export default {
 } satisfies Rule;
 
 function hasResolver(file: FileFacts, project: ProjectFacts): boolean {
-  return [file, ...project.files.values()].some((f) => conflictResolvers(f).length > 0);
+  return [file, ...project.code.factsWith(['resolve_registry_conflict'])].some((f) => conflictResolvers(f).length > 0);
 }
 
 /** The first place of the file that registers a name with `:syn`. */

@@ -390,7 +390,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
   const secret = lookUp(value, 'secret');
   const isLocal = /^127\./.test(textOf(lookUp(value, 'if_addr')) ?? '');
   if ((secret && !isNil(secret)) || isLocal || isCompleted(context, topology.name) || isReplaced(context, file, topology.name)) return;
-  if (context.project && !context.project.words.has('Cluster.Supervisor')) return;
+  if (context.project && !context.project.code.names('Cluster.Supervisor')) return;
   if (hasAlternative(file, topology)) return;
   yield {
     range: strategy.value.range,

@@ -165,7 +165,7 @@ export default {
   *checkProject(project) {
     const most = [...project.replicas].sort((a, b) => b.count - a.count)[0];
     if (!most || most.count <= limit) return;
-    const files = [...new Set(project.topologies.map(({ path }) => path))].flatMap((path) => project.files.get(path) ?? []);
+    const files = [...new Set(project.topologies.map(({ path }) => path))].flatMap((path) => project.code.factsAt(path) ?? []);
     const meshed = files.flatMap((file) => meshedIn(file).map((topology) => ({ file, topology })));
     // Hosts that are listed are counted where they stand.
     const first = meshed.find(({ topology }) => topology.strategyName !== undefined && topology.strategy);

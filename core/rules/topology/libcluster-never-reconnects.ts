@@ -205,7 +205,7 @@ function areLocal(hosts: Value): boolean {
 const connects = ['Node.connect', ':net_kernel.connect_node'];
 
 function reconnectsOtherwise(file: FileFacts, { project }: Context): boolean {
-  const files = project ? [...project.files.values()] : [file];
+  const files = project ? project.code.factsWith([/\bNode\b|:net_kernel/, 'connect']) : [file];
   return files.some((other) => connects.some((name) => other.calls.has(name) || other.captures.has(name)));
 }
 

@@ -107,11 +107,11 @@ function singletonOf(project: ProjectFacts): Place | undefined {
     if (place) return place;
   }
   for (const name of registers) {
-    const [place] = project.calls.get(name) ?? [];
+    const [place] = project.code.callsTo(name);
     if (place) return place;
   }
-  if (!project.words.has('global')) return undefined;
-  for (const file of project.files.values()) {
+  if (!project.code.names('global')) return undefined;
+  for (const file of project.code.factsWith([':global'])) {
     const range = globalName(file);
     if (range) return { path: file.path, range };
   }

@@ -325,7 +325,7 @@ function isAsserted(file: FileFacts, call: Call): boolean {
 /** Whether the function asks a service, or answers `{:error, …}` somewhere. */
 function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   if (clients.includes(call.module ?? '')) return true;
-  const home = project?.files.get(project.modules.get(call.module ?? '')?.path ?? '');
+  const home = project?.code.homeOf(call.module);
   const module = home?.modules.find(({ name }) => name === call.module);
   const def = calledFunction(file, call) ?? (module && findFunction(module, call.name, call.args.length));
   return (def?.clauses ?? []).some(({ clause }) => resultsOf(clause.body).some(isError));

@@ -208,17 +208,15 @@ export function structClockField(
 ): { readonly name: string; readonly writes: readonly PlacedWrite[] } | undefined {
   const struct = e.kind === 'field' && e.subject.kind === 'variable' ? structOf(file, e.subject) : undefined;
   if (!project || e.kind !== 'field' || struct === undefined) return undefined;
-  const home = project.modules.get(struct);
-  const definition = home && project.files.get(home.path)?.modules.find((m) => m.name === struct);
+  const definition = project.code.homeOf(struct)?.modules.find((m) => m.name === struct);
   if (!definition?.struct?.has(e.name) || definition.schema) return undefined;
   const writes: PlacedWrite[] = [];
-  for (const [path, other] of project.files) {
-    if (!other.text.includes(e.name)) continue;
+  for (const other of project.code.factsWith([e.name])) {
     for (const module of other.modules) {
       for (const value of fieldWritesIn(other, module, e.name)) {
         if (value.kind === 'atom' && value.value === 'nil') continue;
         if (!isReading(other, value, clock)) return undefined;
-        writes.push({ path, value });
+        writes.push({ path: other.path, value });
       }
     }
   }

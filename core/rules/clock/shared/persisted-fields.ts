@@ -15,9 +15,8 @@ export function livesInThisRun(file: FileFacts, read: Expr, name: string, projec
   if (!module || timestamps.has(name)) return false;
   if (isProcess(module) && !originsOf(file, read).some((o) => o.kind === 'call' || o.kind === 'unknown')) return true;
   if (!project) return true;
-  if (columnsOf(project).has(name)) return false;
-  for (const other of project.files.values()) {
-    if (!other.text.includes(name)) continue;
+  if (project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name)) return false;
+  for (const other of project.code.factsWith([name])) {
     if (other.modules.some((m) => m.name !== module.name && fieldWritesIn(other, m, name).length > 0)) return false;
   }
   return true;
@@ -26,15 +25,7 @@ export function livesInThisRun(file: FileFacts, read: Expr, name: string, projec
 /** Columns that `timestamps()` adds. */
 const timestamps: ReadonlySet<string> = new Set(['inserted_at', 'updated_at']);
 
-const known = new WeakMap<ProjectFacts, ReadonlySet<string>>();
-
-/** Names that a schema of the project declares, or a list of attributes of a Mnesia table. */
-function columnsOf(project: ProjectFacts): ReadonlySet<string> {
-  let columns = known.get(project);
-  if (!columns) known.set(project, (columns = new Set([...project.files.values()].flatMap(columnsIn))));
-  return columns;
-}
-
+/** Names that a schema declares, or a list of attributes of a Mnesia table. */
 function columnsIn(file: FileFacts): readonly string[] {
   const columns: string[] = [];
   for (const module of file.modules) {

@@ -60,7 +60,7 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
   const known = modules();
   const consider = (module: string, library: LibraryModule, at: Call | Capture, arity: number): void => {
     if (always.test(at.name)) return;
-    if (file.modules.some((m) => m.name === module) || context.project?.modules.has(module)) return;
+    if (file.modules.some((m) => m.name === module) || context.project?.code.homeOf(module)) return;
     const versions = versionsIn(context.project, module, library);
     const exports = merged(versions.map((v) => v.exports));
     if (versions.length === 0 || exports.get(at.name)?.includes(arity) || isConditional(file, at)) return;

@@ -227,4 +227,5 @@ function onceByName<Answer>(answer: (name: string) => Answer): (name: string) =>
 const isSame = (a: Spot, b: Spot): boolean => a.by === b.by && a.at === b.at;
 
 /** Whether a search ended at the call itself. */
-export const isCall = (spot: Spot, { callee }: Call): boolean => placeOf(spot).range === callee;
+export const isCall = (spot: Spot, { callee }: Call): boolean =>
+  placeOf(spot).range.start === callee.start && placeOf(spot).range.end === callee.end;

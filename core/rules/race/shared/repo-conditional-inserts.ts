@@ -97,7 +97,7 @@ export function calleeOf(
 ): { readonly file: FileFacts; readonly def: FunctionDef } | undefined {
   const own = calledFunction(file, call);
   if (own) return { file, def: own };
-  const home = project?.files.get(project.modules.get(call.module ?? '')?.path ?? '');
+  const home = project?.code.homeOf(call.module);
   const module = home?.modules.find(({ name }) => name === call.module);
   const def = module && findFunction(module, call.name, call.args.length);
   return home && def && { file: home, def };

@@ -44,5 +44,5 @@ const locking = searchFor(/lock|mutex|for_update/i, (_, step) => takesLock(step)
 
 /** Whether anything in the project lets the second of two writers fail. */
 export const usesOptimisticLock = (file: FileFacts, project: ProjectFacts | undefined): boolean =>
-  ['Ecto.Changeset.optimistic_lock', '?.optimistic_lock'].some((name) => project?.calls.has(name)) ||
+  ['Ecto.Changeset.optimistic_lock', '?.optimistic_lock'].some((name) => project?.code.mayCall(name)) ||
   [...file.calls.keys()].some((name) => name.endsWith('.optimistic_lock'));

@@ -22,7 +22,7 @@ export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefin
 
 /** The module of a schema, in this file or another one of the project. */
 function moduleNamed(schema: string, file: FileFacts, project: ProjectFacts | undefined): ModuleDef | undefined {
-  const home = project?.files.get(project.modules.get(schema)?.path ?? '') ?? file;
+  const home = project?.code.homeOf(schema) ?? file;
   return home.modules.find(({ name }) => name === schema);
 }
 

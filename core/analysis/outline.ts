@@ -1,0 +1,107 @@
+/**
+ * Which functions may lead to a word, told by the texts alone. It may say yes where the summaries would say no. Most calls lead nowhere,
+ * and their files need not be parsed.
+ */
+
+import type { SourceFile, Sources } from './sources';
+
+/** Whether the word stands in a function of the file, or in one at most `hops` calls away. Without a name: in any of them. */
+export type MayReach = (source: SourceFile, name: string | undefined, word: RegExp, hops: number) => boolean;
+
+/** The clauses of all functions of one name in a file. */
+interface Piece {
+  readonly source: SourceFile;
+  readonly texts: string[];
+  /** `Users.get`; `get` where no module stands before it. */
+  calls?: readonly string[];
+}
+
+interface Outline {
+  readonly pieces: ReadonlyMap<string, Piece>;
+  /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
+  readonly shared: string;
+  readonly isMacro: boolean;
+}
+
+const definition = /\bdef(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
+const sharing =
+  /\b(?:import|use|to:) +[:A-Z][\w.]*|\balias [:\w.]+,\s*as: \w+|\n *@(?!doc|moduledoc|spec|type|impl|callback)\w+ +(?:"""[^"]*|.*)/g;
+const call = /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/]| +[\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
+const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
+
+const outlines = new WeakMap<SourceFile, Outline>();
+
+function outlineOf(source: SourceFile): Outline {
+  const known = outlines.get(source);
+  if (known) return known;
+  const pieces = new Map<string, Piece>();
+  const starts = [...source.text.matchAll(definition)];
+  for (const [at, { 1: name = '', index }] of starts.entries()) {
+    const piece = pieces.get(name) ?? { source, texts: [] };
+    piece.texts.push(source.text.slice(index, starts[at + 1]?.index));
+    pieces.set(name, piece);
+  }
+  const outline = { pieces, shared: source.text.match(sharing)?.join('\n') ?? '', isMacro: source.text.includes('__using__') };
+  outlines.set(source, outline);
+  return outline;
+}
+
+function callsIn(text: string): readonly string[] {
+  const named = [...text.matchAll(byName)].map(([, module, name]) => `${module}.${name}`);
+  const servers = /GenServer|gen_server/.test(text) ? ['__MODULE__', ...namesIn(text)] : [];
+  return [...(text.match(call) ?? []), ...named, ...servers.flatMap((server) => [`${server}.handle_call`, `${server}.handle_cast`])];
+}
+
+/** The last parts of the modules that a text names. */
+const namesIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
+
+export function outlined(sources: Sources): MayReach {
+  const around = new Map<SourceFile, readonly SourceFile[]>();
+  /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
+  function filesAround(source: SourceFile): readonly SourceFile[] {
+    const known = around.get(source);
+    if (known) return known;
+    const found = new Set([source]);
+    for (const each of found) {
+      if (each !== source && !outlineOf(each).isMacro) continue;
+      for (const name of namesIn(outlineOf(each).shared)) for (const home of sources.homesEndingIn(name)) found.add(home);
+    }
+    around.set(source, [...found]);
+    return [...found];
+  }
+
+  const piecesOf = (source: SourceFile, name: string): readonly Piece[] =>
+    filesAround(source).flatMap((each) => outlineOf(each).pieces.get(name) ?? []);
+
+  const callees = new Map<Piece, readonly Piece[]>();
+  function calleesOf(piece: Piece): readonly Piece[] {
+    piece.calls ??= [...new Set(piece.texts.flatMap(callsIn))];
+    const known =
+      callees.get(piece) ??
+      piece.calls.flatMap((written) => {
+        const dot = written.indexOf('.');
+        const [module, name] = [written.slice(0, dot), written.slice(dot + 1)];
+        const isHere = dot < 0 || module === '__MODULE__' || outlineOf(piece.source).shared.includes(`as: ${module}`);
+        return (isHere ? [piece.source] : sources.homesEndingIn(module)).flatMap((home) => piecesOf(home, name));
+      });
+    callees.set(piece, known);
+    return known;
+  }
+
+  /** By word and hops. */
+  const answers = new Map<RegExp, Map<Piece, boolean>[]>();
+  function reaches(piece: Piece, word: RegExp, hops: number): boolean {
+    if (!answers.has(word)) answers.set(word, []);
+    const known = ((answers.get(word) as Map<Piece, boolean>[])[hops] ??= new Map());
+    const answer =
+      known.get(piece) ??
+      (hops === 0
+        ? piece.texts.some((text) => word.test(text)) || word.test(outlineOf(piece.source).shared)
+        : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1)));
+    known.set(piece, answer);
+    return answer;
+  }
+
+  return (source, name, word, hops) =>
+    (name === undefined ? [...outlineOf(source).pieces.values()] : piecesOf(source, name)).some((piece) => reaches(piece, word, hops));
+}

@@ -1,0 +1,165 @@
+/** The Elixir files of a project at one moment. A file is found by its text and parsed when it is asked for; what outlives an edit is kept here. */
+
+import type { Extract } from '../elixir/extract';
+import { type FileFacts, groupBy } from '../elixir/facts';
+import { apart } from '../elixir/step-budget';
+import { type Role, roleOf } from './role';
+
+export interface SourceFile {
+  /** Relative to the project. */
+  readonly path: string;
+  readonly text: string;
+  readonly role: Role;
+  /** The same object for as long as somebody holds it. */
+  facts(): FileFacts;
+  /** What a function makes of the file, made once. It must be plain data: an expression would keep the IR in memory. */
+  derived<Data>(derive: Derive<Data>): Data;
+}
+
+export type Derive<Data> = (file: FileFacts) => Data;
+
+/** Lists are in the order of the paths. */
+export interface Sources {
+  at(path: string): SourceFile | undefined;
+  /** The file with any text that could stand there. */
+  of(path: string, text: string): SourceFile;
+  /** The files that pass a test, which `key` names. After an edit only the changed files are tested again. */
+  where(key: string, test: (source: SourceFile) => boolean): readonly SourceFile[];
+  /** The files that may define a module. */
+  homesOf(module: string): readonly SourceFile[];
+  homesEndingIn(last: string): readonly SourceFile[];
+  /** The same project with other texts; undefined: the file is gone. */
+  with(changes: ReadonlyMap<string, string | undefined>): Sources;
+}
+
+/** Characters of the files whose IR is kept because they were asked for last. The IR is some thirty times as large. */
+const keptText = 1_000_000;
+
+const origins = new WeakMap<FileFacts, SourceFile>();
+
+/** The file that the facts are of. */
+export function sourceOf(file: FileFacts): SourceFile {
+  return origins.get(file) ?? aloneIn(file).of(file.path, file.text);
+}
+
+/** A project of this file only. */
+export function aloneIn(file: FileFacts): Sources {
+  return noSources(() => file).with(new Map([[file.path, file.text]]));
+}
+
+/** A project without files. */
+export function noSources(extract: Extract): Sources {
+  const open = opener(extract);
+  /** All states of the project share these: when each file was last changed, and when each test was last made. */
+  const changedAt = new Map<string, number>();
+  const tested = new Map<string, { readonly at: number; readonly passed: readonly SourceFile[] }>();
+  let clock = 0;
+
+  function stateOf(files: ReadonlyMap<string, SourceFile>, now: number, known?: Homes): Sources {
+    let homes = known;
+    const ending = (last: string): readonly Defined[] => {
+      homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
+      return homes.get(last) ?? [];
+    };
+    const filesOf = (modules: readonly Defined[]) => modules.map(({ path }) => files.get(path) as SourceFile);
+    /** A text that is not the file's is often asked about again at once. */
+    let tried: SourceFile | undefined;
+    return {
+      at: (path) => files.get(path),
+      of(path, text) {
+        const same = [files.get(path), tried].find((source) => source?.path === path && source.text === text);
+        return same ?? (tried = open(path, text));
+      },
+      where(key, test) {
+        const before = tested.get(key);
+        if (before?.at === now) return before.passed;
+        const isStale = (path: string): boolean => (changedAt.get(path) ?? 0) > Math.min(before?.at ?? 0, now);
+        const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : [...files.values()];
+        const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(test)].sort(byPath);
+        tested.set(key, { at: now, passed });
+        return passed;
+      },
+      homesOf: (module) => filesOf(ending(lastPart(module)).filter(({ written }) => module === written || module.endsWith(`.${written}`))),
+      homesEndingIn: (last) => filesOf(ending(last)),
+      with(changes) {
+        const next = new Map(files);
+        let kept = homes;
+        clock++;
+        for (const [path, text] of changes) {
+          if (text === undefined) next.delete(path);
+          else next.set(path, open(path, text));
+          if (clock > 1 || tested.size > 0) changedAt.set(path, clock);
+          if (kept && JSON.stringify(definedIn(files.get(path))) !== JSON.stringify(definedIn(next.get(path)))) kept = undefined;
+        }
+        return stateOf(next, clock, kept);
+      },
+    };
+  }
+  return stateOf(new Map(), clock);
+}
+
+function opener(extract: Extract): (path: string, text: string) => SourceFile {
+  const recent = new Map<SourceFile, FileFacts>();
+  let size = 0;
+
+  function keep(source: SourceFile, facts: FileFacts): void {
+    if (!recent.delete(source)) size += source.text.length;
+    for (const oldest of recent.keys()) {
+      if (size <= keptText) break;
+      recent.delete(oldest);
+      size -= oldest.text.length;
+    }
+    recent.set(source, facts);
+  }
+
+  return (path, text) => {
+    let data: Map<Derive<unknown>, unknown> | undefined;
+    let handedOut: Pick<WeakRef<FileFacts>, 'deref'> | undefined;
+    const read = (): FileFacts => {
+      const facts = recent.get(source) ?? handedOut?.deref() ?? extract(path, text);
+      if (!origins.has(facts)) origins.set(facts, source);
+      keep(source, facts);
+      return facts;
+    };
+    const source: SourceFile = {
+      path,
+      text,
+      role: roleOf(path),
+      facts() {
+        const facts = read();
+        // The configuration of a project is made of the expressions of its scripts.
+        handedOut = path.endsWith('.exs') && source.role === 'setting' ? { deref: () => facts } : new WeakRef(facts);
+        return facts;
+      },
+      derived<Data>(derive: Derive<Data>) {
+        data ??= new Map();
+        if (!data.has(derive)) {
+          const made = apart(() => derive(read()));
+          data.set(derive, made);
+        }
+        return data.get(derive) as Data;
+      },
+    };
+    return source;
+  };
+}
+
+/** By the last part of their names. */
+type Homes = ReadonlyMap<string, readonly Defined[]>;
+
+interface Defined {
+  readonly written: string;
+  readonly path: string;
+}
+
+/** The names of the modules in a file, as written: of a nested one the inner part. */
+function definedIn(source: SourceFile | undefined): readonly Defined[] {
+  if (!source) return [];
+  const definitions = source.text.matchAll(/def(?:module|protocol)[\s(]{1,20}(?:(?:__MODULE__|Elixir)\.)?(:?[\w.]{1,300})/g);
+  return [...definitions].map(([, written = '']) => ({ written, path: source.path }));
+}
+
+const byPath = (a: SourceFile, b: SourceFile): number => (a.path < b.path ? -1 : 1);
+
+/** `Users` of `Shop.Users`: the part that stands wherever the module is named. */
+export const lastPart = (module: string): string => module.slice(module.lastIndexOf('.') + 1);
