@@ -17,7 +17,7 @@ export interface Code {
   functionsNamed(name: string): readonly Summary[];
   /** Whether `Module.function` may get to a word within so many calls: told by the texts alone, so that no file is parsed for it. */
   mayReach(name: string, word: RegExp, hops: number): boolean;
-  /** The same of a function in a file, or of any there. */
+  /** The same of a function in a file. */
   readonly mayReachFrom: MayReach;
   /** The files that may call the function: where it stands, and those that name it with its module, however they do. */
   filesCalling(callee: Pick<Summary, 'module' | 'name' | 'isPrivate'>): readonly FileSummary[];

@@ -131,13 +131,16 @@ function spotsByCallee(code: Code, file: FileSummary): ReadonlyMap<string, reado
 }
 
 /** Functions that a question looks through, from a call down: real answers are nearer. */
-const depth = 3;
+export const depth = 3;
 
 const isOneOf = (wanted: ReadonlySet<Doing>, library: LibraryFunction | undefined): boolean =>
   library !== undefined && wanted.has(library.does);
 
 /** The first call of a kind among those that run when a call does, in the same process: itself, or one that it leads to. */
-export type Search = (code: Code, at: Spot, hops?: number) => Spot | undefined;
+export interface Search {
+  (code: Code, at: Spot, hops?: number): Spot | undefined;
+  readonly word: RegExp;
+}
 
 /**
  * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each function that
@@ -145,7 +148,7 @@ export type Search = (code: Code, at: Spot, hops?: number) => Spot | undefined;
  */
 export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean): Search {
   const inFunctions = onceInCode<string, Spot | undefined>();
-  const search: Search = (code, at, hops = depth) => {
+  const search = (code: Code, at: Spot, hops = depth): Spot | undefined => {
     const call = stepAt(at);
     if (is(code, call)) return at;
     if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
@@ -166,7 +169,7 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean)
     }
     return undefined;
   };
-  return search;
+  return Object.assign(search, { word });
 }
 
 /** The names of the functions that a call may run: its own, or the callback of the server that is called. */

@@ -5,8 +5,8 @@
 
 import type { SourceFile, Sources } from './sources';
 
-/** Whether the word stands in a function of the file, or in one at most `hops` calls away. Without a name: in any of them. */
-export type MayReach = (source: SourceFile, name: string | undefined, word: RegExp, hops: number) => boolean;
+/** Whether the word stands in a function of the file, or in one at most `hops` calls away. */
+export type MayReach = (source: SourceFile, name: string, word: RegExp, hops: number) => boolean;
 
 /** The clauses of all functions of one name in a file. */
 interface Piece {
@@ -45,6 +45,8 @@ function outlineOf(source: SourceFile): Outline {
   outlines.set(source, outline);
   return outline;
 }
+
+export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
 
 function callsIn(text: string): readonly string[] {
   const named = [...text.matchAll(byName)].map(([, module, name]) => `${module}.${name}`);
@@ -102,6 +104,5 @@ export function outlined(sources: Sources): MayReach {
     return answer;
   }
 
-  return (source, name, word, hops) =>
-    (name === undefined ? [...outlineOf(source).pieces.values()] : piecesOf(source, name)).some((piece) => reaches(piece, word, hops));
+  return (source, name, word, hops) => piecesOf(source, name).some((piece) => reaches(piece, word, hops));
 }

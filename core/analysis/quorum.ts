@@ -400,7 +400,8 @@ export const quorumParts: readonly string[] = (
 ).split(' ');
 
 /** Half of something, as every quorum is written: triggers. */
-export const halfPattern = /(?:\b|_)div\b|\bbsr\b|\/\s*2\b|>>>|0\.5\b|\b(?:2|100)\s*\*|\*\s*(?:2|100)\b/;
+export const halfPattern =
+  /(?<![</])(?:\b|_)div\b|\bbsr\b|\/\s*2\b(?<![&`-][\w.?!]{1,80}\/2)|>>>|(?<![-\w])0\.5\b|\b(?:2|100)\s*\*|\*\s*(?:2|100)\b/;
 
 /** Whether every reading of it needs that much. */
 export function needsOnly(half: HalfBased, need: Need): boolean {

@@ -1,5 +1,10 @@
 /** From the triggers of all rules: which rules can speak about a text, before it is parsed. */
-import type { Rule } from './rule';
+
+import { depth } from '../analysis/linking';
+import { functionsIn } from '../analysis/outline';
+import type { SourceFile } from '../analysis/sources';
+import type { ProjectFacts } from '../project/project';
+import type { Rule, Unparsed } from './rule';
 
 /** The rules that can speak about a text; none: it need not be parsed. A rule that is left out has nothing to say about it. */
 export type Prefilter = (text: string) => readonly Rule[];
@@ -39,6 +44,17 @@ export function createManifestPrefilter(rules: readonly Rule[]): Prefilter {
   return (text) => prefilter(text).flatMap(({ id }) => speaking.get(id) ?? []);
 }
 
+/** Those of the rules that can still speak about a file, now that its project is known. */
+export function speakingIn(project: ProjectFacts | undefined, source: SourceFile, rules: readonly Rule[]): readonly Rule[] {
+  if (!project) return rules;
+  const file: Unparsed = {
+    text: source.text,
+    reaches: (words, { from = functionsIn(source), hops = depth } = {}) =>
+      from.some((name) => words.every((word) => project.code.mayReachFrom(source, name, word, hops))),
+  };
+  return rules.filter(({ triggers }) => triggers.when?.(file, project) ?? true);
+}
+
 function needOf(rule: Rule): Need {
   const { calls = [], words = [], parts = [], pattern } = rule.triggers;
   return {
@@ -54,10 +70,7 @@ function needOf(rule: Rule): Need {
  * need no module.
  */
 function wordsOfCall(mfa: string): readonly string[] {
-  const segments = mfa
-    .replace(/^:/, '')
-    .replace(/\/\d+$/, '')
-    .split('.');
+  const segments = mfa.replace(/\/\d+$/, '').split('.');
   if (segments[0] === 'Kernel' && segments.length === 2 && segments[1] !== '*') segments.shift();
   return segments.filter((segment) => segment !== '*');
 }
@@ -75,12 +88,14 @@ function wordFinder(words: ReadonlySet<string>): (text: string) => ReadonlySet<s
       if (at - 1 === start || at - 1 - start > longest) continue;
       const word = text.slice(start, at - 1);
       if (words.has(word)) found.add(word);
+      if (text.charCodeAt(start - 1) === colon && words.has(`:${word}`)) found.add(`:${word}`);
       if ((next === exclamationMark || next === questionMark) && words.has(text.slice(start, at))) found.add(text.slice(start, at));
     }
     return found;
   };
 }
 
+const colon = 58;
 const exclamationMark = 33;
 const questionMark = 63;
 

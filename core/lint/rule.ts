@@ -51,6 +51,15 @@ export interface Triggers {
   readonly manifestWords?: readonly string[];
   /** What must match besides, where the words alone are too common; without the `g` flag. */
   readonly pattern?: RegExp;
+  /** What must hold besides in a project. */
+  when?(file: Unparsed, project: ProjectFacts): boolean;
+}
+
+/** What is known of a file before it is parsed. */
+export interface Unparsed {
+  readonly text: string;
+  /** Whether one of its functions, or of those in `from`, may get to each of the words through calls. */
+  reaches(words: readonly RegExp[], limits?: { readonly from?: readonly string[]; readonly hops?: number }): boolean;
 }
 
 /** What a rule may know beside the file. */

@@ -1,7 +1,7 @@
 /** A text at its place → findings. */
 import type { FileFacts } from '../elixir/facts';
 import { type LintOptions, type LintResult, lint, lintManifest, lintProject, type ProjectResult } from '../lint/linter';
-import { createManifestPrefilter, createPrefilter } from '../lint/prefilter';
+import { createManifestPrefilter, createPrefilter, speakingIn } from '../lint/prefilter';
 import type { Rule } from '../lint/rule';
 import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
@@ -62,8 +62,9 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   return {
     candidates,
     isBroken: (settings, text) => factsOf(settings, text).broken,
-    lint(settings, text, project, speaking = candidates(settings, text)) {
-      const { subject, rpcWrappers, levelOf, isConfigured, strict } = settings;
+    lint(settings, text, project, triggered = candidates(settings, text)) {
+      const { root, path, subject, rpcWrappers, levelOf, isConfigured, strict } = settings;
+      const speaking = subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered;
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };

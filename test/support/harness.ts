@@ -1,10 +1,12 @@
 /** Everything that must hold for a rule and its examples. A rule's author writes none of it. */
 
+import { noSources, type Sources } from '../../core/analysis/sources';
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
-import { createManifestPrefilter, createPrefilter } from '../../core/lint/prefilter';
+import { createManifestPrefilter, createPrefilter, speakingIn } from '../../core/lint/prefilter';
 import type { Example, Rule } from '../../core/lint/rule';
+import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
 import {
@@ -19,7 +21,6 @@ import {
   type TextEdit,
 } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
-import { parsedProject } from './project';
 
 /** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
 export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract): readonly string[] {
@@ -75,7 +76,7 @@ function linter(example: Example, rules: readonly Rule[], subject: Rule, extract
   const manifestPrefilter = createManifestPrefilter(rules);
   const levelOf = (rule: Rule) => (rule.strict && rule !== subject ? 'off' : rule.severity);
   const texts = new Map(Object.entries(example.project ?? {}).map(([name, text]) => [name, dedent(text)]));
-  const others = [...texts].flatMap(([name, text]) => (/\.exs?$/.test(name) ? [extract(name, text)] : []));
+  const others = noSources(extract).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
   const ownOf = (result: LintResult) => result.findings.filter((finding) => finding.rule === subject);
   if (!isElixir(example)) {
     return (text) => {
@@ -86,11 +87,13 @@ function linter(example: Example, rules: readonly Rule[], subject: Rule, extract
     };
   }
   return (text) => {
-    const file = extract(path, text);
-    const project = example.project && projectOf(new Map(texts).set(path, text), [...others, file]);
+    const sources = others.with(new Map([[path, text]]));
+    const source = sources.of(path, text);
+    const file = source.facts();
+    const project = example.project && projectOf(new Map(texts).set(path, text), sources);
     const result = lint(file, {
       rules,
-      candidates: prefilter(text),
+      candidates: speakingIn(project, source, prefilter(text)),
       context: { rpcWrappers: [], ...(project && { project }) },
       levelOf,
       strict: true,
@@ -99,8 +102,8 @@ function linter(example: Example, rules: readonly Rule[], subject: Rule, extract
   };
 }
 
-function projectOf(texts: ReadonlyMap<string, string>, facts: readonly FileFacts[]): ProjectFacts {
-  return parsedProject({ texts: new Map([...texts].filter(([path]) => isProjectFile(path))), facts });
+function projectOf(texts: ReadonlyMap<string, string>, sources: Sources): ProjectFacts {
+  return buildProject({ root: '', texts: new Map([...texts].filter(([path]) => isProjectFile(path))), sources });
 }
 
 function* defectsOfWords(rule: Rule): Iterable<string> {

@@ -119,7 +119,7 @@ export default {
   ],
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
-    pattern: /merge|resolve/,
+    pattern: /\bdefp? \w*(?:merge|resolve)|Map\.merge\([^\0]{0,200}(?:\bfn\b|&)/,
   },
 
   *check(file) {

@@ -126,7 +126,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall },
+  triggers: { calls: clockReads.wall, pattern: /diff\b|\S -\s|\)-/ },
 
   *check(file, context) {
     const reported = new Set<number>();

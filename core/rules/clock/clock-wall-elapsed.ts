@@ -192,7 +192,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall },
+  triggers: { calls: clockReads.wall, pattern: /diff\b|\S -\s|\)-|\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/ },
 
   *check(file, context) {
     const jumps = (context.project?.otp?.major ?? 0) >= 26;

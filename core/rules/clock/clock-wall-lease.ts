@@ -104,7 +104,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall },
+  triggers: { calls: clockReads.wall, pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|ship)?(?![a-z])/ },
 
   *check(file) {
     for (const { expr, left, right } of [

@@ -89,7 +89,11 @@ export default {
     },
     { title: 'Somebody else set it', good: `if token.expires_at > System.system_time(:second), do: :valid` },
   ],
-  triggers: { calls: clockReads.wall },
+  triggers: {
+    calls: clockReads.wall,
+    pattern:
+      /\.(?:compare|after\?|before\?)|(?:system|os)_time|to_unix|:(?:os|erlang|calendar)\.|now(?:\(\))? *[<>]|[<>]=? *(?:\w+\.)?\w*now/,
+  },
 
   *check(file) {
     for (const { expr, left, right } of comparisonsIn(file)) {

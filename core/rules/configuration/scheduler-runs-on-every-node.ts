@@ -144,7 +144,7 @@ export default {
       good: 'config :shop, Shop.Scheduler, global: true',
     },
   ],
-  triggers: { words: ['global', 'Supervisor', 'Application'] },
+  triggers: { words: ['global', 'Supervisor', 'Application'], when: (_, { dependencies }) => dependencies.has('quantum') },
 
   *check(file, { project }) {
     const schedulers = project && schedulersOf(project);

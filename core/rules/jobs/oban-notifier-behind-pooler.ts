@@ -81,7 +81,7 @@ export default {
         config :shop, Oban, repo: Shop.DirectRepo, queues: [default: 10]`,
     },
   ],
-  triggers: { words: ['repo'] },
+  triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
   *check(file, { project }) {
     if (!project?.dependencies.has('oban')) return;

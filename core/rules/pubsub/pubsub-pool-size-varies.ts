@@ -85,7 +85,7 @@ export default {
       good: 'children = [{Shop.Workers, pool_size: System.schedulers_online()}]',
     },
   ],
-  triggers: { words: ['PubSub'] },
+  triggers: { words: ['PubSub'], pattern: /pool_size/ },
 
   *check(file, { project }) {
     for (const options of optionsIn(file)) {

@@ -13,6 +13,8 @@ const unsubscribes = searchFor(/unsubscribe/, (_, { calls }) => /\.unsubscribe/.
 const readsRows: ReadonlySet<Doing> = new Set(['reads rows']);
 const makesRows: ReadonlySet<Doing> = new Set(['inserts rows']);
 
+const repeated = ['handle_params', 'handle_event', 'handle_async', 'handle_info', 'update'];
+
 export default {
   id: 'pubsub-subscribed-again',
   summary: 'A page subscribes to the same topic again and again, and gets each message as often.',
@@ -161,7 +163,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['handle_params', 'handle_event', 'handle_async', 'handle_info', 'update'] },
+  triggers: { words: repeated, when: ({ reaches }) => reaches([subscribes.word], { from: repeated }) },
 
   *check(file, { project }) {
     if (!project) return;

@@ -152,7 +152,7 @@ export default {
   triggers: {
     parts: ['leader', 'master', 'primary', 'coordinator', 'elect'],
     // Primary keys and selects are in every second file.
-    pattern: /leader|master|coordinator|(?:^|[^s])elect|primary(?![_ ]key)/i,
+    pattern: /(?<![a-z-])(?:leader(?:ship)?|master|coordinator|primary(?![_ ]key))(?![a-z-])|Leader|Master|Coordinator|Elect(?:or|ion)/,
   },
 
   *check(file) {

@@ -4,7 +4,7 @@ import { findIn, placeOf } from '../../analysis/linking';
 import { ancestorsOf } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isCall, isRepo, statementsIn, transactionOf, writes } from './shared/commits';
+import { isCall, isRepo, statementsIn, transactionOf, transactionText, writes } from './shared/commits';
 import { holdsRowLock } from './shared/repo';
 
 export default {
@@ -92,7 +92,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['Repo', 'Multi'] },
+  triggers: { words: ['Repo', 'Multi'], pattern: transactionText, when: ({ reaches }) => reaches([transactionText, requests.word]) },
 
   *check(file, { project }) {
     const code = codeAround(file, project);

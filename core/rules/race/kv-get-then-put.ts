@@ -17,7 +17,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 
 /** A write to something that is named like a store, or may be renamed by an alias. */
 const writesStore =
-  /(?:Store|Storage|Cache|Agent|Cachex|ConCache|persistent_term|CubDB|Registry|Redix)\.(?:put|update|cast|command|noreply|dirty)|\bas:\s|@\w+\.put/;
+  /(?:Store|Storage|Cache|Agent|Cachex|ConCache|persistent_term|CubDB|Registry|Redix)\.(?:put|update|cast|command|noreply|dirty)|\bas: [A-Z]|@\w+\.put/;
 
 export default {
   id: 'kv-get-then-put',

@@ -11,7 +11,7 @@ import { isUnique } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
 import { statementsIn, transactionOf } from './shared/commits';
 import { holdsRowLock } from './shared/repo';
-import { type ConditionalInsert, conditionalInserts } from './shared/repo-conditional-inserts';
+import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './shared/repo-conditional-inserts';
 import { primaryKeyOf, tableOf } from './shared/schemas';
 
 export default {
@@ -197,7 +197,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['Repo'] },
+  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([insertText, searchText], { hops: 1 }) },
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file, project)) {

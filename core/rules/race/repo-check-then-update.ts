@@ -10,7 +10,7 @@ import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isLocked, usesOptimisticLock } from './shared/repo';
 import { type Transition, transitionsIn } from './shared/row-transitions';
-import { additionBy, isWorth } from './shared/row-updates';
+import { additionBy, isWorth, updateText } from './shared/row-updates';
 
 export default {
   id: 'repo-check-then-update',
@@ -133,7 +133,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['Repo'] },
+  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([updateText], { hops: 2 }) },
 
   *check(file, { project }) {
     if (usesOptimisticLock(file, project)) return;

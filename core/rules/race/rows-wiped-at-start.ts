@@ -77,7 +77,10 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['init', 'handle_continue', 'start'] },
+  triggers: {
+    words: ['init', 'handle_continue', 'start'],
+    when: ({ reaches }) => reaches([wipes.word], { from: ['init', 'handle_continue', 'start'] }),
+  },
 
   *check(file, { project }) {
     // A database that is a file is the node's own.

@@ -1,7 +1,7 @@
 import { placeOf, stepAt } from '../../analysis/linking';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { type Early, isCall, tooEarly } from './shared/commits';
+import { type Early, isCall, mayBeEarly, tooEarly } from './shared/commits';
 
 const messages: Readonly<Record<Early['kind'], string>> = {
   'answered in transaction':
@@ -218,7 +218,7 @@ export default {
     { title: 'A listener reads the row', project: withListener('Shop.Repo.get(Card, id)'), bad: cards('\n      # ^^^^^^^^^^^^^^^^^^^') },
     { title: 'The listener needs nothing but the message', project: withListener('id'), good: cards() },
   ],
-  triggers: { words: ['Repo', 'Multi'] },
+  triggers: { words: ['Repo', 'Multi'], when: mayBeEarly },
 
   *check(file, { project }) {
     const seen = new Set<number>();

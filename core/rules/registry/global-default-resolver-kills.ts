@@ -102,7 +102,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['global'] },
+  triggers: { words: ['global'], pattern: /:global\s*[.,]/ },
 
   *check(file) {
     for (const { call, registry, resolver, process } of registrationsIn(file)) {

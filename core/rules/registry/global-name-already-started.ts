@@ -367,7 +367,10 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['global', 'Horde', 'syn', 'Swarm', 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name'] },
+  triggers: {
+    words: ['global', 'Horde', 'syn', 'Swarm', 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name'],
+    pattern: /\bstart(?:_link|_monitor|_child|\()|child_spec|Supervisor/,
+  },
 
   *check(file, context) {
     for (const start of namedStartsIn(file, context.project)) {

@@ -121,7 +121,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['connected', 'hidden', 'Random'] },
+  triggers: { words: ['connected', 'hidden', 'Random'], pattern: /\bNode\b|\bnodes\b|Quantum/ },
 
   *check(file) {
     const found = new Map<Call, Related>();

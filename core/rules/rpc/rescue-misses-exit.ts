@@ -179,7 +179,7 @@ export default {
         defp fetch(sku), do: GenServer.call(Shop.Prices, {:price, sku})`,
     },
   ],
-  triggers: { words: ['rescue'], pattern: /\.(?:call|get|await|stop)\b/ },
+  triggers: { words: ['rescue'], pattern: /(?:Gen|:gen_)\w{1,20}\.(?:call|stop)|Agent\.|Task\.await/ },
 
   *check(file) {
     for (const e of file.exprs) {

@@ -92,7 +92,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: hashes },
+  triggers: { calls: hashes, pattern: /\bNode\b|nodes\b/ },
 
   *check(file) {
     for (const call of callsTo(file, picks)) {

@@ -222,7 +222,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['connect_nodes', 'connect', 'connect_node'] },
+  triggers: { words: ['connect_nodes', 'connect', 'connect_node'], pattern: /\bNode\b|connect_node|Cluster/ },
 
   *check(file, { project }) {
     for (const module of file.modules) {

@@ -100,7 +100,7 @@ export default {
     { title: 'An answer for the empty list', good: 'Enum.max(Node.list(), fn -> node() end)' },
     { title: 'Any number of them', good: 'Enum.take_random(Node.list(), 3)' },
   ],
-  triggers: { calls: choosing },
+  triggers: { calls: choosing, pattern: /\bNode\b|nodes\b/ },
 
   *check(file) {
     for (const call of callsTo(file, choosing)) {

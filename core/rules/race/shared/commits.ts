@@ -8,6 +8,7 @@ import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis
 import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, children, type Expr } from '../../../elixir/ir';
 import { modulesThat, wordsFor } from '../../../libraries/functions';
+import type { Unparsed } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `Shop.Repo.transaction`, `repo.update`. */
@@ -83,6 +84,14 @@ function searchesIn(file: FileFacts, project: ProjectFacts | undefined): Searche
     changes: find(changes),
     within: (repo) => ({ writes: find(heldBy(repo).writes), changes: find(heldBy(repo).changes) }),
   };
+}
+
+/** Stands in every file that has a transaction. */
+export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
+
+export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts): boolean {
+  if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, tells.word]))) return true;
+  return cacheWords.some(code.mentions) && reaches([clears.word]);
 }
 
 /** Caches that are cleared, and others that are told to look, while the database still shows the old row. */

@@ -26,6 +26,9 @@ interface Search {
   readonly absent: 'nil' | 'false';
 }
 
+export const searchText = /epo\.(?:get|get_by|one|exists)\b(?!!)/;
+export const insertText = /epo\.insert\b/;
+
 /** What holds an answer that is tested, at once or by its name. */
 const testing: ReadonlySet<Expr['kind'] | undefined> = new Set(['case', 'match', 'arrow', 'binary', 'if', 'unary', 'call']);
 
@@ -56,7 +59,7 @@ function searchOf({ file, call }: CallIn, project: ProjectFacts | undefined, hop
     const columns = call.name === 'get' ? ['id'] : call.name === 'get_by' ? columnsOf(file, by) : undefined;
     return { schema, columns, absent };
   }
-  const callee = hops > 0 ? calleeOf({ file, call }, project) : undefined;
+  const callee = hops > 0 ? calleeOf({ file, call }, project, searchText) : undefined;
   const [only, ...others] = callee?.def.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
   return callee && only?.kind === 'call' && others.length === 0
     ? searchOf({ file: callee.file, call: only }, project, hops - 1)
@@ -69,7 +72,7 @@ function insertOf({ file, call }: CallIn, project: ProjectFacts | undefined, hop
     return /^insert!?$/.test(call.name) && !keywordPair(call.args[1], 'on_conflict') && call.args[1]?.kind !== 'variable'
       ? { file, call }
       : undefined;
-  const callee = hops > 0 ? calleeOf({ file, call }, project) : undefined;
+  const callee = hops > 0 ? calleeOf({ file, call }, project, insertText) : undefined;
   const [only, ...others] = callee?.def.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
   return callee && only?.kind === 'call' && others.length === 0
     ? insertOf({ file: callee.file, call: only }, project, hops - 1)
@@ -90,13 +93,16 @@ interface CallIn {
   readonly call: Call;
 }
 
-/** The function that a call runs, here or in another file of the project. */
+/** The function that a call runs, here or in another file of the project: that one is only read if the function may get to the word. */
 export function calleeOf(
   { file, call }: CallIn,
   project: ProjectFacts | undefined,
+  word?: RegExp,
+  hops = 0,
 ): { readonly file: FileFacts; readonly def: FunctionDef } | undefined {
   const own = calledFunction(file, call);
   if (own) return { file, def: own };
+  if (word && !project?.code.mayReach(`${call.module}.${call.name}`, word, hops)) return undefined;
   const home = project?.code.homeOf(call.module);
   const module = home?.modules.find(({ name }) => name === call.module);
   const def = module && findFunction(module, call.name, call.args.length);

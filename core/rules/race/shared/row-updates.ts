@@ -104,12 +104,15 @@ function sumOf(field: string, value: Placed, row?: Placed): Expr | undefined {
 
 const isSameRow = (a: Placed, b: Placed): boolean => a.scope.file === b.scope.file && sameValue(a.scope.file, a.e, b.e);
 
+export const updateText = /(?:epo|Multi)\.update\b/;
+
 /** Updates of single rows that a call does, itself or through functions of the project. */
 export function* updatesBy({ scope, e: call }: Placed, project: ProjectFacts | undefined, hops = 2): Generator<RowUpdate> {
   if (call.kind !== 'call') return;
   const changeset = isRepo(call) ? (/^update!?$/.test(call.name) ? call.args[0] : undefined) : isStep(call) ? call.args[2] : undefined;
   if (changeset) yield changesOf({ scope, e: changeset }, project);
-  const callee = hops > 0 && call.args.length > 0 && !isRepo(call) ? calleeOf({ file: scope.file, call }, project) : undefined;
+  const callee =
+    hops > 0 && call.args.length > 0 && !isRepo(call) ? calleeOf({ file: scope.file, call }, project, updateText, hops - 1) : undefined;
   if (!callee || callee.def.clauses.length > 3) return;
   const inner = { file: callee.file, given: { by: scope, args: call.args } };
   for (const e of callsIn(callee.def, callee.file)) yield* updatesBy({ scope: inner, e }, project, hops - 1);
