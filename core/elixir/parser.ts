@@ -1,7 +1,9 @@
 /** Text → syntax tree: the one place that loads the grammar. */
+
 import { gunzipSync } from 'fflate/browser';
-import { Language, Parser, type Tree } from 'web-tree-sitter';
+import { Edit, Language, Parser, type Point, type Tree } from 'web-tree-sitter';
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
+import { changeBetween } from '../text/positions';
 import type { SyntaxTree } from './node';
 import { createReader, type Walker } from './read';
 import elixir from './tree-sitter-elixir/grammar.wasm';
@@ -31,21 +33,47 @@ async function load(): Promise<ElixirParser> {
   // The library makes of the object that it is given the module, with all functions of it.
   const readTree = createReader(module as unknown as Walker, language);
 
-  function parse(text: string): Tree {
-    const tree = parser.parse(text);
+  function parse(text: string, edited?: Tree): Tree {
+    const tree = parser.parse(text, edited);
     if (!tree) throw new Error('The parser has no language');
     return tree;
+  }
+
+  /** The last text that had no error: after a keystroke most of its tree still holds. */
+  let last: { readonly text: string; readonly tree: Tree } | undefined;
+
+  function parseEdited(text: string): Tree | undefined {
+    if (!last) return undefined;
+    const { start, oldEnd, newEnd } = changeBetween(last.text, text);
+    if (newEnd - start > text.length / 4) return undefined;
+    const old = last.tree.copy();
+    const points = {
+      startPosition: pointAt(text, start),
+      oldEndPosition: pointAt(last.text, oldEnd),
+      newEndPosition: pointAt(text, newEnd),
+    };
+    old.edit(new Edit({ startIndex: start, oldEndIndex: oldEnd, newEndIndex: newEnd, ...points }));
+    const tree = parse(text, old);
+    old.delete();
+    // How the parser gets over an error depends on the old tree, and findings must not.
+    if (!tree.rootNode.hasError) return tree;
+    tree.delete();
+    return undefined;
   }
 
   return {
     parse,
     read(text) {
-      const tree = parse(text);
-      try {
-        return readTree(tree);
-      } finally {
-        tree.delete();
-      }
+      const tree = parseEdited(text) ?? parse(text);
+      const syntax = readTree(tree);
+      (syntax.broken ? tree : last?.tree)?.delete();
+      if (!syntax.broken) last = { text, tree };
+      return syntax;
     },
   };
+}
+
+function pointAt(text: string, offset: number): Point {
+  const lines = text.slice(0, offset).split('\n');
+  return { row: lines.length - 1, column: lines.at(-1)?.length ?? 0 };
 }

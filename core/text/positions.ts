@@ -110,3 +110,14 @@ export interface Place {
   readonly path: string;
   readonly range: Range;
 }
+
+/** The one stretch outside of which two texts are the same. */
+export function changeBetween(before: string, after: string): { readonly start: number; readonly oldEnd: number; readonly newEnd: number } {
+  let [start, oldEnd, newEnd] = [0, before.length, after.length];
+  while (start < oldEnd && before.charCodeAt(start) === after.charCodeAt(start)) start++;
+  while (start < oldEnd && start < newEnd && before.charCodeAt(oldEnd - 1) === after.charCodeAt(newEnd - 1)) {
+    oldEnd--;
+    newEnd--;
+  }
+  return { start, oldEnd, newEnd };
+}

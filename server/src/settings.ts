@@ -23,7 +23,7 @@ const defaults: Settings = {
   profile: 'default',
   rules: new Map(),
   workspaceDiagnostics: 'off',
-  maxFiles: 5000,
+  maxFiles: 20_000,
 };
 
 const levels: ReadonlySet<unknown> = new Set<Level>(['error', 'warning', 'info', 'hint', 'off']);
