@@ -20,18 +20,13 @@ export function raBefore(context: ProjectContext, version: string): boolean {
 
 /** Modules that are `:ra` machines: by behaviour, or named as one where a server is started in this file or the project. */
 export function machinesIn(file: FileFacts, context: ProjectContext): readonly ModuleDef[] {
-  const named = new Set([file, ...(context.project?.code.factsWith([':module']) ?? [])].flatMap((f) => [...startedMachines(f)]));
-  return file.modules.filter(
-    (m) => (m.behaviours.includes(':ra_machine') || named.has(m.name)) && findFunction(m, 'apply', 3) !== undefined,
-  );
+  const isStarted = (name: string): boolean =>
+    [...startedMachines(file), ...(context.project?.code.gather([':module,', /:ra\b/], startedMachines) ?? [])].includes(name);
+  return file.modules.filter((m) => findFunction(m, 'apply', 3) && (m.behaviours.includes(':ra_machine') || isStarted(m.name)));
 }
 
-const started = new WeakMap<FileFacts, ReadonlySet<string>>();
-
 /** Modules of `{:module, Machine, config}` in calls that start `:ra` servers. */
-function startedMachines(file: FileFacts): ReadonlySet<string> {
-  const before = started.get(file);
-  if (before) return before;
+function startedMachines(file: FileFacts): readonly string[] {
   const names = new Set<string>();
   for (const call of callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server'])) {
     for (const arg of call.args) {
@@ -39,8 +34,7 @@ function startedMachines(file: FileFacts): ReadonlySet<string> {
       if (tag?.kind === 'atom' && tag.value === 'module' && module?.kind === 'alias') names.add(module.name);
     }
   }
-  started.set(file, names);
-  return names;
+  return [...names];
 }
 
 /** Everything that runs on each replica when a command is applied: calls in the clauses of `apply/3` and in the functions of the module that they call. */

@@ -112,7 +112,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['ra_machine', 'start_cluster', 'start_server', 'start_or_restart_cluster'] },
+  triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
