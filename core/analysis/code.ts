@@ -1,8 +1,10 @@
-/** All code of a project, summarised file by file where somebody asks for it. */
+/** All code of a project, lastGoodSummary file by file where somebody asks for it. */
 
 import { type FileFacts, groupBy } from '../elixir/facts';
 import type { Place } from '../text/positions';
-import { type MayReach, outlined } from './outline';
+import { lastGoodSummary } from './last-good';
+import { hasMacro, type Macros } from './macros';
+import { defines, type MayReach, outlined } from './outline';
 import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from './sources';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 
@@ -15,6 +17,8 @@ export interface Code {
   functionsOf(module: string): readonly Summary[];
   /** The functions of that name: one, or several with different arities. */
   functionsNamed(name: string): readonly Summary[];
+  /** The full names of the functions of the project that a name may stand for in a module, through `import` or `use`. */
+  meaningsOf(name: string, within: string): readonly string[];
   /** Whether `Module.function` may get to a word within so many calls: told by the texts alone, so that no file is parsed for it. */
   mayReach(name: string, word: RegExp, hops: number): boolean;
   /** The same of a function in a file. */
@@ -47,11 +51,12 @@ export interface Code {
 interface Module {
   readonly module: ModuleSummary;
   readonly functions: readonly Summary[];
+  /** What macros of the project define in it. */
+  readonly expansions: readonly FileSummary[];
   readonly byName: ReadonlyMap<string, readonly Summary[]>;
 }
 
 export function codeOf(sources: Sources): Code {
-  const summarised = (source: SourceFile): FileSummary => source.derived(summarise);
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
   const holding = ([first, ...others]: Words): readonly SourceFile[] =>
     sources
@@ -61,16 +66,36 @@ export function codeOf(sources: Sources): Code {
 
   const reaches = outlined(sources);
 
+  /** The files in which a call of the function may stand, however it is written. `?` is any module. */
+  function calling(module: string, name: string): readonly SourceFile[] {
+    const [last, called] = [escaped(lastPart(module)), String.raw`${escaped(name)}(?![\w?!])`];
+    const directly = new RegExp(String.raw`${last}(?:\.|,\s*:)${called}`);
+    const renamed = new RegExp(String.raw`${last},\s*as:|(?:import|to:|@\w+) [\w.]*${last}(?![\w.])`);
+    const macros = sources.where('macros', ({ text }) => hasMacro(text)).filter(({ text }) => text.includes(lastPart(module)));
+    const isEverywhere = module === '?' || macros.some(({ text }) => renamed.test(text) || text.includes('import unquote'));
+    const own = homesOf(module);
+    const word = new RegExp(String.raw`\b${called}`);
+    return holding([isEverywhere ? name : lastPart(module), word]).filter((source) => {
+      if (isEverywhere || own.includes(source)) return true;
+      const isNamed = macros.length > 0 || partsOf(module).every((part) => has(source, part));
+      return isNamed && (has(source, directly) || has(source, renamed));
+    });
+  }
+  const callingFacts = (name: string): readonly FileFacts[] =>
+    calling(name.slice(0, name.lastIndexOf('.')), lastPart(name)).map((source) => source.facts());
+
   const modules = new Map<string, Module | undefined>();
   const find = (name: string): Module | undefined => {
     if (modules.has(name)) return modules.get(name);
     let found: Module | undefined;
     for (const home of homesOf(name)) {
-      const file = summarised(home);
+      const file = lastGoodSummary(home);
       const module = file.modules.find((each) => each.name === name);
       if (!module) continue;
-      const functions = file.functions.filter((each) => each.module === name);
-      found = { module, functions, byName: groupBy(functions, (each) => each.name) };
+      const own = file.functions.filter((each) => each.module === name);
+      const expansions = expansionsOf(module, own, sources.macros);
+      const functions = [...own, ...expansions.flatMap((expansion) => expansion.functions)];
+      found = { module, functions, expansions, byName: groupBy(functions, (each) => each.name) };
       break;
     }
     modules.set(name, found);
@@ -86,18 +111,15 @@ export function codeOf(sources: Sources): Code {
     },
     mayReach: (name, word, hops) => homesOf(name.slice(0, name.lastIndexOf('.'))).some((home) => reaches(home, lastPart(name), word, hops)),
     mayReachFrom: reaches,
-    filesCalling({ module, name, isPrivate }) {
-      const last = lastPart(module);
-      const ways = [`${last}.${name}`, `${last}, as:`, `import ${last}`, `import ${module}`, `to: ${last}`, `to: ${module}`];
-      const own = new Set(homesOf(module));
-      if (isPrivate) return [...own].map(summarised);
-      const isCalling = (source: SourceFile): boolean => {
-        if (own.has(source)) return true;
-        const { text } = source;
-        return text.includes(name) && (ways.some((way) => text.includes(way)) || text.includes(`:${name}`));
-      };
-      return holding([last]).filter(isCalling).map(summarised);
+    meaningsOf(name, within) {
+      const { byName, module } = find(within) ?? {};
+      const homes = byName?.has(name) ? [within] : module?.imports.filter((each) => homesOf(each).some((home) => defines(home, name)));
+      return homes?.map((home) => `${home}.${name}`) ?? [];
     },
+    filesCalling: ({ module, name, isPrivate }) => [
+      ...(isPrivate ? homesOf(module) : calling(module, name)).map(lastGoodSummary),
+      ...(find(module)?.expansions ?? []),
+    ],
     isNamedElsewhere(module) {
       const last = lastPart(module);
       const own = new Set(homesOf(module));
@@ -108,8 +130,7 @@ export function codeOf(sources: Sources): Code {
     isNamedAsValue(module, name) {
       const last = lastPart(module);
       const own = new Set(homesOf(module));
-      const escaped = name.replace(/[?!]$/, '\\$&');
-      const asValue = new RegExp(String.raw`(?::|&(?:[\w.]+\.)?|(?:\b[a-z_]\w*|[)\]])\.)${escaped}(?![\w?!])`);
+      const asValue = new RegExp(String.raw`(?::|&(?:[\w.]+\.)?|(?:\b[a-z_]\w*|[)\]])\.)${escaped(name)}(?![\w?!])`);
       const inQuote = /\bquote\b/;
       return holding([name]).some(
         (source) =>
@@ -118,7 +139,7 @@ export function codeOf(sources: Sources): Code {
       );
     },
     mentions: (word) => holding([word]).length > 0,
-    filesWith: (words) => holding(words).map(summarised),
+    filesWith: (words) => holding(words).map(lastGoodSummary),
     gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
     factsWith,
     factsAt: (path) => sources.at(path)?.facts(),
@@ -127,24 +148,29 @@ export function codeOf(sources: Sources): Code {
       return homes.find((home) => home.facts().modules.some(({ name }) => name === module))?.facts();
     },
     callsTo: (name) =>
-      factsWith(partsOf(name)).flatMap(({ path, calls }) => (calls.get(name) ?? []).map(({ callee }) => ({ path, range: callee }))),
-    mayCall: (name) => factsWith(partsOf(name)).some(({ calls, broken }) => broken || calls.has(name)),
+      callingFacts(name).flatMap(({ path, calls }) => (calls.get(name) ?? []).map(({ callee }) => ({ path, range: callee }))),
+    mayCall: (name) => callingFacts(name).some(({ calls, broken }) => broken || calls.has(name)),
     names: (word) => holding(partsOf(word)).some((source) => source.derived(namesIn).has(word)),
   };
 }
+
+/** Without the functions that the module overrides. */
+function expansionsOf({ name, inherited }: ModuleSummary, own: readonly Summary[], macros: Macros): readonly FileSummary[] {
+  const uses = new Map(inherited.map((use) => [`${use.module} ${use.which}`, use]));
+  const isKept = (by: Summary): boolean => by.module === name && !own.some((other) => other.name === by.name && other.arity === by.arity);
+  return [...uses.values()]
+    .flatMap(({ module, which }) => macros.expansionOf(module, which, name, summarise) ?? [])
+    .map((file) => ({ ...file, functions: file.functions.filter(isKept) }));
+}
+
+const escaped = (name: string): string => name.replace(/\W/g, '\\$&');
 
 const runs = ({ role }: SourceFile): boolean => role !== 'test';
 
 const has = ({ text }: SourceFile, word: Words[0]): boolean => (typeof word === 'string' ? text.includes(word) : word.test(text));
 
 /** However a name is written, through aliases or imports, its parts stand in the file. */
-const partsOf = (name: string): Words => [
-  lastPart(name),
-  ...name
-    .split('.')
-    .slice(0, -1)
-    .filter((part) => part !== '?'),
-];
+const partsOf = (name: string): Words => [lastPart(name), ...name.split('.').slice(0, -1)];
 
 /**
  * Atoms, keys and modules that the file mentions; atoms of Erlang modules without their colon. In quoted code, which has no facts,

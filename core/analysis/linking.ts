@@ -106,7 +106,7 @@ export function callersOfFunction(code: Code, callee: Summary): readonly Spot[] 
 
 function findCallers(code: Code, callee: Summary): readonly Spot[] {
   const all = isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee);
-  const files = all.filter((file) => !callee.isPrivate || file.path === callee.path);
+  const files = all.filter((file) => !callee.isPrivate || file.modules.some(({ name }) => name === callee.module));
   return files
     .flatMap((file) => spots(code, file, () => spotsByCallee(code, file)).get(`${callee.module}.${callee.name}`) ?? [])
     .filter((spot) => isServer(callee) || takes(callee, stepAt(spot).arity));
@@ -174,6 +174,7 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean)
 
 /** The names of the functions that a call may run: its own, or the callback of the server that is called. */
 function targetsOf(code: Code, call: Asked): readonly string[] {
+  if (!call.calls.includes('.')) return call.within === undefined ? [] : code.meaningsOf(call.calls, call.within);
   const callback = libraryOf(code, call)?.callback;
   return callback ? (call.args ?? []).flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [call.calls];
 }

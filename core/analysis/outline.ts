@@ -3,6 +3,7 @@
  * and their files need not be parsed.
  */
 
+import { hasMacro } from './macros';
 import type { SourceFile, Sources } from './sources';
 
 /** Whether the word stands in a function of the file, or in one at most `hops` calls away. */
@@ -21,6 +22,8 @@ interface Outline {
   /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
   readonly shared: string;
   readonly isMacro: boolean;
+  /** The names that it gives with `as:`. */
+  readonly renamed: readonly string[];
 }
 
 const definition = /\bdef(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
@@ -41,12 +44,15 @@ function outlineOf(source: SourceFile): Outline {
     piece.texts.push(source.text.slice(index, starts[at + 1]?.index));
     pieces.set(name, piece);
   }
-  const outline = { pieces, shared: source.text.match(sharing)?.join('\n') ?? '', isMacro: source.text.includes('__using__') };
+  const shared = source.text.match(sharing)?.join('\n') ?? '';
+  const outline = { pieces, shared, renamed: shared.match(/(?<=as: )\w+/g) ?? [], isMacro: hasMacro(source.text) };
   outlines.set(source, outline);
   return outline;
 }
 
 export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
+
+export const defines = (source: SourceFile, name: string): boolean => outlineOf(source).pieces.has(name);
 
 function callsIn(text: string): readonly string[] {
   const named = [...text.matchAll(byName)].map(([, module, name]) => `${module}.${name}`);
@@ -83,7 +89,8 @@ export function outlined(sources: Sources): MayReach {
       piece.calls.flatMap((written) => {
         const dot = written.indexOf('.');
         const [module, name] = [written.slice(0, dot), written.slice(dot + 1)];
-        const isHere = dot < 0 || module === '__MODULE__' || outlineOf(piece.source).shared.includes(`as: ${module}`);
+        const isHere =
+          dot < 0 || module === '__MODULE__' || filesAround(piece.source).some((each) => outlineOf(each).renamed.includes(module));
         return (isHere ? [piece.source] : sources.homesEndingIn(module)).flatMap((home) => piecesOf(home, name));
       });
     callees.set(piece, known);

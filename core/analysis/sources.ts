@@ -3,6 +3,7 @@
 import type { Extract } from '../elixir/extract';
 import { type FileFacts, groupBy } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
+import { type Macros, macrosIn } from './macros';
 import { type Role, roleOf } from './role';
 
 export interface SourceFile {
@@ -10,6 +11,8 @@ export interface SourceFile {
   readonly path: string;
   readonly text: string;
   readonly role: Role;
+  /** The file before it was edited: the last text of it that parsed. */
+  readonly earlier: SourceFile | undefined;
   /** The same object for as long as somebody holds it. */
   facts(): FileFacts;
   /** What a function makes of the file, made once. It must be plain data: an expression would keep the IR in memory. */
@@ -20,6 +23,7 @@ export type Derive<Data> = (file: FileFacts) => Data;
 
 /** Lists are in the order of the paths. */
 export interface Sources {
+  readonly macros: Macros;
   at(path: string): SourceFile | undefined;
   /** The file with any text that could stand there. */
   of(path: string, text: string): SourceFile;
@@ -55,7 +59,7 @@ export function noSources(extract: Extract): Sources {
   const tested = new Map<string, { readonly at: number; readonly passed: readonly SourceFile[] }>();
   let clock = 0;
 
-  function stateOf(files: ReadonlyMap<string, SourceFile>, now: number, known?: Homes): Sources {
+  function stateOf(files: ReadonlyMap<string, SourceFile>, macros: Macros, now: number, known?: Homes): Sources {
     let homes = known;
     const ending = (last: string): readonly Defined[] => {
       homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
@@ -65,10 +69,11 @@ export function noSources(extract: Extract): Sources {
     /** A text that is not the file's is often asked about again at once. */
     let tried: SourceFile | undefined;
     return {
+      macros,
       at: (path) => files.get(path),
       of(path, text) {
         const same = [files.get(path), tried].find((source) => source?.path === path && source.text === text);
-        return same ?? (tried = open(path, text));
+        return same ?? (tried = open(path, text, macros));
       },
       where(key, test) {
         const before = tested.get(key);
@@ -82,23 +87,33 @@ export function noSources(extract: Extract): Sources {
       homesOf: (module) => filesOf(ending(lastPart(module)).filter(({ written }) => module === written || module.endsWith(`.${written}`))),
       homesEndingIn: (last) => filesOf(ending(last)),
       with(changes) {
+        const nextMacros = macros.with(changes);
+        const renewed = nextMacros === macros ? [] : [...files].map(([path, { text }]) => [path, text] as const);
         const next = new Map(files);
         let kept = homes;
         clock++;
-        for (const [path, text] of changes) {
+        for (const [path, text] of new Map([...renewed, ...changes])) {
+          const good = lastGoodOf(files.get(path));
           if (text === undefined) next.delete(path);
-          else next.set(path, open(path, text));
-          if (clock > 1 || tested.size > 0) changedAt.set(path, clock);
+          else next.set(path, open(path, text, nextMacros, good && open(path, good.text, nextMacros)));
+          if (tested.size > 0 || files.size > 0) changedAt.set(path, clock);
           if (kept && JSON.stringify(definedIn(files.get(path))) !== JSON.stringify(definedIn(next.get(path)))) kept = undefined;
         }
-        return stateOf(next, clock, kept);
+        return stateOf(next, nextMacros, clock, kept);
       },
     };
   }
-  return stateOf(new Map(), clock);
+  return stateOf(new Map(), macrosIn(new Map(), extract), clock);
 }
 
-function opener(extract: Extract): (path: string, text: string) => SourceFile {
+function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {
+  const wasEdited = source?.earlier && source.earlier.text !== source.text;
+  return wasEdited && source.derived(isBroken) ? source.earlier : source;
+}
+
+const isBroken = ({ broken }: FileFacts): boolean => broken;
+
+function opener(extract: Extract): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
   const recent = new Map<SourceFile, FileFacts>();
   let size = 0;
 
@@ -112,11 +127,11 @@ function opener(extract: Extract): (path: string, text: string) => SourceFile {
     recent.set(source, facts);
   }
 
-  return (path, text) => {
+  return (path, text, macros, earlier) => {
     let data: Map<Derive<unknown>, unknown> | undefined;
     let handedOut: Pick<WeakRef<FileFacts>, 'deref'> | undefined;
     const read = (): FileFacts => {
-      const facts = recent.get(source) ?? handedOut?.deref() ?? extract(path, text);
+      const facts = recent.get(source) ?? handedOut?.deref() ?? extract(path, text, macros);
       if (!origins.has(facts)) origins.set(facts, source);
       keep(source, facts);
       return facts;
@@ -124,6 +139,7 @@ function opener(extract: Extract): (path: string, text: string) => SourceFile {
     const source: SourceFile = {
       path,
       text,
+      earlier,
       role: roleOf(path),
       facts() {
         const facts = read();

@@ -15,11 +15,15 @@ export interface FileSummary {
   readonly path: string;
   readonly functions: readonly Summary[];
   readonly modules: readonly ModuleSummary[];
+  /** It does not parse in full, or is too complex: functions and calls may be missing. */
+  readonly broken: boolean;
 }
 
 export interface ModuleSummary {
   readonly name: string;
   readonly behaviours: readonly string[];
+  readonly imports: readonly string[];
+  readonly inherited: ModuleDef['inherited'];
   /** Its fields are rows of a database. */
   readonly schema: boolean;
   /** Any of its functions may be called by a module that it uses or whose behaviour it has. */
@@ -59,6 +63,8 @@ export interface Step {
   readonly args: readonly Term[];
   /** What runs it, outermost first: the functions that are given the code in which it stands, and `catch` for a `try` that takes exits. */
   readonly under: readonly string[];
+  /** The module in which it stands: that says what a name without a module means. */
+  readonly within?: string;
   /** Index of the clause in which it stands. */
   readonly clause: number;
 }
@@ -92,10 +98,13 @@ export function summarise(file: FileFacts): FileSummary {
   try {
     return apart(() => ({
       path: file.path,
-      modules: file.modules.map(({ name, schema, uses, behaviours }) => ({
+      broken: file.broken,
+      modules: file.modules.map(({ name, schema, uses, behaviours, imports, inherited }) => ({
         name,
         behaviours,
         schema,
+        imports,
+        inherited,
         hasUnknownCallbacks: [...uses.map(({ module }) => module), ...behaviours].some((module) => callbacks[module] === undefined),
         uses: uses.map(({ module, options }) => ({ module, options: optionsOf(file, options) })),
       })),
@@ -105,7 +114,7 @@ export function summarise(file: FileFacts): FileSummary {
       ],
     }));
   } catch (error) {
-    if (error instanceof OutOfSteps) return { path: file.path, modules: [], functions: [] };
+    if (error instanceof OutOfSteps) return { path: file.path, broken: true, modules: [], functions: [] };
     throw error;
   }
 }
@@ -118,7 +127,7 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
   const ranges: Range[] = [];
   for (const [clause, { clause: code }] of def.clauses.entries()) {
     const add = (step: Omit<Step, 'clause'>, range: Range): void => {
-      steps.push({ ...step, clause });
+      steps.push({ ...step, clause, within: module.name });
       ranges.push(range);
     };
     walk(file, code.body, [], add);

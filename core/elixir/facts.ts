@@ -3,6 +3,7 @@
 import type { Range } from '../text/positions';
 import type { Call, Capture, Clause, Expr } from './ir';
 import { processBehaviours } from './kernel';
+import type { Brought } from './scope';
 import { step } from './step-budget';
 
 /** `:rpc.call/4`, `GenServer.multi_call/3`; without the arity, any. */
@@ -55,6 +56,10 @@ export interface ModuleDef extends Part {
   readonly schema: boolean;
   /** `import`ed modules. */
   readonly imports: readonly string[];
+  /** The aliases that its own body makes. */
+  readonly aliases: Brought['aliases'];
+  /** The functions that macros of the project define in it. */
+  readonly inherited: Brought['functions'];
   /** Expressions in the module's body outside of functions: macro calls with blocks, attribute writes. */
   readonly body: readonly Expr[];
 }

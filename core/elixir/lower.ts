@@ -4,6 +4,7 @@
  *
  * Never throws on any input: what is broken, or nested too deeply, becomes `unknown`.
  */
+
 import type { FileFacts } from './facts';
 import type { Expr } from './ir';
 import { clauses, stabClause } from './lowering/blocks';
@@ -14,12 +15,12 @@ import { lowerScript } from './lowering/modules';
 import { dot, identifier } from './lowering/names';
 import { binaryOperator, unaryOperator } from './lowering/operators';
 import type { SyntaxNode, SyntaxTree } from './node';
-import { expandAlias, inner, type Scope } from './scope';
+import { type Expanding, expandAlias, inner, type Scope } from './scope';
 
 export type Lowered = Pick<FileFacts, 'modules' | 'script' | 'comments' | 'calls' | 'captures' | 'exprs' | 'owners' | 'broken'>;
 
-export function lower({ root, comments, broken }: SyntaxTree, text: string): Lowered {
-  const ir = new IrBuilder(text, lowerNode);
+export function lower({ root, comments, broken }: SyntaxTree, text: string, expanding: Expanding = {}): Lowered {
+  const ir = new IrBuilder(text, lowerNode, expanding);
   const script = lowerScript(ir, root);
   const { modules, calls, captures, exprs, owners } = ir;
   const written = comments.map((comment) => ({ range: rangeOf(comment), text: ir.source(comment) }));

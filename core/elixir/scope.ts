@@ -4,6 +4,8 @@ import { kernelFunctions } from './kernel';
 export interface Scope {
   /** Full name of the enclosing module. */
   readonly module: string | undefined;
+  /** In quoted code: the module of the macro. */
+  readonly quotedIn?: string | undefined;
   /** Short name → full name. Replaced, never changed, so that inner scopes leave outer ones alone. */
   aliases: ReadonlyMap<string, string>;
   imports: readonly Import[];
@@ -15,6 +17,23 @@ export interface Scope {
   readonly variables: Set<string>;
   /** Module attributes that hold a module. */
   readonly moduleAttributes: Map<string, string>;
+}
+
+/** What `use` of a module of the project adds to a module. */
+export interface Brought {
+  readonly aliases: readonly (readonly [short: string, full: string])[];
+  readonly imports: readonly string[];
+  readonly behaviours: readonly string[];
+  /** Each with the `use` that defines it. */
+  readonly functions: readonly { readonly name: string; readonly module: string; readonly which: string | undefined }[];
+}
+
+/** What a file is told of the macros of its project. */
+export interface Expanding {
+  broughtBy?(module: string, which: string | undefined): Brought | undefined;
+  /** The `quote`s that begin at these offsets are read as code of the module `user`. */
+  readonly quotes?: ReadonlySet<number>;
+  readonly user?: string;
 }
 
 interface Import {

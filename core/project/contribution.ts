@@ -41,7 +41,10 @@ function placedTopologies(file: FileFacts): readonly Topology[] {
 
 /** Calls that only make sense with other nodes: in each file the first one of each function. */
 export const signsInCode = (code: Code): ProjectFacts['signs'] =>
-  code.gather([/\bNode\b(?! \w)|:net_|monitor_node|multi_call|abcast|:e?rpc\b|:global\b|:mnesia/], signsIn);
+  code.gather(
+    [/\bNode(?:\.(?!self|list|alive)[a-z]|,)|import Node|:net_|monitor_node|multi_call|abcast|:e?rpc\b|:global[.,]|:mnesia/],
+    signsIn,
+  );
 
 /** How many nodes or voting members literals name. */
 export const sizesInCode = (code: Code): readonly Size[] => code.gather([/\bhosts:|start_cluster/], sizesIn);

@@ -2,8 +2,8 @@
 import type { Range } from '../../text/positions';
 import { callbacks, usedAs } from '../kernel';
 import type { SyntaxNode } from '../node';
-import { addAlias, addImport, type Scope } from '../scope';
-import type { IrBuilder } from './ir-builder';
+import { addAlias, addImport, type Brought, type Scope } from '../scope';
+import type { IrBuilder, OpenModule } from './ir-builder';
 import { moduleName } from './names';
 
 export function aliasDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scope, onlyWithAs = false): undefined {
@@ -56,5 +56,14 @@ export function useDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, 
     if (behaviour !== undefined) ir.module.behaviours.push(behaviour);
   }
   if (module === 'Ecto.Schema' || module.endsWith('.Schema')) ir.module.schema = true;
+  const brought = ir.expanding.broughtBy?.(module, lowered?.kind === 'atom' ? lowered.value : undefined);
+  if (brought) bring(brought, ir.module, scope);
   return undefined;
+}
+
+function bring({ aliases, imports, behaviours, functions }: Brought, into: OpenModule, scope: Scope): void {
+  scope.aliases = new Map([...scope.aliases, ...aliases]);
+  into.imports.push(...imports);
+  into.behaviours.push(...behaviours.filter((behaviour) => !into.behaviours.includes(behaviour)));
+  into.inherited = [...into.inherited, ...functions];
 }

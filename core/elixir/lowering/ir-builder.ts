@@ -4,7 +4,7 @@ import type { Range } from '../../text/positions';
 import type { FunctionClause, FunctionDef, ModuleDef } from '../facts';
 import type { Call, Capture, Expr } from '../ir';
 import type { NodeKind, SyntaxNode } from '../node';
-import type { Scope } from '../scope';
+import type { Expanding, Scope } from '../scope';
 
 /**
  * Deeper nesting than this is not code that a person wrote: real files reach 60. It also bounds the recursion here and in every walk of the IR,
@@ -48,9 +48,11 @@ export class IrBuilder {
   placeholders = 0;
   private depth = 0;
   readonly text: string;
+  readonly expanding: Expanding;
   private readonly lower: Lower;
 
-  constructor(text: string, lower: Lower) {
+  constructor(text: string, lower: Lower, expanding: Expanding) {
+    this.expanding = expanding;
     this.text = text;
     this.lower = lower;
   }

@@ -41,6 +41,14 @@ export function lowerScript(ir: IrBuilder, root: SyntaxNode): Expr {
   return ir.add({ kind: 'block', body, range, id: ir.exprs.length });
 }
 
+/** Quoted code has no facts, unless it is what a `use` brings. */
+export function quote(ir: IrBuilder, { node, range, doNode }: WrittenCall, scope: Scope): Expr {
+  const { quotes, user } = ir.expanding;
+  if (doNode && user !== undefined && quotes?.has(range.start))
+    inModule(ir, user, node, range, doNode.kids, { ...rootScope(), module: user, quotedIn: scope.module, aliases: scope.aliases });
+  return ir.add({ kind: 'quote', range, id: ir.exprs.length });
+}
+
 function inModule(
   ir: IrBuilder,
   name: string,
@@ -63,6 +71,8 @@ function inModule(
     functions: [],
     schema: false,
     imports: [],
+    aliases: [],
+    inherited: [],
     body: [],
   };
   ir.modules.push(own);
@@ -75,6 +85,7 @@ function inModule(
     if (expr) own.body.push(expr);
   }
   own.ids = { start, end: ir.exprs.length };
+  own.aliases = [...inside.aliases].filter(([short, full]) => scope.aliases.get(short) !== full);
   nameCallbacks(own);
   ir.module = module;
   ir.functions = functions;

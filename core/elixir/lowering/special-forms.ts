@@ -6,7 +6,7 @@ import { caseForm, forForm, ifForm, receiveForm, tryForm, withForm } from './bra
 import { aliasDirective, importDirective, useDirective } from './directives';
 import { definition, definitions } from './functions';
 import type { IrBuilder } from './ir-builder';
-import { defmodule, defstruct } from './modules';
+import { defmodule, defstruct, quote } from './modules';
 
 export function specialForm(ir: IrBuilder, name: string, call: WrittenCall, scope: Scope): Expr | undefined | typeof notSpecial {
   const { range, argsNode, doNode, piped } = call;
@@ -26,7 +26,11 @@ export function specialForm(ir: IrBuilder, name: string, call: WrittenCall, scop
     case 'defstruct':
       return argsNode && ir.module && !piped ? defstruct(ir, argsNode, scope, ir.module) : notSpecial;
     case 'quote':
-      return argsNode || doNode ? ir.add({ kind: 'quote', range, id: ir.exprs.length }) : notSpecial;
+      return argsNode || doNode ? quote(ir, call, scope) : notSpecial;
+    case 'unquote':
+      return scope.quotedIn !== undefined && ir.source(call.node) === 'unquote(__MODULE__)'
+        ? ir.add({ kind: 'alias', name: scope.quotedIn, range, id: ir.exprs.length })
+        : notSpecial;
     case 'case':
       return caseForm(ir, call, scope);
     case 'cond':

@@ -152,7 +152,8 @@ export default {
   triggers: {
     parts: ['leader', 'master', 'primary', 'coordinator', 'elect'],
     // Primary keys and selects are in every second file.
-    pattern: /(?<![a-z-])(?:leader(?:ship)?|master|coordinator|primary(?![_ ]key))(?![a-z-])|Leader|Master|Coordinator|Elect(?:or|ion)/,
+    pattern:
+      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?::|(?:become|promote|assume|announce|register|set)_\w{0,30})primary\b|primary(?:_node|\?)?:|Elect(?:or|ion)/,
   },
 
   *check(file) {

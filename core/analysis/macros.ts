@@ -1,0 +1,101 @@
+/** What `use` of one of the project's own modules brings. No macro is run: what its `quote` holds is read as it stands. */
+
+import type { Extract } from '../elixir/extract';
+import type { FileFacts, FunctionClause, ModuleDef } from '../elixir/facts';
+import type { Brought } from '../elixir/scope';
+
+export interface Macros {
+  /** `which` is the atom of `use AppWeb, :controller`. */
+  broughtBy(module: string, which: string | undefined): Brought | undefined;
+  /** What `derive`, which is always the same, makes of the quoted code: that has the name of its user and stands in the file of the macro. */
+  expansionOf<Data>(module: string, which: string | undefined, user: string, derive: (file: FileFacts) => Data): Data | undefined;
+  /**
+   * With other texts. It stays the same object if all that was asked of `broughtBy` keeps its answer: then no file has to be read again. A file that
+   * does not parse keeps its last text.
+   */
+  with(changes: ReadonlyMap<string, string | undefined>): Macros;
+}
+
+type Use = Parameters<Macros['broughtBy']>;
+
+export const hasMacro = (text: string): boolean => text.includes('defmacro __using__');
+
+/** `given` are the files that have such a macro, by path. */
+export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): Macros {
+  let texts = given;
+
+  /** `around`: the macros that use this one. One that uses itself does not compile. */
+  function expand(module: string, which: string | undefined, user: string, around: readonly string[]): FileFacts | undefined {
+    const within = [...around, `${module} ${which}`];
+    if (around.includes(`${module} ${which}`) || around.length >= deepest) return undefined;
+    for (const path of [...texts.keys()].sort()) {
+      const text = texts.get(path) ?? '';
+      if (!text.includes(`defmodule ${module} do`)) continue;
+      const quotes = quotesOf(extract(path, text), module, which);
+      const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtIn(expand(...use, user, within), use, user) });
+      return { ...file, modules: file.modules.filter(({ range }) => quotes.has(range.start)) };
+    }
+    return undefined;
+  }
+
+  const known = new Map<string, { readonly use: Use; readonly brought: Brought | undefined }>();
+  const expansions = new Map<string, unknown>();
+  const macros: Macros = {
+    broughtBy(...use) {
+      const key = use.join(' ');
+      if (!known.has(key)) known.set(key, { use, brought: broughtIn(expand(...use, anyUser, []), use, anyUser) });
+      return known.get(key)?.brought;
+    },
+    expansionOf(module, which, user, derive) {
+      const key = `${module} ${which} ${user}`;
+      const file = expansions.has(key) ? undefined : expand(module, which, user, []);
+      if (file) expansions.set(key, derive(file));
+      return expansions.get(key) as ReturnType<typeof derive> | undefined;
+    },
+    with(changes) {
+      const changed = [...changes].filter(([path, text = '']) => (texts.has(path) ? !extract(path, text).broken : hasMacro(text)));
+      if (changed.length === 0) return macros;
+      const next = new Map([...texts, ...changed.map(([path, text = '']) => [path, hasMacro(text) ? text : ''] as const)]);
+      const other = macrosIn(next, extract);
+      if ([...known.values()].some(({ use, brought }) => JSON.stringify(brought) !== JSON.stringify(other.broughtBy(...use)))) return other;
+      texts = next;
+      expansions.clear();
+      return macros;
+    },
+  };
+  return macros;
+}
+
+const anyUser = '__MODULE__';
+
+/** Macros that use one another are followed this far. */
+const deepest = 3;
+
+function broughtIn(file: FileFacts | undefined, [module, which]: Use, user: string): Brought | undefined {
+  if (!file) return undefined;
+  const all = <Item>(of: (quoted: ModuleDef) => readonly Item[]) => file.modules.flatMap(of);
+  return {
+    aliases: all(({ aliases }) => aliases).filter(([, full]) => !full.startsWith(user)),
+    imports: all(({ imports }) => imports),
+    behaviours: all(({ behaviours }) => behaviours),
+    functions: all(({ functions, inherited }) => [...functions.map(({ name }) => ({ name, module, which })), ...inherited]),
+  };
+}
+
+/** Where the `quote`s begin that certainly make the answer of the macro: of several in branches none is taken. */
+function quotesOf(file: FileFacts, name: string, which: string | undefined): ReadonlySet<number> {
+  const functions = file.modules.find((module) => module.name === name)?.functions ?? [];
+  const clausesOf = (wanted: string | undefined, arity: number) =>
+    functions.find((def) => def.name === wanted && def.arity === arity)?.clauses ?? [];
+  const fits = ({ clause: { patterns } }: FunctionClause): boolean => patterns[0]?.kind !== 'atom' || patterns[0].value === which;
+  const pending = new Set([...clausesOf('__using__', 1).filter(fits).slice(0, 1), ...clausesOf(which, 0)]);
+  const quotes = new Set<number>();
+  for (const { clause } of pending) {
+    const result = clause.body.kind === 'block' ? clause.body.body.at(-1) : clause.body;
+    if (result?.kind !== 'quote') continue;
+    quotes.add(result.range.start);
+    for (const [, helper] of file.text.slice(result.range.start, result.range.end).matchAll(/unquote\((\w+)\(\)\)/g))
+      for (const each of clausesOf(helper, 0)) pending.add(each);
+  }
+  return quotes;
+}

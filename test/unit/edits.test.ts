@@ -1,0 +1,182 @@
+/** What is kept between edits changes no finding, and what is not asked for is not parsed. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import test from 'node:test';
+import { noSources, type Sources } from '../../core/analysis/sources';
+import { createExtractor } from '../../core/elixir/extract';
+import { loadParser } from '../../core/elixir/parser';
+import { lint } from '../../core/lint/linter';
+import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { buildProject } from '../../core/project/build';
+import { rules } from '../../core/rules/index';
+
+const extract = await createExtractor();
+const prefilter = createPrefilter(rules);
+
+type Texts = Readonly<Record<string, string | undefined>>;
+
+const edited = (sources: Sources, texts: Texts): Sources => sources.with(new Map(Object.entries(texts)));
+const fresh = (texts: Texts): Sources => edited(noSources(extract), texts);
+
+function findingsIn(sources: Sources, paths: readonly string[], isFiltered = true) {
+  const project = buildProject({ root: '', texts: new Map(), sources });
+  return paths.flatMap((path) => {
+    const source = sources.at(path);
+    if (!source) return [];
+    const candidates = isFiltered ? speakingIn(project, source, prefilter(source.text)) : rules;
+    const { findings, failures } = lint(source.facts(), {
+      rules,
+      candidates,
+      context: { project, rpcWrappers: [] },
+      levelOf: (rule) => rule.severity,
+    });
+    assert.deepEqual(failures, []);
+    return findings.map((finding) => ({ ...finding, path, rule: finding.rule.id }));
+  });
+}
+
+const shop = {
+  'lib/context.ex': `defmodule Shop.Context do
+  defmacro __using__(_) do
+    quote do
+      alias Shop.Repo
+      alias Shop.Prices, as: Known
+      import Shop.Prices
+      def expire(id), do: Cachex.del(__MODULE__, id)
+      defoverridable expire: 1
+    end
+  end
+end`,
+  'lib/prices.ex': `defmodule Shop.Prices do
+  def round(price) do
+    price
+  end
+
+  def forget(id), do: Cachex.del(:prices, id)
+end`,
+};
+
+const changing = (call: string, more = ''): Texts => ({
+  ...shop,
+  'lib/items.ex': `defmodule Shop.Items do
+  use Shop.Context
+  ${more}
+  def change(item, changeset) do
+    Repo.transaction(fn ->
+      Repo.update!(changeset)
+      ${call}
+    end)
+  end
+end`,
+});
+
+/** Where the cache is cleared before the commit, and what stands there. */
+function clearedAt(sources: Sources): readonly string[] {
+  return findingsIn(sources, ['lib/items.ex'])
+    .flatMap(({ rule, related = [] }) => (rule === 'told-before-commit' ? related : []))
+    .map(({ path = '', range }) => `${path} ${sources.at(path)?.text.slice(range.start, range.end)}`);
+}
+
+test('calls are followed through the aliases, imports and functions that a `use` brings', () => {
+  assert.deepEqual(clearedAt(fresh(changing('Known.forget(item.id)'))), ['lib/prices.ex Cachex.del']);
+  assert.deepEqual(clearedAt(fresh(changing('forget(item.id)'))), ['lib/prices.ex Cachex.del']);
+  assert.deepEqual(clearedAt(fresh(changing('expire(item.id)'))), ['lib/context.ex Cachex.del']);
+  assert.deepEqual(clearedAt(fresh(changing('expire(item.id)', 'def expire(_), do: :ok'))), []);
+});
+
+test('callbacks are known through macros that use macros, and through the one that an atom chooses', () => {
+  const sources = fresh({
+    'lib/base.ex': 'defmodule Base do\n defmacro __using__(_) do\n quote do\n use GenServer\n use Base\n end\n end\nend',
+    'lib/app.ex':
+      'defmodule App do\n def server do\n quote do\n use Base\n end\n end\n defmacro __using__(which), do: apply(__MODULE__, which, [])\nend',
+  });
+  const callbackWith = (use: string) =>
+    sources.of('lib/a.ex', `defmodule A do\n ${use}\n def init(x), do: x\nend`).facts().modules[0]?.functions[0]?.callback;
+  assert.equal(callbackWith('use App, :server'), 'GenServer.init/1');
+  assert.equal(callbackWith('use App, :other'), undefined);
+});
+
+test('an edit of a macro reaches the files that use it, if it changes what they get', () => {
+  const before = fresh(changing('forget(item.id)'));
+  assert.equal(clearedAt(before).length, 1);
+  const same = edited(before, { 'lib/context.ex': `# A comment.\n${shop['lib/context.ex']}` });
+  assert.equal(same.at('lib/items.ex'), before.at('lib/items.ex'));
+  assert.deepEqual(clearedAt(edited(same, { 'lib/context.ex': shop['lib/context.ex'].replace('import Shop.Prices', '') })), []);
+});
+
+test('while a file does not parse, the findings that rest on it stay', () => {
+  const texts = changing('Shop.Prices.forget(item.id)');
+  let sources = fresh(texts);
+  for (const typed of ['"', '"a', '"ab']) {
+    const broken = { 'lib/prices.ex': shop['lib/prices.ex'].replace('    price\n', `    price <> ${typed}\n`) };
+    sources = edited(sources, broken);
+    assert.deepEqual(clearedAt(fresh({ ...texts, ...broken })), []);
+    assert.deepEqual(clearedAt(sources), ['lib/prices.ex Cachex.del']);
+  }
+});
+
+test('a file that nobody asks for is not parsed, and an edit parses no other file again', () => {
+  const parsed = new Set<string>();
+  const texts = { ...changing('forget(Shop.Names.of(item))'), 'lib/names.ex': 'defmodule Shop.Names do\n  def of(item), do: item.id\nend' };
+  const sources = edited(
+    noSources((path, ...rest) => parsed.add(path) && extract(path, ...rest)),
+    texts,
+  );
+  clearedAt(sources);
+  assert.ok(parsed.has('lib/prices.ex') && !parsed.has('lib/names.ex'));
+  parsed.clear();
+  clearedAt(edited(sources, { 'lib/items.ex': changing('forget(item.id)')['lib/items.ex'] }));
+  assert.deepEqual([...parsed], ['lib/items.ex']);
+});
+
+function exampleOf(name: string): Texts {
+  const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
+  return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
+}
+
+/** Numbers below a limit, the same in every run. */
+function randomFrom(seed: number): (below: number) => number {
+  let state = seed;
+  return (below) => (state = (state * 48_271) % 2_147_483_647) % below;
+}
+
+for (const name of ['board', 'inventory', 'tickets']) {
+  test(`random edits of ${name} give the findings of a fresh run, in another order and without the prefilter`, () => {
+    const original = { ...exampleOf(name), ...changing('forget(item.id)') };
+    const [texts, paths, random] = [{ ...original }, Object.keys(original), randomFrom(name.length)];
+    const seen = new Set<string>();
+    let sources = fresh(texts);
+    for (let round = 0; round < 8; round++) {
+      for (let edit = 0; edit < 6; edit++) {
+        const path = paths[random(paths.length)] ?? '';
+        const lines = (texts[path] ?? original[path] ?? '').split('\n');
+        lines.splice(random(lines.length), 1);
+        const text = random(8) === 0 ? undefined : lines.join('\n');
+        sources = edited(sources, { [path]: text });
+        findingsIn(sources, [path]);
+        texts[path] = extract(path, text ?? '').broken ? original[path] : text;
+        sources = edited(sources, { [path]: texts[path] });
+      }
+      const told = (findings: readonly object[]) => findings.map((finding) => JSON.stringify(finding)).sort();
+      const kept = told(findingsIn(sources, paths));
+      assert.deepEqual(kept, told(findingsIn(fresh(texts), [...paths].reverse(), false)));
+      seen.add(kept.join());
+    }
+    assert.ok(seen.size > 2, 'The edits change the findings.');
+  });
+}
+
+test('a text has the same syntax after a keystroke as when it is read alone', async () => {
+  const { read } = await loadParser();
+  const random = randomFrom(1);
+  for (const text of Object.values(exampleOf('inventory')) as string[]) {
+    for (const typed of ['x', '\n', ' ', '"', '# 🙂', ' end ', '(', '-', '']) {
+      const at = random(text.length);
+      const changed = text.slice(0, at) + typed + text.slice(at + random(2));
+      read('');
+      const alone = read(changed);
+      read(text);
+      assert.deepEqual(read(changed), alone);
+    }
+  }
+});
