@@ -29,6 +29,7 @@ export default {
   summary: 'The query of `dns_cluster` is configured, and nothing starts it.',
   category: 'availability',
   severity: 'warning',
+  onlyInCluster: true,
   rationale: `
     Phoenix writes \`config :shop, :dns_cluster_query, …\` into \`config/runtime.exs\` and \`{DNSCluster, query: …}\` into the children of the application. Where
     only the first of the two is there, the nodes never connect, and nothing says so: broadcasts, Presence and every name of the cluster stay on their node, and a

@@ -4,14 +4,13 @@ import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf
 import type { Call } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tablesIn } from '../../project/usage/mnesia';
-import { usesOfValue } from '../../project/usage/remote';
 import { runsAtStartup } from '../../project/usage/startup';
 
 export default {
   id: 'mnesia-schema-from-visible-nodes',
   summary: 'A Mnesia schema is made at boot from the nodes that happen to be visible, or after Mnesia has started.',
   category: 'consistency',
-  severity: 'warning',
+  severity: 'info',
   onlyInCluster: true,
   rationale: `
     At boot \`Node.list()\` is what libcluster has connected so far: often nothing. Each node that starts alone creates a schema of its own, with
@@ -25,8 +24,7 @@ export default {
     \`{:error, {node, {:already_exists, node}}}\`, the schema stays in memory, and every table with \`disc_copies\` is aborted with \`:bad_type\`. That is
     reported as an error, wherever it stands.
 
-    Reported in \`start/2\` of an application, in \`init/1\` and \`handle_continue/2\`, and in what they call. A join whose answer is looked at is
-    information only.`,
+    Reported in \`start/2\` of an application, in \`init/1\` and \`handle_continue/2\`, and in what they call.`,
   references: ['https://www.erlang.org/doc/apps/mnesia/mnesia.html#create_schema/1', 'https://github.com/bitwalker/libcluster/issues/111'],
   examples: [
     {
@@ -167,8 +165,7 @@ export default {
         join.args.length - 1,
         'A node that sees no other at boot joins none, and goes on alone.',
       );
-      const isChecked = usesOfValue(file, join).some((use) => use.kind === 'matched');
-      if (finding) yield isChecked ? { ...finding, severity: 'info' } : finding;
+      if (finding) yield finding;
     }
     for (const { created, copies } of tablesIn(file)) {
       if ([...made].some((create) => functionClauseOf(file, create) === functionClauseOf(file, created))) continue;

@@ -19,13 +19,13 @@ export default {
   id: 'pubsub-subscribed-again',
   summary: 'A page subscribes to the same topic again and again, and gets each message as often.',
   category: 'consistency',
-  severity: 'warning',
+  severity: 'info',
   rationale: `
     PubSub does not notice that a process has subscribed before: it delivers each message once for every subscription. \`mount\` runs once in the life of a page. \`handle_params\` runs again at every patch, \`update\` of a component whenever its parent is drawn, and the other callbacks as often as there are events. After ten clicks one message is handled ten times: counters are wrong, the list is loaded ten times, flashes pile up. Where a message makes the page subscribe again, their number doubles with each.
 
     Subscribe in \`mount\`. Where the topic depends on what is shown, keep it in the assigns, and unsubscribe from the old one before the new one.
 
-    Silent where the page unsubscribes anywhere, or looks first whether it has to. What a click subscribes to is information: few people click often enough to notice.`,
+    Silent where the page unsubscribes anywhere, or looks first whether it has to.`,
   references: [
     'https://hexdocs.pm/phoenix_pubsub/Phoenix.PubSub.html#subscribe/3',
     'https://github.com/nerves-hub/nerves_hub_web/commit/fd8c3f3bc',
@@ -178,7 +178,6 @@ export default {
       yield {
         range: first.call.callee,
         message: `Each run of \`${name}\` subscribes once more, and every message then comes once more. Subscribe only ${name === 'update' ? 'the first time' : 'in `mount`'}, or unsubscribe first.`,
-        ...(again.every(({ call }) => functionClauseOf(file, call)?.def.name === 'handle_event') && { severity: 'info' as const }),
         ...(first.to.by.path !== file.path && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
       };
     }

@@ -16,7 +16,7 @@ export default {
   id: 'horde-quorum-with-auto-members',
   summary: 'The quorum of Horde is counted among the nodes that are visible, and so each side of a partition has one.',
   category: 'partition-tolerance',
-  severity: 'error',
+  severity: 'warning',
   rationale: `
     With \`members: :auto\` (or a list made from \`Node.list/0\`, or \`set_members\` in the clause for \`:nodedown\`) every node that goes away also
     stops being a member: a node that is cut off from the two others is one of one, has its quorum, and starts the children that are still running

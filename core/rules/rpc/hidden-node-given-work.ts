@@ -36,7 +36,7 @@ export default {
   id: 'hidden-node-given-work',
   summary: 'Work can be given to a remote console or another node that is no member of the cluster.',
   category: 'availability',
-  severity: 'warning',
+  severity: 'info',
   fixable: 'unsafe',
   rationale: `
     \`Node.list(:connected)\` also names hidden nodes: a remote console that somebody left open, a monitoring tool, a node of another system. They do not
@@ -44,7 +44,7 @@ export default {
 
     Reported where one of these nodes is chosen, put into a hash ring, or told to run something. Silent where the list is filtered before.
 
-    As information: \`{Quantum.RunStrategy.Random, :cluster}\`, which chooses any visible node. That leaves out consoles that are hidden, as \`bin/my_app remote\`
+    Also reported: \`{Quantum.RunStrategy.Random, :cluster}\`, which chooses any visible node. That leaves out consoles that are hidden, as \`bin/my_app remote\`
     makes them, but not \`iex --sname\` with the cookie of the cluster.
 
     The fix asks for the visible nodes only, \`Node.list/0\`. It is unsafe: see whether hidden nodes are meant.
@@ -88,7 +88,6 @@ export default {
     {
       title: 'A job of Quantum on any node',
       path: 'config/config.exs',
-      severity: 'info',
       bad: `
         import Config
 
@@ -144,7 +143,6 @@ export default {
     if (job)
       yield {
         range: job.range,
-        severity: 'info',
         message: 'Any visible node may be chosen, also an `iex` that somebody connected: the job does not run then. Name the nodes.',
       };
   },

@@ -8,7 +8,7 @@ export default {
   id: 'nested-call-same-timeout',
   summary: 'A timeout is caught in `handle_call` when the caller has given up already.',
   category: 'availability',
-  severity: 'warning',
+  severity: 'info',
   rationale: `
     When a process calls another one while it answers a call, both time limits, five seconds unless they are set, run from nearly the same moment,
     the outer one first. The inner timeout is caught, an answer is made of it, and nobody is there to take it: the first caller has exited, with the

@@ -17,8 +17,9 @@ export default {
     hand in a function that runs when something enumerates or calls it. \`[:safe]\` refuses new atoms, and still decodes functions. In a cluster
     one such datagram on the port of a home-made protocol takes every node down.
 
-    Reported where the bytes come from a socket (\`:gen_tcp\`, \`:gen_udp\`, \`:ssl\`, a web socket, a channel), a request (\`conn.params\`, cookies,
-    headers, the body) or a queue; as a warning with \`[:safe]\`. Silent for bytes of unknown origin, for files and database columns that the
+    Reported where the bytes come from a socket (\`:gen_tcp\`, \`:gen_udp\`, \`:ssl\`, a web socket, a channel) or a request (\`conn.params\`, cookies,
+    headers, the body); as a warning with \`[:safe]\`. From a queue, which few can write to, it is information.
+    Silent for bytes of unknown origin, for files and database columns that the
     application writes itself, and in tests. For bytes that a key vouches for, such as those of a signed cookie, it is only information: whoever learns the
     key, which is one leaked \`secret_key_base\`, runs code on the node. \`Plug.Session.COOKIE\` was fixed for this in 2017.
 
@@ -154,6 +155,15 @@ export default {
           end
         end`,
     },
+    {
+      title: 'From a queue',
+      severity: 'info',
+      bad: `
+        def handle_info({:basic_deliver, payload, _meta}, _state) do
+          {:noreply, :erlang.binary_to_term(payload)}
+          #          ^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+    },
   ],
   triggers: { calls: [':erlang.binary_to_term'] },
 
@@ -168,7 +178,7 @@ export default {
         range: call.callee,
         message: messageFor(source, isSafe),
         ...(isSafe && { severity: 'warning' as const }),
-        ...(source.from === 'signed' && { severity: 'info' as const }),
+        ...((source.from === 'signed' || source.from === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'It comes in here.', range: source.at.range }],
         ...(fix && { fix }),
       };
