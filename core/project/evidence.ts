@@ -10,6 +10,9 @@ export function evidenceOf(project: Pick<ProjectFacts, 'signs' | 'package' | 're
   return project.package ? 'package' : 'none';
 }
 
+/** Whether the deployment asks for more than one instance. */
+export const runsSeveral = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
+
 /** Whether the project starts itself: then its own code shows all that is called. */
 export function isApplication({ package: published, code }: Pick<ProjectFacts, 'package' | 'code'>): boolean {
   return !published && code.filesWith(['use Mix.Project', 'mod:']).length > 0;

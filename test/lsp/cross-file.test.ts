@@ -60,7 +60,7 @@ for (const transport of [stdio, worker]) {
     assert.deepEqual(await rulesOf(leader), started);
     await editor.change(uri(app), clustered.replace(', Shop.Leader', ''));
     assert.deepEqual(await rulesOf(leader), ['global-name-already-started'], 'nothing starts it, and nothing handles what it answers');
-    assert.equal((await editor.diagnostics(uri(leader)))[0]?.severity, 3);
+    assert.equal((await editor.diagnostics(uri(leader)))[0]?.relatedInformation?.length, 1);
     await editor.change(uri(app), application);
     assert.deepEqual(await rulesOf(leader), started);
     assert.deepEqual(await rulesOf(config), unwired);

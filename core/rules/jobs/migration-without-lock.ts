@@ -3,7 +3,7 @@ import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Related, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
-import { evidenceOf } from '../../project/evidence';
+import { evidenceOf, runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { startCallbackOf } from '../../project/usage/startup';
 import type { Place } from '../../text/positions';
@@ -39,7 +39,7 @@ export default {
     Postgres has a lock that lets indexes be created: \`config :shop, Shop.Repo, migration_lock: :pg_advisory_lock\`. Migrations then need no
     \`@disable_migration_lock\`, which turns off this lock as well.
 
-    A warning where code or the deployment shows that every instance migrates when it starts, and information where nothing tells who does it. Silent where
+    A warning where the deployment has several instances and each migrates when it starts; else information. Silent where
     a release command or a job does it once, and where the project uses \`pg_advisory_lock\`.
 
     Six instances of hex.pm did so, and were left with an invalid index.`,
@@ -51,7 +51,9 @@ export default {
     {
       title: 'A process that migrates when the node starts',
       path: 'lib/shop/migrator.ex',
+      severity: 'warning',
       project: {
+        'compose.yaml': 'services:\n  web:\n    build: .\n    scale: 2\n',
         'priv/repo/migrations/20250101000000_index_orders.exs': index,
         'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n',
       },
@@ -69,7 +71,8 @@ export default {
         end`,
     },
     {
-      title: 'An image that migrates before it starts',
+      title: 'An image that migrates before it starts, perhaps on one host',
+      severity: 'info',
       path: 'lib/shop/release.ex',
       project: {
         'priv/repo/migrations/20250101000000_index_orders.exs': index,
@@ -157,7 +160,7 @@ export default {
       message: isAtStart
         ? 'Instances that start together both run the migration that disables its lock. Keep the lock on, with `migration_lock: :pg_advisory_lock`.'
         : 'Two instances that migrate together both run the one that disables its lock. Keep the lock on, with `migration_lock: :pg_advisory_lock`.',
-      ...(!isAtStart && { severity: 'info' }),
+      ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
     };
   },

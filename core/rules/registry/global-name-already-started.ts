@@ -5,6 +5,7 @@ import { callersOf, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants } from '../../elixir/ir';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import { runsSeveral } from '../../project/evidence';
 import { restartIn, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import type { ProjectFacts } from '../../project/project';
 import type { TakenAnswer } from '../../project/usage/already-started';
@@ -32,9 +33,10 @@ export default {
     pid}}\` from \`start_link\`. For a supervisor that is a failed child:
 
     - Among the children of every node, the second node does not boot. Where both booted apart and meet later, \`:global\` kills one of the two
-      processes, its restart fails, and the supervisor goes after three attempts, with the application. This is an error.
-    - Started on demand by a \`DynamicSupervisor\` or by Horde, one such conflict after a netsplit ends the supervisor with *all* its children. This is a
-      warning. A process with \`restart: :temporary\` is not started again, and whoever needs it finds the one on the other node.
+      processes, its restart fails, and the supervisor goes after three attempts, with the application. This is a warning where the deployment has
+      several instances.
+    - Started on demand by a \`DynamicSupervisor\` or by Horde, one such conflict after a netsplit ends the supervisor with *all* its children.
+      A process with \`restart: :temporary\` is not started again, and whoever needs it finds the one on the other node.
     - \`{:error, {:already_started, pid}} -> {:ok, pid}\` hands the supervisor a process of another node. When this node shuts down, its supervisor stops
       that process too, on a node that is healthy.
 
@@ -55,7 +57,9 @@ export default {
     {
       title: 'A singleton of every node',
       path: 'lib/my_app/leader.ex',
+      severity: 'warning',
       project: {
+        'compose.yaml': 'services:\n  web:\n    build: .\n    scale: 2\n',
         'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:libcluster, "~> 3.5"}]]\nend',
         'lib/my_app/application.ex':
           'defmodule MyApp.Application do\n  def start(_, _), do: Supervisor.start_link([MyApp.Leader], strategy: :one_for_one)\nend',
@@ -82,7 +86,8 @@ export default {
         end`,
     },
     {
-      title: 'On one line, with a registry',
+      title: 'On one line, with a registry, and perhaps one instance',
+      severity: 'info',
       path: 'lib/my_app/leader.ex',
       project: {
         'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:horde, "~> 0.10"}]]\nend',
@@ -414,7 +419,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     const isHandled = project?.code.names('already_started') ?? file.text.includes('already_started');
     if (shared !== 'same' || isHandled) return undefined;
   }
-  const severity = everywhere ? ('warning' as const) : ('info' as const);
+  const severity = everywhere && project && runsSeveral(project) ? ('warning' as const) : ('info' as const);
   if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
@@ -524,6 +529,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     if (!isChild || shared !== 'same') continue;
     yield {
       range: value.range,
+      ...(!runsSeveral(project) && { severity: 'info' }),
       message:
         'On a second node this child is `{:error, {:already_started, pid}}`, and the supervisor fails. Answer `:ignore` in its `start_link`.',
     };
