@@ -102,6 +102,6 @@ test('a configuration that is checked alone, as before a commit, has the finding
   });
   const check = async (...paths: string[]) => (await netsplit(['check', '--format', 'concise', ...paths], { cwd })).stdout;
   const whole = await check();
-  assert.match(whole, /^config\/config\.exs:2:\d+: warning\[oban-orphans-not-rescued\]/);
+  assert.match(whole, /^config\/config\.exs:2:\d+: info\[oban-orphans-not-rescued\]/);
   assert.equal(await check('config/config.exs'), whole);
 });

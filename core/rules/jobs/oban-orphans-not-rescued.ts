@@ -1,10 +1,9 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import type { Value } from '../../analysis/evaluation/value';
-import { lastPart } from '../../analysis/sources';
 import { ancestorsOf, exprsAt, type FileFacts, groupBy, type ModuleDef, textOf } from '../../elixir/facts';
-import { type Expr, stringValue } from '../../elixir/ir';
+import { descendants, type Expr, keywordValue, stringValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { hasOneAttempt, isProduction, workersIn } from '../../project/oban';
+import { hasCrontab, hasOneAttempt, isProduction, workersIn } from '../../project/oban';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
 
@@ -13,6 +12,17 @@ const application = {
     'defmodule Mail do\n  use Oban.Worker\n  def perform(_job), do: :ok\n  def later(args), do: args |> Mail.new() |> Oban.insert()\nend\n',
   'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.19"}]]\nend\n',
 };
+
+const withInvoices = (options: string) => ({
+  ...application,
+  'lib/invoice.ex': `defmodule Invoice do\n  use Oban.Worker, ${options}\nend\n`,
+});
+
+const withCrontab = `
+  config :shop, Oban,
+    queues: [mail: 5],
+    plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Invoice}]}]
+    #        ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`;
 
 export default {
   id: 'oban-orphans-not-rescued',
@@ -27,6 +37,9 @@ export default {
     Lifeline goes by time alone: it frees what has been \`executing\` for an hour, unless \`rescue_after\` says otherwise. Set that to more than the
     longest job takes, or the job runs twice. \`DynamicLifeline\` of Oban Pro looks at which nodes are alive instead.
 
+    A warning where one such job keeps all later ones out, or where several workers, or a unique one, have jobs that no crontab brings again. Else it is
+    information.
+
     Reported where production has no plugins, or where they are written out and neither Lifeline nor one of the project's own is among them.
     Silent where another Oban with the same table has it, for one without queues or with \`peer: false\`, and where other code of the project
     names Lifeline. There is no fix: how long your jobs take is yours to know.`,
@@ -39,7 +52,8 @@ export default {
     {
       title: 'Old jobs are pruned, lost ones are not rescued',
       path: 'config/config.exs',
-      project: application,
+      project: withInvoices('queue: :invoices'),
+      severity: 'warning',
       bad: `
         import Config
 
@@ -159,6 +173,20 @@ export default {
         config :shop, Oban, repo: Shop.Repo, queues: [mail: 5]
         #                                    ^^^^^^^`,
     },
+    {
+      title: 'The crontab brings the invoices again',
+      path: 'config/config.exs',
+      project: withInvoices('queue: :mail'),
+      severity: 'info',
+      bad: withCrontab,
+    },
+    {
+      title: 'One lost job keeps all later ones out',
+      path: 'config/config.exs',
+      project: withInvoices('max_attempts: 1, unique: [period: :infinity]'),
+      severity: 'warning',
+      bad: withCrontab,
+    },
   ],
   triggers: { words: ['plugins', 'queues'], pattern: /\bOban\b/ },
 
@@ -168,7 +196,7 @@ export default {
       ? project.code
           .factsWith(['Oban', 'Worker'])
           .flatMap(workersIn)
-          .filter((worker) => !hasOneAttempt(worker))
+          .filter((worker) => !hasOneAttempt(worker) || isUniqueForEver(worker))
       : [];
     const hasWorkers = workers.length > 0;
     if (
@@ -196,21 +224,29 @@ export default {
         continue;
       yield {
         range,
-        // What only the crontab inserts comes again.
-        ...(!workers.some((worker) => isInserted(project, worker)) && { severity: 'info' as const }),
+        ...(!workers.some(isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
         message: 'Jobs of a node that is killed stay `executing` for ever, and no other node takes them. Add `Oban.Plugins.Lifeline`.',
       };
     }
   },
 } satisfies Rule;
 
-/** Whether code inserts jobs of the worker. */
-const isInserted = ({ code }: ProjectFacts, { name }: ModuleDef): boolean =>
-  code
-    .filesWith([lastPart(name), 'new'])
-    .some(({ functions }) =>
-      functions.some(({ module, steps }) => steps.some(({ calls }) => calls === `${name}.new` || (module === name && calls === 'new'))),
-    );
+const isAtom = (e: Expr | undefined, value: string): boolean => e?.kind === 'atom' && e.value === value;
+
+/** Whether a job that stays `executing` keeps all later ones out. */
+function isUniqueForEver({ uses }: ModuleDef): boolean {
+  return uses.some(({ options }) => {
+    const [period, states] = ['period', 'states'].map((key) => keywordValue(keywordValue(options, 'unique'), key));
+    return isAtom(period, 'infinity') && (states?.kind !== 'list' || states.items.some((state) => isAtom(state, 'executing')));
+  });
+}
+
+/** Whether the application relies on its jobs: several kinds of them, or a unique one, do not come again by the crontab. */
+function reliesOn(workers: readonly ModuleDef[], settings: readonly ConfigEntry[]): boolean {
+  const named = settings.filter(hasCrontab).flatMap(({ value }) => [...descendants(value)]);
+  const lost = workers.filter(({ name }) => !named.some((e) => e.kind === 'alias' && e.name === name));
+  return lost.length > 1 || lost.some(({ uses }) => uses.some(({ options }) => keywordValue(options, 'unique')));
+}
 
 const isSetting =
   (name: string) =>
@@ -218,8 +254,7 @@ const isSetting =
     keys.length === 2 && keys[1] === name;
 
 /** Only the leader rescues: for a node with `peer: false` another one does. */
-const neverLeads = (entry: ConfigEntry): boolean =>
-  isSetting('peer')(entry) && entry.value.kind === 'atom' && entry.value.value === 'false';
+const neverLeads = (entry: ConfigEntry): boolean => isSetting('peer')(entry) && isAtom(entry.value, 'false');
 
 /** The list of Oban's plugins, where it stands in this file and is wholly known. */
 function pluginsIn(file: FileFacts, lists: readonly ConfigEntry[]): Range | undefined {
