@@ -102,6 +102,15 @@ const hasLimit = (spot: Spot): boolean =>
 
 const keepsTime = (spot: Spot): boolean => stepAt(spot).args.some(({ from }) => from.some((source) => clocks.test(String(source))));
 
+/** Whether the cache that a call changes is known, and keeps its entries for long. */
+export function keepsEntries(code: Code, change: Spot): boolean {
+  const name = cacheOf(code, stepAt(change));
+  if (name === undefined || cacheNamed(code, name).expiring) return false;
+  // What its module fills without naming it is taken for the same cache.
+  const fills = (step: Step): boolean => libraryOf(code, step)?.does === 'fills cache' && cacheOf(code, step) === undefined;
+  return !code.functionsOf(change.by.module).some((by) => by.steps.some((step, at) => fills(step) && hasLimit({ by, at })));
+}
+
 /** Whether entries go by themselves, or other nodes see them at once. */
 export function expires(code: Code, name: string): Answer {
   const use = code.moduleNamed(name)?.uses.find(({ module }) => module === 'Nebulex.Cache');

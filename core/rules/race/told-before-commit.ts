@@ -1,7 +1,11 @@
-import { placeOf, stepAt } from '../../analysis/linking';
+import { type Code, codeAround } from '../../analysis/code';
+import { findIn, placeOf, stepAt } from '../../analysis/linking';
+import { keepsEntries } from '../../analysis/local-caches';
+import { precedes } from '../../analysis/values';
+import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { type Early, isCall, mayBeEarly, tooEarly } from './shared/commits';
+import { type Early, isCall, mayBeEarly, statementsIn, tooEarly, writes } from './shared/commits';
 
 const messages: Readonly<Record<Early['kind'], string>> = {
   'answered in transaction':
@@ -49,6 +53,8 @@ export default {
     function. The write has to go through the Repo of the transaction: what another Repo writes is committed at once. A message counts where it only names the row: one that carries the new values is right unless the transaction fails.
     In an application it counts only where a clause of \`handle_info/2\` takes the message and reads rows. Each transaction is reported once.
 
+    A warning where the cache keeps its entries for an hour or more, or where the transaction goes on writing after the broadcast. Else it is information.
+
     The same holds for the response of a controller: a client that goes on at once does not find what it has just made.
 
     Seen in hexpm, where a release was not there right after it was published, in oli-torus, whose editors were told of a lock that the database still showed, and in supavisor, whose nodes went on with the old settings of a
@@ -61,6 +67,7 @@ export default {
   examples: [
     {
       title: 'A cache is cleared in the transaction',
+      severity: 'warning',
       bad: `
         def rename(user, name) do
           Repo.transaction(fn ->
@@ -147,6 +154,7 @@ export default {
     },
     {
       title: 'Subscribers are told which row to read, in one app of an umbrella',
+      severity: 'info',
       bad: `
         def unlock(document) do
           Ecto.Multi.new()
@@ -217,12 +225,52 @@ export default {
     },
     { title: 'A listener reads the row', project: withListener('Shop.Repo.get(Card, id)'), bad: cards('\n      # ^^^^^^^^^^^^^^^^^^^') },
     { title: 'The listener needs nothing but the message', project: withListener('id'), good: cards() },
+    {
+      title: 'The transaction goes on after the broadcast',
+      severity: 'warning',
+      bad: `
+        def close(chat, note) do
+          Repo.transaction(fn ->
+            Repo.delete!(chat)
+            Phoenix.PubSub.broadcast(Chat.PubSub, "chats", {:closed, chat.id})
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            Repo.insert!(note)
+          end)
+        end`,
+    },
+    {
+      title: 'The old row soon expires',
+      severity: 'info',
+      bad: `
+        def keep(post), do: Cachex.put(:posts, post.id, post, expire: 5_000)
+
+        def delete(post) do
+          Cachex.del(:posts, post.id)
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          Repo.delete(post)
+        end`,
+    },
+    {
+      title: 'It expires, and the cache is not named there',
+      severity: 'info',
+      bad: `
+        defmodule Blog.Posts do
+          def keep(post), do: Cachex.execute(:posts, fn cache -> Cachex.put(cache, post.id, post, expire: 5_000) end)
+
+          def delete(post) do
+            Cachex.del(:posts, post.id)
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            Repo.delete(post)
+          end
+        end`,
+    },
   ],
   triggers: { words: ['Repo', 'Multi'], when: mayBeEarly },
 
   *check(file, { project }) {
     const seen = new Set<number>();
-    for (const { kind, at, does, body } of tooEarly(file, project)) {
+    for (const early of tooEarly(file, project)) {
+      const { kind, at, does, body } = early;
       if (seen.has(at.id)) continue;
       seen.add(at.id);
       const message = kind === 'told in transaction' && does ? stepAt(does).args.at(-1)?.constant : undefined;
@@ -233,8 +281,7 @@ export default {
         ...(project &&
           isApplication(project) &&
           message?.startsWith(':') && { unless: [{ unless: 'no listener reads rows', message } as const] }),
-        // The commit is mostly faster than the next request.
-        ...(kind === 'answered in transaction' && { severity: 'info' as const }),
+        ...(!showsHarm(codeAround(file, project), file, early) && { severity: 'info' as const }),
         message: messages[kind],
         ...(does &&
           !isCall(does, at) && {
@@ -244,3 +291,10 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Whether the old row stays in the cache, or the commit comes late: one that follows at once is mostly faster than any reader. */
+function showsHarm(code: Code, file: FileFacts, { kind, at, does, body }: Early): boolean {
+  if (!does) return false;
+  if (kind !== 'told in transaction') return keepsEntries(code, does);
+  return body !== undefined && statementsIn(body).some((later) => precedes(file, at, later) && findIn(writes, code, file, later));
+}
