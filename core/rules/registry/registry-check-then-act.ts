@@ -1,6 +1,6 @@
 import { notFoundBranches, startsIn } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
-import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups } from '../../project/usage/cluster-names';
@@ -180,14 +180,28 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A second look under a lock',
+      good: `
+        def room(id) do
+          with :undefined <- :global.whereis_name(id) do
+            :global.trans({id, self()}, fn ->
+              with :undefined <- :global.whereis_name(id) do
+                {:ok, pid} = DynamicSupervisor.start_child(Rooms, {Room, id})
+                pid
+              end
+            end)
+          end
+        end`,
+    },
   ],
   triggers: { calls: [...lookups, onThisNode] },
 
   *check(file) {
     for (const call of callsTo(file, [...lookups, onThisNode])) {
       const lookup = lookupOf(file, call) ?? { call, absent: 'empty' as const, registry: undefined };
-      const start = isLocked(file, call, lookup.registry === undefined) ? undefined : blindStart(file, lookup);
-      if (!start) continue;
+      const start = blindStart(file, lookup);
+      if (!start || isLocked(file, lookupBefore(file, start) ?? call, lookup.registry === undefined)) continue;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
       yield {
         range: call.callee,
@@ -197,6 +211,12 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** The last look before a start is the one that counts. */
+const lookupBefore = (file: FileFacts, start: Call): Call | undefined =>
+  callsTo(file, [...lookups, onThisNode], functionClauseOf(file, start))
+    .filter(({ range }) => range.end <= start.range.start)
+    .at(-1);
 
 /** One process at a time is enough among the callers of one node. */
 function isLocked(file: FileFacts, call: Call, isLocal: boolean): boolean {
