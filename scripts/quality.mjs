@@ -59,7 +59,7 @@ In the round in which a rule was first judged, 21 of 130 findings were right (ro
 1. An error or a warning needs something in the project that shows the harm: a call that fails whenever it runs, a second instance in the deployment, a
    cache that does not expire, a job that does not come again.
 2. A rule, or a branch of one, that was right less than half of the time is information wherever it cannot show that.
-3. One that was never right and meets no incident is removed, unless it is about a basic mistake of clusters, such as a split brain or a wrong quorum.
+3. One that was never right and stands for no reported incident is removed, unless it is about a basic mistake of clusters, such as a split brain or a wrong quorum.
 
 The record alone does little. Had the rules that were right less than half of the time in rounds 1 to 8 been information in rounds 9 to 11, 17 of 47 errors and
 warnings would have been right (36 %, not 30 %) and 7 wrong (15 %, not 19 %), and 9 of 26 right ones would have been information. What shows the harm was

@@ -298,6 +298,6 @@ export const partKinds: readonly PartKind[] = [
     glance: unaffected,
     needs: ['Do not keep data here that must be the same on all nodes, such as a cluster-wide limit or counter.'],
     alternatives: [],
-    rules: /^(?:ets|atomics)-/,
+    rules: /^ets-/,
   },
 ];

@@ -79,7 +79,6 @@ import quorumForgetsSelf from './quorum/quorum-forgets-self';
 import quorumFromVisibleNodes from './quorum/quorum-from-visible-nodes';
 import quorumHalfIsNotMajority from './quorum/quorum-half-is-not-majority';
 import quorumOverStrict from './quorum/quorum-over-strict';
-import atomicsReadModifyWrite from './race/atomics-read-modify-write';
 import cacheClearedOnOneNode from './race/cache-cleared-on-one-node';
 import cacheKeyOmitsArgument from './race/cache-key-omits-argument';
 import childUsesLaterSibling from './race/child-uses-later-sibling';
@@ -130,11 +129,9 @@ import hashRingForgetsSelf from './topology/hash-ring-forgets-self';
 import libclusterNeverReconnects from './topology/libcluster-never-reconnects';
 import libclusterPruningDiscovery from './topology/libcluster-pruning-discovery';
 import libclusterStrategyGivesUp from './topology/libcluster-strategy-gives-up';
-import nodeListRandomEmpty from './topology/node-list-random-empty';
 
 export const rules: readonly Rule[] = [
   amqpConnectionUnwatched,
-  atomicsReadModifyWrite,
   bootstrapBySleep,
   cacheClearedOnOneNode,
   cacheKeyOmitsArgument,
@@ -201,7 +198,6 @@ export const rules: readonly Rule[] = [
   nodeConnectResult,
   nodeDisconnectOverlap,
   nodeEventUnhandled,
-  nodeListRandomEmpty,
   nodeSpawnUnmonitored,
   nodedownHandledAsNodeup,
   nodedownNotHandled,

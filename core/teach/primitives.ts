@@ -354,7 +354,7 @@ export const primitives: readonly Primitive[] = [
       split: `Each side sees only itself. Unreachable nodes are listed until they are considered down (${down}).`,
       heal: 'Nodes are listed again once node discovery, a call or a message reconnects them.',
     },
-    rules: ['quorum-from-visible-nodes', 'node-list-random-empty'],
+    rules: ['quorum-from-visible-nodes'],
   },
   {
     functions: ['Node.connect', ':net_kernel.connect_node'],

@@ -131,13 +131,7 @@ export const symptoms: readonly Symptom[] = [
       {
         cause: 'The value is read, incremented and written back',
         why: 'Two callers read the same value and write the same result.',
-        rules: [
-          'ets-read-modify-write',
-          'kv-get-then-put',
-          'atomics-read-modify-write',
-          'mnesia-dirty-read-modify-write',
-          'repo-read-modify-write',
-        ],
+        rules: ['ets-read-modify-write', 'kv-get-then-put', 'mnesia-dirty-read-modify-write', 'repo-read-modify-write'],
         look: '1..1_000\n|> Task.async_stream(fn _ -> MyApp.Counter.increment(:probe) end, max_concurrency: 50)\n|> Stream.run()\n\nMyApp.Counter.value(:probe)',
         shows: 'Less than 1,000.',
         fix: 'Let the store do the addition.',

@@ -30,9 +30,9 @@ const lists: Readonly<Record<string, List>> = {
     stays: 'it keeps a warning off correct code',
     cases: [
       {
-        rule: 'atomics-read-modify-write',
+        rule: 'kv-get-then-put',
         says: 'nothing',
-        code: 'def hit(counter), do: with_lock(fn -> :atomics.put(counter, 1, :atomics.get(counter, 1) + 1) end)',
+        code: 'def hit(key), do: with_lock(fn -> Storage.put(key, Storage.get(key) + 1) end)',
       },
     ],
   },

@@ -11,12 +11,8 @@ defmodule Presence.Stats do
   @doc "One user more."
   def joined, do: :counters.add(counters(), @users, 1)
 
-  @doc "One user less, but never less than none."
-  def left do
-    ref = counters()
-    users = :counters.get(ref, @users)
-    :counters.put(ref, @users, max(users - 1, 0))
-  end
+  @doc "One user less."
+  def left, do: :counters.sub(counters(), @users, 1)
 
   @doc "Users of this node."
   def users, do: :counters.get(counters(), @users)
