@@ -5,7 +5,6 @@ import type { Asked } from '../../core/lint/configuration';
 import type { LintFinding } from '../../core/lint/linter';
 import type { Rule } from '../../core/lint/rule';
 import { rules as allRules } from '../../core/rules/index';
-import { createLinter } from '../../core/workspace/linting';
 import type { Old } from './baseline';
 import { createDisk } from './disk';
 import { type PlainTarget, type Target, targetOf } from './files';
@@ -89,12 +88,11 @@ export async function lintInThreads(request: LintRequest, jobs: number | undefin
   return merged(await Promise.all([lintTargets({ ...request, share: filesOf(own) }), ...running]));
 }
 
-/** How much there is to do for each target: the length of its text where a rule can speak about it. */
-function weightsOf({ targets, rules, workspace, disk }: LintRequest): readonly number[] {
-  const linter = createLinter(rules, workspace);
+/** How much there is to do for each target: the length of its text where a rule is on. */
+function weightsOf({ targets, rules, disk }: LintRequest): readonly number[] {
   return targets.map(({ file, settings }) => {
-    const source = disk.read(file);
-    return source.kind === 'text' && linter.candidates(settings, source.text).length > 0 ? source.text.length : 0;
+    const source = rules.some((rule) => settings.levelOf(rule) !== 'off') ? disk.read(file) : undefined;
+    return source?.kind === 'text' ? source.text.length : 0;
   });
 }
 

@@ -1,5 +1,6 @@
 /** Targets → findings, and the texts that fixes make of them. */
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { type Asked, withAsked } from '../../core/lint/configuration';
 import type { LintFinding, LintResult } from '../../core/lint/linter';
 import type { Related, Rule } from '../../core/lint/rule';
@@ -99,6 +100,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const asking = speaking.map(({ target }) => target.file);
     const project = root === undefined || asking.length === 0 ? undefined : await projects.factsOf(root, asking);
     for (const { target, text, candidates } of speaking) {
+      // The IR of the files that the last one asked for is only freed between two turns of the event loop.
+      await setImmediate();
       try {
         found.set(
           target.file,

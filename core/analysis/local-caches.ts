@@ -45,7 +45,7 @@ const caches = onceInCode<string, Cache>();
 const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => findCache(code, name));
 
 function findCache(code: Code, name: string): Cache {
-  const word = lastPart(name.slice(name.indexOf(' ') + 1)).replace(/^:/, '');
+  const word = lastPart(name.slice(name.indexOf(' ') + 1));
   const spots = code.filesWith([word]).flatMap(({ functions }) => functions.flatMap((by) => by.steps.map((_, at): Spot => ({ by, at }))));
   const touches = spots.flatMap((spot): Touch[] => {
     const library = cacheOf(code, stepAt(spot)) === name ? libraryOf(code, stepAt(spot)) : undefined;

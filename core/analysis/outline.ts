@@ -32,19 +32,25 @@ const sharing =
 const call = /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/]| +[\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
 const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 
+const prose = /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
+
+/** Without documentation, templates and lines of comment, in which no call stands. What is addressed to Netsplit stays. */
+export const withoutProse = (text: string): string => text.replace(prose, '');
+
 const outlines = new WeakMap<SourceFile, Outline>();
 
 function outlineOf(source: SourceFile): Outline {
   const known = outlines.get(source);
   if (known) return known;
   const pieces = new Map<string, Piece>();
-  const starts = [...source.text.matchAll(definition)];
+  const text = withoutProse(source.text);
+  const starts = [...text.matchAll(definition)];
   for (const [at, { 1: name = '', index }] of starts.entries()) {
     const piece = pieces.get(name) ?? { source, texts: [] };
-    piece.texts.push(source.text.slice(index, starts[at + 1]?.index));
+    piece.texts.push(text.slice(index, starts[at + 1]?.index));
     pieces.set(name, piece);
   }
-  const shared = source.text.match(sharing)?.join('\n') ?? '';
+  const shared = text.match(sharing)?.join('\n') ?? '';
   const outline = { pieces, shared, renamed: shared.match(/(?<=as: )\w+/g) ?? [], isMacro: hasMacro(source.text) };
   outlines.set(source, outline);
   return outline;

@@ -1,7 +1,7 @@
 /** From the triggers of all rules: which rules can speak about a text, before it is parsed. */
 
 import { depth } from '../analysis/linking';
-import { functionsIn } from '../analysis/outline';
+import { functionsIn, withoutProse } from '../analysis/outline';
 import type { SourceFile } from '../analysis/sources';
 import type { ProjectFacts } from '../project/project';
 import type { Rule, Unparsed } from './rule';
@@ -13,22 +13,28 @@ export type Prefilter = (text: string) => readonly Rule[];
 interface Need {
   readonly rule: Rule;
   readonly alternatives: readonly (readonly string[])[];
-  readonly parts: readonly string[];
-  readonly pattern: RegExp | undefined;
+  readonly parts: RegExp | undefined;
+  readonly patterns: readonly RegExp[];
 }
 
-/** Derives a prefilter from the rules' triggers; it reads a text once. */
+/** Derives a prefilter from the rules' triggers. */
 export function createPrefilter(rules: readonly Rule[]): Prefilter {
   const needs = rules.map(needOf);
   const findWords = wordFinder(new Set(needs.flatMap((need) => need.alternatives.flat())));
-  const findParts = partFinder(new Set(needs.flatMap((need) => need.parts)));
   return (text) => {
-    const found = findWords(text);
-    const parts = findParts(text);
-    if (found.size === 0 && parts.size === 0) return [];
+    const code = withoutProse(text);
+    const found = findWords(code);
+    const has = (word: string): boolean => found.has(word);
+    const tested = new Map<string, boolean>();
+    const matches = (pattern: RegExp): boolean => {
+      if (!tested.has(pattern.source)) tested.set(pattern.source, pattern.test(code));
+      return tested.get(pattern.source) === true;
+    };
     return needs
-      .filter((need) => need.alternatives.some((all) => all.every((word) => found.has(word))) || need.parts.some((part) => parts.has(part)))
-      .filter((need) => need.pattern?.test(text) ?? true)
+      .filter(
+        ({ alternatives, parts, patterns }) =>
+          (alternatives.some((all) => all.every(has)) || (parts && matches(parts))) && patterns.every(matches),
+      )
       .map((need) => need.rule);
   };
 }
@@ -56,12 +62,12 @@ export function speakingIn(project: ProjectFacts | undefined, source: SourceFile
 }
 
 function needOf(rule: Rule): Need {
-  const { calls = [], words = [], parts = [], pattern } = rule.triggers;
+  const { calls = [], words = [], parts, pattern = [] } = rule.triggers;
   return {
     rule,
     alternatives: [...calls.map(wordsOfCall), ...words.map((word) => [word])],
-    parts: parts.map((part) => part.toLowerCase()),
-    pattern,
+    parts: parts && new RegExp(parts.join('|'), 'i'),
+    patterns: [pattern].flat(),
   };
 }
 
@@ -77,46 +83,32 @@ function wordsOfCall(mfa: string): readonly string[] {
 
 /** Finds which of the words occur in a text as whole words. */
 function wordFinder(words: ReadonlySet<string>): (text: string) => ReadonlySet<string> {
-  const longest = Math.max(0, ...[...words].map((word) => word.length));
+  // Most words are none of these: their hash tells, before a string is made of them.
+  const hashes = new Uint8Array(0x10000);
+  for (const word of words) hashes[[...word.replace(/\W/g, '')].reduce((hash, letter) => hashed(hash, letter.charCodeAt(0)), 0)] = 1;
   return (text) => {
     const found = new Set<string>();
-    let at = 0;
-    while (at < text.length) {
-      const start = at;
-      while (isWordUnit(text.charCodeAt(at))) at++;
-      const next = text.charCodeAt(at++);
-      if (at - 1 === start || at - 1 - start > longest) continue;
-      const word = text.slice(start, at - 1);
-      if (words.has(word)) found.add(word);
-      if (text.charCodeAt(start - 1) === colon && words.has(`:${word}`)) found.add(`:${word}`);
-      if ((next === exclamationMark || next === questionMark) && words.has(text.slice(start, at))) found.add(text.slice(start, at));
+    for (let [at, start, hash] = [0, 0, 0]; at <= text.length; at++) {
+      const unit = at < text.length ? text.charCodeAt(at) : 0;
+      if (isWordUnit(unit)) {
+        hash = hashed(hash, unit);
+        continue;
+      }
+      if (hashes[hash] === 1) {
+        found.add(text.slice(start, at));
+        if (text[start - 1] === ':') found.add(text.slice(start - 1, at));
+        if (text[at] === '!' || text[at] === '?') found.add(text.slice(start, at + 1));
+      }
+      start = at + 1;
+      hash = 0;
     }
     return found;
   };
 }
 
-const colon = 58;
-const exclamationMark = 33;
-const questionMark = 63;
+const hashed = (hash: number, unit: number): number => (hash * 31 + unit) & 0xffff;
 
 /** Letters, digits and `_` of ASCII: no trigger has others. */
 function isWordUnit(unit: number): boolean {
   return (unit >= 97 && unit <= 122) || (unit >= 65 && unit <= 90) || (unit >= 48 && unit <= 57) || unit === 95;
-}
-
-/** Finds which of the parts occur in a text, in any case, overlapping ones too. */
-function partFinder(parts: ReadonlySet<string>): (text: string) => ReadonlySet<string> {
-  if (parts.size === 0) return () => new Set();
-  const longestFirst = [...parts].sort((a, b) => b.length - a.length || (a < b ? -1 : 1));
-  const any = new RegExp(longestFirst.join('|'), 'gi');
-  return (text) => {
-    const found = new Set<string>();
-    any.lastIndex = 0;
-    for (let match = any.exec(text); match; match = any.exec(text)) {
-      const matched = match[0].toLowerCase();
-      for (const part of parts) if (matched.startsWith(part)) found.add(part);
-      any.lastIndex = match.index + 1;
-    }
-    return found;
-  };
 }

@@ -49,8 +49,8 @@ export interface Triggers {
   readonly parts?: readonly string[];
   /** Words of which one must occur in a file that is not Elixir for `checkProject` to run. */
   readonly manifestWords?: readonly string[];
-  /** What must match besides, where the words alone are too common; without the `g` flag. */
-  readonly pattern?: RegExp;
+  /** What must match besides, all of it, where the words alone are too common; without the `g` flag. */
+  readonly pattern?: RegExp | readonly RegExp[];
   /** What must hold besides in a project. */
   when?(file: Unparsed, project: ProjectFacts): boolean;
 }

@@ -1,15 +1,15 @@
 /** What the migrations of a project say about tables: which exist, and which columns are unique. */
+import type { FileFacts } from '../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue, stringValue } from '../elixir/ir';
 import type { ProjectFacts } from './project';
 
+/** What one migration says. */
 interface Tables {
-  /** Tables that a migration creates. */
   readonly created: ReadonlySet<string>;
+  readonly renamed: ReadonlySet<string>;
   /** Columns of each unique index, by table; none where they are computed. */
   readonly unique: ReadonlyMap<string, readonly (readonly string[])[]>;
 }
-
-const known = new WeakMap<ProjectFacts, Tables>();
 
 /**
  * Whether the database may refuse a second row with the same values in these columns, as far as migrations tell: a unique index has one of them, for
@@ -17,45 +17,38 @@ const known = new WeakMap<ProjectFacts, Tables>();
  */
 export function isUnique(project: ProjectFacts | undefined, table: string, columns: readonly string[]): boolean | undefined {
   if (!project) return undefined;
-  const { created, unique } = tablesOf(project);
-  const indexes = unique.get(table) ?? [];
+  const migrations = project.code.gather(['Migration', table, /create|rename|unique/i], tablesIn);
+  const indexes = migrations.flatMap(({ unique }) => unique.get(table) ?? []);
   if (indexes.some((index) => index.length === 0 || index.some((column) => columns.includes(column)))) return true;
-  return created.has(table) ? false : undefined;
+  // What was unique under another name is not known.
+  return migrations.some(({ created }) => created.has(table)) && !migrations.some(({ renamed }) => renamed.has(table)) ? false : undefined;
 }
 
 const uniqueInSql = /(?:UNIQUE\s+INDEX[^(]*?\bON|ALTER\s+TABLE(?=[^;]*\bUNIQUE\b))\s+(?:\w+\.)?"?(\w+)/gi;
 
-function tablesOf(project: ProjectFacts): Tables {
-  const before = known.get(project);
-  if (before) return before;
+function tablesIn(file: FileFacts): readonly Tables[] {
+  if (!/(?:^|\/)\w*migrations\//.test(file.path)) return [];
   const created = new Set<string>();
   const renamed = new Set<string>();
   const unique = new Map<string, (readonly string[])[]>();
   const add = (table: string, columns: readonly string[]): void => {
     unique.set(table, [...(unique.get(table) ?? []), columns]);
   };
-  for (const file of project.code.factsWith(['Migration'])) {
-    if (!/(?:^|\/)\w*migrations\//.test(file.path)) continue;
-    for (const [, table] of file.text.matchAll(uniqueInSql)) if (table) add(table, []);
-    for (const call of [...file.calls.values()].flat()) {
-      const [first, columns, options] = call.args;
-      const table = nameOf(first);
-      if (call.name === 'rename')
-        for (const e of descendants(call)) if (e.kind === 'call' && e.name === 'table') renamed.add(nameOf(e.args[0]) ?? '');
-      if (/^create(?:_if_not_exists)?$/.test(call.name)) {
-        const made = first?.kind === 'call' && first.name === 'table' ? nameOf(first.args[0]) : undefined;
-        if (made !== undefined) created.add(made);
-        for (const [name, column] of primaryKeys(call)) add(name, [column]);
-      }
-      if (table === undefined || !/^(?:unique_)?index$/.test(call.name)) continue;
-      if (call.name === 'unique_index' || isTrue(keywordValue(options, 'unique'))) add(table, columnsOf(columns));
+  for (const [, table] of file.text.matchAll(uniqueInSql)) if (table) add(table, []);
+  for (const call of [...file.calls.values()].flat()) {
+    const [first, columns, options] = call.args;
+    const table = nameOf(first);
+    if (call.name === 'rename')
+      for (const e of descendants(call)) if (e.kind === 'call' && e.name === 'table') renamed.add(nameOf(e.args[0]) ?? '');
+    if (/^create(?:_if_not_exists)?$/.test(call.name)) {
+      const made = first?.kind === 'call' && first.name === 'table' ? nameOf(first.args[0]) : undefined;
+      if (made !== undefined) created.add(made);
+      for (const [name, column] of primaryKeys(call)) add(name, [column]);
     }
+    if (table === undefined || !/^(?:unique_)?index$/.test(call.name)) continue;
+    if (call.name === 'unique_index' || isTrue(keywordValue(options, 'unique'))) add(table, columnsOf(columns));
   }
-  // What was unique under another name is not known.
-  for (const table of renamed) created.delete(table);
-  const tables = { created, unique };
-  known.set(project, tables);
-  return tables;
+  return [{ created, renamed, unique }];
 }
 
 /** Columns that a new table has for its primary key, with its name. */

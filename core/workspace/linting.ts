@@ -33,7 +33,7 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   const prefilters = { elixir: createPrefilter(rules), manifest: createManifestPrefilter(rules) };
 
   const candidates: Linter['candidates'] = ({ subject, levelOf }, text) =>
-    subject ? prefilters[subject](text).filter((rule) => levelOf(rule) !== 'off') : [];
+    subject && rules.some((rule) => levelOf(rule) !== 'off') ? prefilters[subject](text).filter((rule) => levelOf(rule) !== 'off') : [];
 
   /** Of each state of a project the rules are asked once. */
   const said = new WeakMap<ProjectFacts, ProjectResult>();

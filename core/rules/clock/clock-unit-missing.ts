@@ -77,6 +77,7 @@ export default {
       ':erlang.system_time/0',
       ':erlang.monotonic_time/0',
     ],
+    pattern: /(?:system|os|monotonic)_time\b(?!\(:)/,
   },
 
   *check(file) {

@@ -119,7 +119,7 @@ export default {
   ],
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
-    pattern: /\bdefp? \w*(?:merge|resolve)|Map\.merge\([^\0]{0,200}(?:\bfn\b|&)/,
+    pattern: /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?: [<>]=?\s|\.(?:compare|after\?|before\?))/,
   },
 
   *check(file) {

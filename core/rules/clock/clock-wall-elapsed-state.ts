@@ -2,7 +2,7 @@ import { clockReads } from '../../analysis/known-functions';
 import { type FileFacts, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
-import { clockField, differencesIn, fieldReads, isReading, leaves, readingOf, structClockField } from './shared/clocks';
+import { clockField, differencesIn, differenceText, fieldReads, isReading, leaves, readingOf, structClockField } from './shared/clocks';
 import { leaseWordsAround } from './shared/lease-words';
 import { livesInThisRun } from './shared/persisted-fields';
 import { type Purpose, purposeOf } from './shared/purposes';
@@ -126,7 +126,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall, pattern: /diff\b|\S -\s|\)-/ },
+  triggers: { calls: clockReads.wall, pattern: differenceText },
 
   *check(file, context) {
     const reported = new Set<number>();

@@ -4,7 +4,16 @@ import { resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
-import { type Difference, differencesIn, directReading, isWallElapsed, leaves, readersOf, readingOf } from './shared/clocks';
+import {
+  type Difference,
+  differencesIn,
+  differenceText,
+  directReading,
+  isWallElapsed,
+  leaves,
+  readersOf,
+  readingOf,
+} from './shared/clocks';
 import { useMonotonicTime } from './shared/monotonic-fix';
 import { purposeOf } from './shared/purposes';
 
@@ -14,6 +23,9 @@ const keptMessage =
   'When the clock is set between these two readings, this elapsed time is wrong. Read `System.monotonic_time/1` beside the date.';
 
 const timeOfDayMessage = 'Over midnight this elapsed time is negative: `Time` has no date. Measure with `System.monotonic_time/1`.';
+
+/** A public function that only reads the clock: the difference may be taken in another file. */
+const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
 
 export default {
   id: 'clock-wall-elapsed',
@@ -192,7 +204,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall, pattern: /diff\b|\S -\s|\)-|\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/ },
+  triggers: { calls: clockReads.wall, pattern: differenceText.map(({ source }) => new RegExp(`${source}|${handsOutTime.source}`)) },
 
   *check(file, context) {
     const jumps = (context.project?.otp?.major ?? 0) >= 26;

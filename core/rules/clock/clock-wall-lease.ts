@@ -104,7 +104,10 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall, pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|ship)?(?![a-z])/ },
+  triggers: {
+    calls: clockReads.wall,
+    pattern: [untilWords, /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|ship)?(?![a-z])/],
+  },
 
   *check(file) {
     for (const { expr, left, right } of [

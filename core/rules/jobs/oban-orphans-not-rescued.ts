@@ -192,21 +192,7 @@ export default {
 
   *check(file, { project }) {
     // Before 2.11 there is no such plugin. What a package configures is for its own development.
-    const workers = project
-      ? project.code
-          .factsWith(['Oban', 'Worker'])
-          .flatMap(workersIn)
-          .filter((worker) => !hasOneAttempt(worker) || isUniqueForEver(worker))
-      : [];
-    const hasWorkers = workers.length > 0;
-    if (
-      !project ||
-      !hasWorkers ||
-      project.package ||
-      !isProduction(file.path) ||
-      compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0
-    )
-      return;
+    if (!project || project.package || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
     const production = project.config.filter(({ environment }) => environment === undefined || environment === 'prod');
     const seen = new Set<string>();
     for (const { app, keys } of production) {
@@ -222,6 +208,11 @@ export default {
         continue;
       if (lists.some((other) => mayRescue(project, other)) || isRescuedByAnother(project, production, settings) || isNamedInCode(project))
         continue;
+      const workers = project.code
+        .factsWith([/use Oban(?:\.Pro)?\.Worker/])
+        .flatMap(workersIn)
+        .filter((worker) => !hasOneAttempt(worker) || isUniqueForEver(worker));
+      if (workers.length === 0) continue;
       yield {
         range,
         ...(!workers.some(isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),

@@ -37,6 +37,9 @@ const differenceCalls: ReadonlySet<string> = new Set(['DateTime.diff', 'NaiveDat
 const comparisonCalls = /^(?:DateTime|NaiveDateTime|Time|Timex)\.(?:compare|after\?|before\?)$/;
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 
+/** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
+export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
+
 const knownDifferences = new WeakMap<FileFacts, readonly Difference[]>();
 
 export function differencesIn(file: FileFacts): readonly Difference[] {

@@ -1,8 +1,9 @@
 /** Ecto: rows that are inserted because none was found. */
 
 import { notFoundBranches } from '../../../analysis/not-found-branches';
+import { sourceOf } from '../../../analysis/sources';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
-import { type FileFacts, type FunctionDef, findFunction, parentOf } from '../../../elixir/facts';
+import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo } from './commits';
@@ -35,6 +36,8 @@ const testing: ReadonlySet<Expr['kind'] | undefined> = new Set(['case', 'match',
 export function conditionalInserts(file: FileFacts, project: ProjectFacts | undefined): readonly ConditionalInsert[] {
   return file.exprs.flatMap((asked): ConditionalInsert[] => {
     if (asked.kind !== 'call' || !testing.has(parentOf(file, asked)?.kind)) return [];
+    const def = functionClauseOf(file, asked)?.def;
+    if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, insertText, 1)) return [];
     const search = searchOf({ file, call: asked }, project);
     const branches = search ? notFoundBranches(file, { call: asked, absent: search.absent }) : [];
     for (const insert of branches.flatMap((branch) => [...descendants(branch)])) {
