@@ -21,7 +21,7 @@ export interface Target {
   readonly settings: FileSettings;
 }
 
-/** A target that is as it was named or found, for another thread to look up what holds for it. */
+/** A target as it was named or found. */
 export type PlainTarget = Omit<Target, 'settings'>;
 
 /** Looks up what holds for a file. A configuration that is wrong is a Failure that names every place. */

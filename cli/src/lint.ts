@@ -1,4 +1,5 @@
 /** Targets → findings, and the texts that fixes make of them. */
+
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { type Asked, withAsked } from '../../core/lint/configuration';
@@ -14,6 +15,7 @@ import type { RunDisk } from './disk';
 import type { Target } from './files';
 import { comparePaths, relativePath } from './paths';
 import { type Document, documentOf, type FileResult, findingsOf, type Note, type Suppressed } from './report';
+import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
 import type { RunWorkspace } from './workspace';
 
@@ -63,17 +65,15 @@ export interface LintRequest {
   readonly asked?: Asked;
   readonly cwd: string;
   readonly timings?: Timings;
-  /** The targets that are linted here; absent: all. The manifests of a project are linted together. Not together with fixes. */
-  readonly share?: ReadonlySet<string>;
+  readonly threads?: Threads;
   /** Is told what came of each file. */
   readonly watch?: (target: Target, linted: Linted) => void;
 }
 
 /** Lints all targets, project by project. Writes nothing: fixed texts are only known to `disk`. */
 export async function lintTargets(request: LintRequest): Promise<LintRun> {
-  const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, share, watch } = request;
+  const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, watch } = request;
   const { projects } = workspace;
-  const isShared = (target: Target): boolean => share?.has(target.file) ?? true;
   const linter = createLinter(rules.map(timings.timed), workspace);
   const notes: Note[] = [];
   const skipped = new Set<string>();
@@ -92,13 +92,22 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   /** Of the targets those that a rule can speak about. */
   const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, Linted>> => {
     const found = new Map<string, Linted>();
-    const speaking = group.filter(isShared).flatMap((target) => {
+    const texts = group.flatMap((target) => {
       const text = readTarget(target);
-      const candidates = text === undefined ? [] : timings.measure('find candidates', () => linter.candidates(target.settings, text));
-      return text === undefined || candidates.length === 0 ? [] : [{ target, text, candidates }];
+      return text === undefined ? [] : [{ target, text }];
     });
-    const asking = speaking.map(({ target }) => target.file);
-    const project = root === undefined || asking.length === 0 ? undefined : await projects.factsOf(root, asking);
+    const project =
+      root === undefined
+        ? undefined
+        : await projects.factsOf(
+            root,
+            texts.map(({ target }) => target.file),
+          );
+    const speaking = texts.flatMap(({ target, text }) => {
+      const candidates = timings.measure('find candidates', () => linter.candidates(target.settings, text, project));
+      if (candidates.length > 0 && target.settings.subject === 'elixir') threads?.announce(text);
+      return candidates.length > 0 || watch ? [{ target, text, candidates }] : [];
+    });
     for (const { target, text, candidates } of speaking) {
       // The IR of the files that the last one asked for is only freed between two turns of the event loop.
       await setImmediate();
@@ -144,7 +153,6 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   };
 
   for (const [root, group] of byProject(targets)) {
-    if (![...group.values()].some(isShared)) continue;
     const linted = await lintGroup(root, [...group.values()]);
     for (const [file, target] of group) {
       const one = linted.get(file);
@@ -154,8 +162,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     before.add(linted, group);
     after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
     if (root !== undefined) projects.drop(root);
+    threads?.forget();
   }
-  const files = targets.filter(isShared).length - skipped.size;
+  const files = targets.length - skipped.size;
   const [first, last] = [before.all(), after.all()];
   const speaking = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
   const old = past ? await findOld(speaking, request, past) : new Map();

@@ -11,7 +11,7 @@ import type { RunDisk } from './disk';
 import { Failure } from './failure';
 import type { PlainTarget } from './files';
 
-/** Data only, so that it can be given to other threads. Paths are relative to the root. */
+/** Paths are relative to the root. */
 export interface Past {
   readonly root: string;
   readonly files: ReadonlyMap<string, Entry['kind']>;

@@ -20,7 +20,7 @@ export function readLine(value: string): { readonly file: string; readonly line:
 
 /** What each rule says about a line, and what the project has settled where one is silent. `request` has the file as its only target. */
 export async function explainLine(request: LintRequest, line: number): Promise<string> {
-  let said = 'No rule looks at this file: its text has none of the words that they need.';
+  let said = 'No rule looks at this file: it cannot be read as text.';
   await lintTargets({
     ...request,
     watch: (target, linted) => {
@@ -68,9 +68,11 @@ function explain(
     .flatMap((entry) => [runnerOf(entry), ...entry.through.map((call) => `  ${place(placeOf(call))}: calls ${stepAt(call).calls}`)]);
   if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
   if (all.length > 0) return [...all, ...runners].join('\n');
-  const looked = createLinter(rules, workspace).candidates(target.settings, text);
+  const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
   return [
-    'No rule has anything to say about this line. These have looked at the file:',
+    looked.length === 0
+      ? 'No rule looks at this file: its text has none of the words that they need.'
+      : 'No rule has anything to say about this line. These have looked at the file:',
     ...looked.map(({ id }) => `  ${id}`),
     ...runners,
   ].join('\n');

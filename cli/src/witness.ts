@@ -20,8 +20,6 @@ export interface Witness {
   ask<K extends Kind>(kind: K, place: string): ReturnType<(typeof questions)[K]>;
   /** Every question, and the hash of its answer. */
   readonly answers: ReadonlyMap<string, string>;
-  /** Takes over what another thread has asked. */
-  add(answers: ReadonlyMap<string, string>): void;
 }
 
 export function createWitness(): Witness {
@@ -34,9 +32,6 @@ export function createWitness(): Witness {
       const answer = questions[kind](place) as ReturnType<(typeof questions)[typeof kind]>;
       note(`${kind} ${place}`, hashOf(answer));
       return answer;
-    },
-    add(others) {
-      for (const [question, hash] of others) note(question, hash);
     },
   };
 }

@@ -1,4 +1,5 @@
 /** The workspace of one run: the working directory and the paths that are named, on the disk. */
+
 import path from 'node:path';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules/index';
@@ -7,6 +8,7 @@ import { createWorkspace, type Workspace } from '../../core/workspace/workspace'
 import { slashed } from '../../server/src/disk.node';
 import { createDisk, type RunDisk } from './disk';
 import { type Past, pastDisk } from './past';
+import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
 
 export interface RunWorkspace {
@@ -20,15 +22,16 @@ interface RunOptions {
   readonly disk?: RunDisk;
   /** The path of `--config`. */
   readonly configuration?: string | undefined;
+  readonly threads?: Threads;
   readonly timings?: Timings;
   readonly past?: Past | undefined;
 }
 
 export async function openWorkspace(cwd: string, named: readonly string[], options: RunOptions = {}): Promise<RunWorkspace> {
-  const { disk = createDisk(), timings = noTimings, past } = options;
+  const { disk = createDisk(), timings = noTimings, past, threads } = options;
   const opened = slashed(cwd);
   const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
-  const extract = await createExtractor();
+  const extract = await createExtractor(threads?.treeOf);
   const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
   const open = (files: RunDisk): RunWorkspace => ({
     disk: files,

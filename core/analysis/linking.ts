@@ -97,6 +97,14 @@ export function callersOf(code: Code, { by: callee, at }: Spot): readonly Spot[]
   return found.filter((caller) => mayTake(callee, clause, stepAt(caller)));
 }
 
+/** Those of them in the same module: for these no other file is read. */
+export function callersInModule(code: Code, spot: Spot): readonly Spot[] {
+  const { by } = spot;
+  return callsIn(code, code.filesCalling({ ...by, isPrivate: true }), by).filter(
+    (caller) => caller.by.module === by.module && mayTake(by, stepAt(spot).clause, stepAt(caller)),
+  );
+}
+
 /** Every call in the project that runs the function. */
 export function callersOfFunction(code: Code, callee: Summary): readonly Spot[] {
   const found = callers(code, callee, () => apart(() => findCallers(code, callee)));
@@ -104,9 +112,10 @@ export function callersOfFunction(code: Code, callee: Summary): readonly Spot[] 
   return found;
 }
 
-function findCallers(code: Code, callee: Summary): readonly Spot[] {
-  const all = isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee);
-  const files = all.filter((file) => !callee.isPrivate || file.modules.some(({ name }) => name === callee.module));
+const findCallers = (code: Code, callee: Summary): readonly Spot[] =>
+  callsIn(code, isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
+
+function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly Spot[] {
   return files
     .flatMap((file) => spots(code, file, () => spotsByCallee(code, file)).get(`${callee.module}.${callee.name}`) ?? [])
     .filter((spot) => isServer(callee) || takes(callee, stepAt(spot).arity));

@@ -1,8 +1,21 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
+
 import { libraryFunctions } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import { type Code, onceInCode } from './code';
-import { type Answer, calleesOf, callersOf, does, libraryOf, type Spot, schemasIn, schemasNamed, schemasOf, stepAt } from './linking';
+import {
+  type Answer,
+  calleesOf,
+  callersInModule,
+  callersOf,
+  does,
+  libraryOf,
+  type Spot,
+  schemasIn,
+  schemasNamed,
+  schemasOf,
+  stepAt,
+} from './linking';
 import { lastPart } from './sources';
 import type { Step, Summary, Term } from './summary';
 
@@ -80,7 +93,7 @@ const fillsByItself = (touch: Touch): boolean => libraryFunctions.get(stepAt(tou
 
 /** The function, and those of its module that get to it in one or two calls. */
 function nearCallers(code: Code, spot: Spot): readonly Summary[] {
-  const callers = (each: Spot) => callersOf(code, each).filter((caller) => caller.by.module === spot.by.module);
+  const callers = (each: Spot) => callersInModule(code, each);
   const near = callers(spot);
   return [spot, ...near, ...near.flatMap(callers)].map(({ by }) => by);
 }

@@ -3,22 +3,22 @@
 import type { FileFacts } from './facts';
 import { children, type Expr } from './ir';
 import { lower } from './lower';
-import { type ElixirParser, loadParser } from './parser';
+import { loadParser } from './parser';
+import { type PackedTree, unpack } from './read';
 import type { Expanding } from './scope';
 import { step } from './step-budget';
 
 /** Extracts the facts of a file. Never throws: broken source yields fewer facts. */
 export type Extract = (path: string, text: string, expanding?: Expanding) => FileFacts;
 
-/** Loads the grammar, once per process or worker. */
-export async function createExtractor(): Promise<Extract> {
-  const parser = await loadParser();
-  return (path, text, expanding) => extract(parser, path, text, expanding);
+/** Loads the grammar, once per process or worker. `parsed` has the trees that were made elsewhere. */
+export async function createExtractor(parsed?: (text: string) => PackedTree | undefined): Promise<Extract> {
+  const { pack } = await loadParser();
+  return (path, text, expanding) => extract(parsed?.(text) ?? pack(text), path, text, expanding);
 }
 
-function extract(parser: ElixirParser, path: string, text: string, expanding?: Expanding): FileFacts {
-  // The grammar knows no byte order mark; a space keeps every offset.
-  const { exprs, ...lowered } = lower(parser.read(text.charCodeAt(0) === 0xfeff ? ` ${text.slice(1)}` : text), text, expanding);
+function extract(tree: PackedTree, path: string, text: string, expanding?: Expanding): FileFacts {
+  const { exprs, ...lowered } = lower(unpack(tree), text, expanding);
   let parents: Int32Array | undefined;
   return {
     path,

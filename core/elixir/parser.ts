@@ -5,12 +5,13 @@ import { Edit, Language, Parser, type Point, type Tree } from 'web-tree-sitter';
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
 import { changeBetween } from '../text/positions';
 import type { SyntaxTree } from './node';
-import { createReader, type Walker } from './read';
+import { createReader, type PackedTree, unpack, type Walker } from './read';
 import elixir from './tree-sitter-elixir/grammar.wasm';
 
 export interface ElixirParser {
   /** The syntax of a text. Any text has one: what is not Elixir is in nodes of another kind. */
   read(text: string): SyntaxTree;
+  pack(text: string): PackedTree;
   /** The library's tree of a text, which the caller deletes. */
   parse(text: string): Tree;
 }
@@ -61,16 +62,17 @@ async function load(): Promise<ElixirParser> {
     return undefined;
   }
 
-  return {
-    parse,
-    read(text) {
-      const tree = parseEdited(text) ?? parse(text);
-      const syntax = readTree(tree);
-      (syntax.broken ? tree : last?.tree)?.delete();
-      if (!syntax.broken) last = { text, tree };
-      return syntax;
-    },
-  };
+  function pack(given: string): PackedTree {
+    // The grammar knows no byte order mark; a space keeps every offset.
+    const text = given.charCodeAt(0) === 0xfeff ? ` ${given.slice(1)}` : given;
+    const tree = parseEdited(text) ?? parse(text);
+    const syntax = readTree(tree);
+    (syntax.broken ? tree : last?.tree)?.delete();
+    if (!syntax.broken) last = { text, tree };
+    return syntax;
+  }
+
+  return { parse, pack, read: (text) => unpack(pack(text)) };
 }
 
 function pointAt(text: string, offset: number): Point {

@@ -25,9 +25,14 @@ export interface Walker {
 }
 
 /** Reads a whole tree, which may be deleted afterwards. */
-export type Read = (tree: Tree) => SyntaxTree;
+export type Read = (tree: Tree) => PackedTree;
 
-type Parent = { -readonly [K in keyof SyntaxNode]: SyntaxNode[K] };
+/** A tree that can be handed to another thread. */
+export interface PackedTree {
+  /** Children before their parent, four numbers each: index in `nodeKinds`, start, end, number of children. */
+  readonly nodes: Int32Array<ArrayBuffer>;
+  readonly broken: boolean;
+}
 
 /** Tokens of the grammar, below which nothing is. */
 const tokens: ReadonlySet<NodeKind> = new Set([
@@ -42,6 +47,8 @@ const tokens: ReadonlySet<NodeKind> = new Set([
   'comment',
   'keyword',
 ]);
+const comment = nodeKinds.indexOf('comment');
+const other = nodeKinds.indexOf('other');
 const none: readonly SyntaxNode[] = [];
 
 export function createReader(walker: Walker, language: Language): Read {
@@ -54,49 +61,82 @@ export function createReader(walker: Walker, language: Language): Read {
     _ts_tree_cursor_end_index_wasm: endOf,
   } = walker;
   const kinds = kindsByType(language);
+  const isToken = nodeKinds.map((kind) => tokens.has(kind));
+  let nodes = new Int32Array(1 << 16);
+  let length = 0;
+
+  function add(kind: number, start: number, end: number, kids: number): void {
+    if (length === nodes.length) {
+      const full = nodes;
+      nodes = new Int32Array(2 * length);
+      nodes.set(full);
+    }
+    nodes[length++] = kind;
+    nodes[length++] = start;
+    nodes[length++] = end;
+    nodes[length++] = kids;
+  }
 
   return (tree) => {
     const address = (tree as unknown as { readonly 0: number })[0];
-    const comments: SyntaxNode[] = [];
-    /** Nodes whose children are being read, innermost last, and for each where its children begin in `pending`. */
-    const parents: Parent[] = [];
-    const marks: number[] = [];
-    /** Finished children of the nodes in `parents`. */
-    const pending: SyntaxNode[] = [];
+    /** Nodes whose children are being read, innermost last, each with the number of its siblings so far. */
+    const parents: { kind: number; start: number; end: number; count: number }[] = [];
     let count = 0;
+    length = 0;
 
     walker._ts_tree_root_node_wasm(address);
     walker._ts_tree_cursor_new_wasm(address);
     for (;;) {
       const type = typeOf(address);
-      const kind = type < kinds.length ? kinds[type] : 'other';
+      const kind = type < kinds.length ? kinds[type] : other;
       if (kind !== undefined) {
-        const node: Parent = { kind, start: startOf(address), end: endOf(address), kids: none };
-        if (kind === 'comment') comments.push(node);
-        else pending[count++] = node;
-        if (!tokens.has(kind) && gotoFirstChild(address) === 1) {
-          parents.push(node);
-          marks.push(count);
+        const start = startOf(address);
+        const end = endOf(address);
+        if (kind !== comment) count++;
+        if (!isToken[kind] && gotoFirstChild(address) === 1) {
+          parents.push({ kind, start, end, count });
+          count = 0;
           continue;
         }
+        add(kind, start, end, 0);
       }
       while (gotoNextSibling(address) !== 1) {
         const parent = parents.pop();
-        const mark = marks.pop();
-        if (!parent || mark === undefined) {
+        if (!parent) {
           walker._ts_tree_cursor_delete_wasm(address);
-          return { root: pending[0] as SyntaxNode, comments, broken: tree.rootNode.hasError };
+          return { nodes: nodes.slice(0, length), broken: tree.rootNode.hasError };
         }
-        if (count > mark) parent.kids = pending.slice(mark, count);
-        count = mark;
+        add(parent.kind, parent.start, parent.end, count);
+        count = parent.count;
         gotoParent(address);
       }
     }
   };
 }
 
+export function unpack({ nodes, broken }: PackedTree): SyntaxTree {
+  const comments: SyntaxNode[] = [];
+  /** The first `count` of them wait for their parents. */
+  const pending: SyntaxNode[] = [];
+  let count = 0;
+  for (let at = 0; at < nodes.length; at += 4) {
+    const kind = nodeKinds[nodes[at] as number] as NodeKind;
+    const first = count - (nodes[at + 3] as number);
+    const node = {
+      kind,
+      start: nodes[at + 1] as number,
+      end: nodes[at + 2] as number,
+      kids: first < count ? pending.slice(first, count) : none,
+    };
+    count = first;
+    if (kind === 'comment') comments.push(node);
+    else pending[count++] = node;
+  }
+  return { root: pending[0] as SyntaxNode, comments, broken };
+}
+
 /** By the number of the type; absent for what has no name: operators, brackets, `do`, `end`. */
-function kindsByType(language: Language): readonly (NodeKind | undefined)[] {
-  const known = new Map<string, NodeKind>(nodeKinds.map((kind) => [kind, kind]));
-  return language.types.map((name, type) => (language.nodeTypeIsNamed(type) ? (known.get(name) ?? 'other') : undefined));
+function kindsByType(language: Language): readonly (number | undefined)[] {
+  const known = new Map<string, number>(nodeKinds.map((kind, index) => [kind, index]));
+  return language.types.map((name, type) => (language.nodeTypeIsNamed(type) ? (known.get(name) ?? other) : undefined));
 }

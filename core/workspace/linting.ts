@@ -20,7 +20,7 @@ export interface Linted {
 
 export interface Linter {
   /** The rules that can speak about a text; none: it need not be linted. */
-  candidates(settings: FileSettings, text: string): readonly Rule[];
+  candidates(settings: FileSettings, text: string, project?: ProjectFacts): readonly Rule[];
   /** Lints any text that could stand there: what does, and what would after a fix. Without a project nothing is proven by absence. */
   lint(settings: FileSettings, text: string, project: ProjectFacts | undefined, speaking?: readonly Rule[]): Linted;
   /** Whether a text cannot be parsed in full. */
@@ -32,8 +32,11 @@ const nothing: LintResult = { findings: [], suppressed: [], failures: [], settle
 export function createLinter(rules: readonly Rule[], { projects }: Workspace): Linter {
   const prefilters = { elixir: createPrefilter(rules), manifest: createManifestPrefilter(rules) };
 
-  const candidates: Linter['candidates'] = ({ subject, levelOf }, text) =>
-    subject && rules.some((rule) => levelOf(rule) !== 'off') ? prefilters[subject](text).filter((rule) => levelOf(rule) !== 'off') : [];
+  const candidates: Linter['candidates'] = ({ root, path, subject, levelOf }, text, project) => {
+    const isOn = (rule: Rule): boolean => levelOf(rule) !== 'off';
+    const triggered = subject && rules.some(isOn) ? prefilters[subject](text).filter(isOn) : [];
+    return subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered;
+  };
 
   /** Of each state of a project the rules are asked once. */
   const said = new WeakMap<ProjectFacts, ProjectResult>();
@@ -62,9 +65,8 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   return {
     candidates,
     isBroken: (settings, text) => factsOf(settings, text).broken,
-    lint(settings, text, project, triggered = candidates(settings, text)) {
-      const { root, path, subject, rpcWrappers, levelOf, isConfigured, strict } = settings;
-      const speaking = subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered;
+    lint(settings, text, project, speaking = candidates(settings, text, project)) {
+      const { subject, rpcWrappers, levelOf, isConfigured, strict } = settings;
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };

@@ -56,17 +56,6 @@ test('whatever changes between two runs, the report is that of a run without the
   }
 });
 
-test('what other threads have read counts', async (t) => {
-  const { run } = cache(t);
-  const cwd = directory(t, { 'a/mix.exs': mix, 'a/lib/a.ex': elapsed, 'b/mix.exs': mix, 'b/lib/b.ex': late });
-  const args = ['--jobs', '2', 'a/lib/a.ex', 'b/lib/b.ex'];
-  const before = await run(cwd, ...args);
-  write(cwd, { 'b/.tool-versions': 'erlang 27.1\n' });
-  const after = await run(cwd, ...args);
-  assert.notEqual(after.stdout, before.stdout);
-  assert.deepEqual(after, await run(cwd, ...args, '--no-cache'));
-});
-
 test('a cache that is broken, cut off, foreign or of another version is replaced', async (t) => {
   const { run, folder, state } = cache(t);
   const cwd = directory(t, { 'a.ex': elapsed });

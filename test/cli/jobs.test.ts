@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { clean, directory, elapsed, mix, netsplit, write } from './netsplit';
+import { directory, elapsed, mix, netsplit, write } from './netsplit';
 
 const timeless = (json: string): string => json.replace(/"durationMs": \d+/, '"durationMs": 0');
 
@@ -24,26 +24,6 @@ test('the report and the notes are the same for every number of threads', async 
     assert.equal(timeless(together.stdout), timeless(alone.stdout), jobs);
     assert.deepEqual([together.status, together.stderr], [alone.status, alone.stderr], jobs);
   }
-});
-
-test('suppressed findings, baselines and SARIF know all threads', async (t) => {
-  const suppressed = elapsed.replace(
-    '    Time.diff(Time.utc_now(), start)',
-    '    # netsplit:disable-for-next-line clock-wall-elapsed -- why\n$&',
-  );
-  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': suppressed, 'c.ex': elapsed, 'd.ex': clean });
-  const [alone, together] = await Promise.all(['1', '3'].map((jobs) => netsplit(['check', '--format', 'sarif', '--jobs', jobs], { cwd })));
-  assert.equal(JSON.parse(alone!.stdout).runs[0].results.length, 3);
-  assert.equal(together!.stdout, alone!.stdout);
-  await netsplit(['check', '--write-baseline', 'known.json', '--jobs', '3'], { cwd });
-  const { status, stderr } = await netsplit(['check', '--baseline', 'known.json', '--jobs', '2'], { cwd });
-  assert.deepEqual([status, stderr], [0, 'netsplit: No findings in 4 files (1 suppressed, 2 in the baseline).\n']);
-});
-
-test('a configuration that is given holds in every thread', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed, 'given.json': '{ "rules": { "clock-wall-elapsed": "off" } }' });
-  const { status, stdout } = await netsplit(['check', '--config', 'given.json', '--jobs', '2'], { cwd });
-  assert.deepEqual([status, stdout], [0, '']);
 });
 
 test('a number of threads that is none', async (t) => {

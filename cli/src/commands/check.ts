@@ -13,7 +13,6 @@ import { type Found, findTargets, type PlainTarget, type Target, targetOf } from
 import { writeFixed } from '../fix';
 import { type FormatName, formatNames, formats } from '../format/formats';
 import type { ExitStatus, Host } from '../host';
-import { lintInThreads } from '../jobs';
 import { byPath, type Findings, type FixedFile, type Fixing, type LintRun, lintTargets } from '../lint';
 import { remembering } from '../memory';
 import { changedTargets, readPast } from '../past';
@@ -21,6 +20,7 @@ import { relativePath } from '../paths';
 import { count, describeSummary, findingsOf, type Note, type Report, severities } from '../report';
 import { parseLevels } from '../settings';
 import { coloursFor, oneLine, plain, printableLines } from '../terminal';
+import { createThreads } from '../threads';
 import { createTimings, noTimings } from '../timings';
 import { readTool } from '../tool';
 import { explainLine, readLine } from '../why';
@@ -53,7 +53,7 @@ const flags: Flags = {
   },
   jobs: {
     value: 'N',
-    help: 'number of threads (default: one per core, fewer for small projects;\n1 with --fix, --diff and --timings)',
+    help: 'number of threads (default: 2; 1 for small projects and with --timings)',
   },
   timings: { help: 'print to stderr where the time went' },
   'no-cache': { help: 'lint again, though no file has changed since the same command last ran' },
@@ -127,9 +127,10 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   const configuration = parsed.value('config');
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
-  const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past });
+  const threads = createThreads(host.program, parsed.has('timings') ? 1 : options.jobs);
+  const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past, threads });
   const { workspace, disk } = run;
-  const request = { ...run, asked, rules, fixing: options.fixing, cwd: host.cwd, timings };
+  const request = { ...run, asked, rules, fixing: options.fixing, cwd: host.cwd, timings, threads };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` names the file itself: remove the other paths.');
     const { file, line } = readLine(parsed.value('why') ?? '');
@@ -151,10 +152,7 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   if (changed) host.note(`${changed.length} of ${count(targets.length, 'file')} changed since \`${since}\`.`);
 
   if (parsed.has('explain-project')) await explainProjects(targets, run, host);
-  const linted =
-    options.jobs === 1 || input || options.fixing !== 'none' || parsed.has('timings')
-      ? await lintTargets({ ...request, targets, ...(changed && { fixable: new Set(changed.map(({ file }) => file)) }) })
-      : await lintInThreads({ ...request, targets }, options.jobs, { paths, configuration, asked, past, program: host.program, witness });
+  const linted = await lintTargets({ ...request, targets, ...(changed && { fixable: new Set(changed.map(({ file }) => file)) }) });
   notes.push(...linted.notes);
   if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeLeftovers(directory);
   const unwritten = options.diff ? [] : writeFixes(linted.fixes, host);
