@@ -59,17 +59,23 @@ function read(file) {
   return existsSync(absolute) ? readFileSync(absolute, 'utf8') : undefined;
 }
 
-/** Imports each file of core/libraries that says what its functions do. */
+/** Imports each file of core/libraries that exports a part of `LibraryFile`. */
 function libraryIndex() {
   const names = readdirSync(path.join(root, 'core/libraries'))
-    .filter((file) => /^export const functions\b/m.test(read(`core/libraries/${file}`)))
+    .filter((file) =>
+      /^export const (?:functions|hovers|parts|clusterPackages|usualNames|processPer)\b/m.test(read(`core/libraries/${file}`)),
+    )
     .map((file) => path.basename(file, '.ts'))
     .sort();
   const variable = (name) => name.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
-  const imports = names.map((name) => `import { functions as ${variable(name)} } from './${name}';\n`).join('');
+  const imported = (name) => (name === 'library' ? 'type { LibraryFile }' : `* as ${variable(name)}`);
+  const imports = [...names, 'library']
+    .sort()
+    .map((name) => `import ${imported(name)} from './${name}';\n`)
+    .join('');
   return formatted(
     'index.ts',
-    `/** Written by \`npm run generate\`. */\n${imports}\nexport const rows = [${names.map(variable)}].flat();\n`,
+    `/** Written by \`npm run generate\`. */\n${imports}\nexport const libraries: readonly LibraryFile[] = [${names.map(variable)}];\n`,
   );
 }
 

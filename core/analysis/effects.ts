@@ -2,7 +2,7 @@
 
 import type { FileFacts } from '../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../elixir/ir';
-import { clients, libraryFunctions, wordsFor } from '../libraries/functions';
+import { clients, doesAny, libraryModuleOf, splitName, wordsFor } from '../libraries/functions';
 import { libraryOf, searchFor } from './linking';
 import type { Step } from './summary';
 import { calledFunction } from './values';
@@ -15,7 +15,6 @@ export interface Effect {
 }
 
 const effects: readonly (readonly [module: RegExp, name: RegExp])[] = [
-  [/(?:^|\.)Repo$/, /^(?:insert|update|delete)(?:_all|_or_update)?!?$/],
   [/(?:^|\.)Mailer$/, /^deliver(?:_now|_later|_many)?!?$/],
   [/^File$/, /^(?:write|rm|rename|cp)!?$/],
   [/^System$/, /^(?:cmd|shell)$/],
@@ -38,13 +37,13 @@ const hasEffect = ({ module, name, args }: Call): boolean =>
   module !== undefined && !keywordValue(args.at(-1), 'on_conflict') && isEffect(module, name);
 
 const isEffect = (module: string, name: string): boolean =>
-  libraryFunctions.get(`${module}.${name}`)?.does === 'asks another system' ||
+  doesAny({ module, name }, 'asks another system') ||
+  (libraryModuleOf(module) === 'Ecto.Repo' && doesAny({ module, name }, 'inserts rows', 'changes rows')) ||
   effects.some(([of, names]) => of.test(module) && names.test(name));
 
 /** Whether the call does something that others notice each time: a row more, a mail more, a request more. */
 export function addsUp({ calls, args }: Step): boolean {
-  const dot = calls.lastIndexOf('.');
-  const [module, name] = [calls.slice(0, dot), calls.slice(dot + 1)];
+  const { module, name } = splitName(calls);
   if (/^(?:File|System)$/.test(module) || /^(?:update|delete|put|patch)/.test(name)) return false;
   return isEffect(module, name) && !('on_conflict' in (args.at(-1)?.options ?? {}));
 }

@@ -3,7 +3,7 @@
 import { type FileFacts, functionClauseOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { apart, step } from '../elixir/step-budget';
-import { libraryFunctions, usedCaches } from '../libraries/functions';
+import { libraryFunctionOf, libraryFunctions, splitName, usedCaches } from '../libraries/functions';
 import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
@@ -36,11 +36,9 @@ export const libraryOf = (code: Code, { calls }: Pick<Step, 'calls'>): LibraryFu
 const ofUsers = onceInCode<string, LibraryFunction | undefined>();
 
 function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
-  const dot = calls.lastIndexOf('.');
-  const module = calls.slice(0, dot);
-  const name = calls.slice(dot + 1);
-  if (/(?:^|\.)\w*Repo$/.test(module) || module === 'repo') return libraryFunctions.get(`Ecto.Repo.${name}`);
-  if (/(?:^|\.)Endpoint$/.test(module) || module === 'endpoint') return libraryFunctions.get(`Phoenix.Endpoint.${name}`);
+  const { module, name } = splitName(calls);
+  const known = libraryFunctionOf({ module, name });
+  if (known) return known;
   // An alias that another module brings with `use`.
   if (module === 'Multi' && !code.moduleNamed(module)) return libraryFunctions.get(`Ecto.Multi.${name}`);
   const used = usedCaches.find(

@@ -101,8 +101,6 @@ function nearCallers(code: Code, spot: Spot): readonly Summary[] {
 const changes = ({ touches }: Cache): readonly Touch[] =>
   touches.filter((touch) => touch.does === 'fills cache' || touch.does === 'clears cache');
 
-const clocks = /^(?:System\.(?:system_time|os_time|monotonic_time)|:os\.system_time|:erlang\.\w*time|(?:Naive)?DateTime\.utc_now)$/;
-
 /** From here on whoever is shown the old row calls it a bug, not a delay; milliseconds. */
 const tooLong = 3_600_000;
 
@@ -113,7 +111,8 @@ const hasLimit = (spot: Spot): boolean =>
     ),
   );
 
-const keepsTime = (spot: Spot): boolean => stepAt(spot).args.some(({ from }) => from.some((source) => clocks.test(String(source))));
+const keepsTime = (spot: Spot): boolean =>
+  stepAt(spot).args.some(({ from }) => from.some((source) => libraryFunctions.get(String(source))?.does.endsWith(' clock')));
 
 /** Whether the cache that a call changes is known, and keeps its entries for long. */
 export function keepsEntries(code: Code, change: Spot): boolean {

@@ -2,6 +2,7 @@
 
 import { type FileFacts, parentOf } from '../elixir/facts';
 import { type Call, descendants, type Expr } from '../elixir/ir';
+import { doesAny } from '../libraries/functions';
 import { answersOf } from './answers';
 import { calledFunction } from './values';
 
@@ -66,7 +67,7 @@ export function startsIn(file: FileFacts, code: Expr): readonly Call[] {
 
 function isStart(call: Call): boolean {
   if (/^(?:start_child|start_link|register_name)$/.test(call.name)) return call.module !== undefined || call.receiver !== undefined;
-  return /^(?:GenServer|Agent|:syn|Horde\.Registry)$/.test(call.module ?? '') && /^(?:start|register)$/.test(call.name);
+  return doesAny(call, 'registers name', 'starts child') || (/^(?:GenServer|Agent)$/.test(call.module ?? '') && call.name === 'start');
 }
 
 function isOwnStart(file: FileFacts, call: Call): boolean {

@@ -6,19 +6,9 @@
 import { type FileFacts, type FunctionClause, moduleOf } from '../elixir/facts';
 import { type Call, type Expr, type Field, keywordValue } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
+import { doesAny, libraryFunctionOf } from '../libraries/functions';
 import { bindingOf, type Path, type Source } from './bindings';
-import {
-  type Clock,
-  clockOf,
-  counting,
-  differences,
-  filtering,
-  type RemoteKind,
-  remoteCalls,
-  settings,
-  shifting,
-  transparent,
-} from './known-functions';
+import { type Clock, clockOf, counting, filtering, settings, transparent } from './known-functions';
 import { calledFunction, callersOf, everyCallSeen, partOf, resultsOf } from './values';
 
 export type Origin =
@@ -32,7 +22,7 @@ export type Origin =
   | { readonly kind: 'self'; readonly at: Expr }
   | { readonly kind: 'reference'; readonly at: Expr }
   /** The answer of another node or process; `part`: taken out of it by a pattern. */
-  | { readonly kind: 'remote'; readonly via: RemoteKind; readonly at: Call; readonly path: Path }
+  | { readonly kind: 'remote'; readonly at: Call; readonly path: Path }
   /** Bytes or parameters from outside of the cluster. */
   | { readonly kind: 'outside'; readonly at: Expr }
   /** Part `path` of a parameter of the function. */
@@ -330,10 +320,9 @@ function callOrigins(file: FileFacts, call: Call, hops: number): readonly Origin
   const clock = clockOf(call);
   if (clock) return [{ kind: 'clock', clock, at: call, shifted: false }];
   const [first, second] = call.args;
-  const nodes = nodesOrigin(call, name);
+  const nodes = nodesOrigin(call);
   if (nodes) return [nodes];
-  const remote = remoteCalls[name];
-  if (remote) return [{ kind: 'remote', via: remote, at: call, path: [] }];
+  if (libraryFunctionOf(call)?.waits) return [{ kind: 'remote', at: call, path: [] }];
   if (settings.has(name)) return [{ kind: 'setting', at: call }];
   if (name === 'Kernel.node' || name === 'Node.self' || name === ':erlang.node') {
     return call.args.length === 0 ? [{ kind: 'this-node', at: call }] : unknown;
@@ -344,10 +333,10 @@ function callOrigins(file: FileFacts, call: Call, hops: number): readonly Origin
     return second.clauses.flatMap((c) => resultsOf(c.body).flatMap((r) => originsWithin(file, r, hops)));
   }
   if (first && transparent.has(name)) return originsWithin(file, first, hops);
-  if (first && shifting.has(name)) {
+  if (first && doesAny(call, 'shifts time')) {
     return originsWithin(file, first, hops).map((o) => (o.kind === 'clock' ? { ...o, shifted: true } : o));
   }
-  if (first && second && differences.has(name)) {
+  if (first && second && doesAny(call, 'subtracts time')) {
     const a = originsWithin(file, first, hops);
     const b = originsWithin(file, second, hops);
     return a.some(isClock) && b.some(isClock) ? clockDifference(a, b, call) : unknown;
@@ -380,27 +369,13 @@ function substituted(file: FileFacts, call: Call, origins: readonly Origin[], ho
 }
 
 /** Where the answer is the nodes or members that are visible from here. */
-function nodesOrigin(call: Call, name: string): Origin | undefined {
-  const make = (self: boolean): Origin => ({ kind: 'nodes', at: call, self, counted: false, part: false });
-  switch (name) {
-    case 'Node.list':
-    case ':erlang.nodes': {
-      const filter = call.args[0];
-      const states = filter?.kind === 'list' ? filter.items : filter ? [filter] : [];
-      const names = states.map((s) => (s.kind === 'atom' ? s.value : ''));
-      return make(names.includes('this') || names.includes('known'));
-    }
-    case 'Horde.Cluster.members':
-    case ':pg.get_members':
-    case ':pg2.get_members':
-    case ':syn.members':
-    case ':partisan.nodes':
-    case ':partisan_peer_service.members':
-    case ':syn.subcluster_nodes':
-      return make(name === 'Horde.Cluster.members' || name.startsWith(':pg'));
-    default:
-      return undefined;
-  }
+function nodesOrigin(call: Call): Origin | undefined {
+  const visible = libraryFunctionOf(call)?.visible;
+  if (!visible) return undefined;
+  const [filter] = call.args;
+  const states = filter?.kind === 'list' ? filter.items : [filter];
+  const self = visible === 'with this node' || states.some((state) => state?.kind === 'atom' && /^(?:this|known)$/.test(state.value));
+  return { kind: 'nodes', at: call, self, counted: false, part: false };
 }
 
 /** The value given for an option in the last argument of a call. */

@@ -4,6 +4,7 @@ import type { FileFacts } from '../elixir/facts';
 import type { Call } from '../elixir/ir';
 import { processBehaviours } from '../elixir/kernel';
 import { apart } from '../elixir/step-budget';
+import { libraries } from '../libraries/index';
 import type { Place } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { callersOfFunction, runsElsewhere, type Spot, spotOf, stepAt } from './linking';
@@ -50,19 +51,11 @@ function* findEntries(code: Code, start: Summary): Iterable<Entry> {
   }
 }
 
-/** Behaviours whose callbacks many processes run at once, and what there is a process for. */
-const oneForEach: Readonly<Record<string, string>> = {
-  Plug: 'request',
-  'Phoenix.LiveView': 'LiveView',
-  'Phoenix.LiveComponent': 'LiveView',
-  'Phoenix.Channel': 'connection',
-  'Phoenix.Socket.Transport': 'connection',
-  'Oban.Worker': 'job',
-};
+const processPer = new Map(libraries.flatMap(({ processPer = {} }) => Object.entries(processPer)));
 
 /** What the process ends with: `request`, `LiveView`, `connection`, `job`. Undefined for one that may stay. */
 export const lifetimeOf = ({ kind, by }: Entry): string | undefined =>
-  kind === 'callback' && by.callback !== 'Plug.init/1' ? oneForEach[by.behaviour ?? ''] : undefined;
+  kind === 'callback' && by.callback !== 'Plug.init/1' ? processPer.get(by.behaviour ?? '') : undefined;
 
 /** Whether it is seen that several processes run the call at once. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>

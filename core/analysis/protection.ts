@@ -2,7 +2,7 @@
 
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, isProcess, moduleOf, textOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
-import { libraryFunctionOf } from '../libraries/functions';
+import { functionsThat, libraryFunctionOf } from '../libraries/functions';
 import { type Origin, originsOf } from './origins';
 import { callbacksReaching, definitionOf } from './values';
 import { namesLock } from './words';
@@ -19,7 +19,7 @@ export function protectionOf(file: FileFacts, e: Expr): Protection | undefined {
     if (ancestor.kind !== 'call') continue;
     const name = `${ancestor.module}.${ancestor.name}`;
     if (libraryFunctionOf(ancestor)?.does === 'isolates') return { kind: 'transaction', by: ancestor };
-    if (name === ':mnesia.activity' && !dirtyActivity(ancestor)) return { kind: 'transaction', by: ancestor };
+    if (name === ':mnesia.activity' && !isDirtyActivity(ancestor)) return { kind: 'transaction', by: ancestor };
     if (name === ':global.trans' && hasRealRequester(file, ancestor)) return { kind: 'lock', by: ancestor };
     if (ancestor.name.endsWith('transaction') && !name.startsWith(':')) return { kind: 'transaction', by: ancestor };
     if (namesLock(ancestor.name)) return { kind: 'lock', by: ancestor };
@@ -27,14 +27,13 @@ export function protectionOf(file: FileFacts, e: Expr): Protection | undefined {
   return heldLock(file, e) ?? singleProcess(file, e);
 }
 
+const locking = [...functionsThat('takes lock'), ':global.set_lock', ':ets.insert_new'];
+
 /** A lock taken earlier in the same function: `:global.set_lock`, `Mutex.lock`. */
 function heldLock(file: FileFacts, e: Expr): Protection | undefined {
   const clause = functionClauseOf(file, e);
   if (!clause) return undefined;
-  for (const call of [
-    ...callsTo(file, [':global.set_lock'], clause),
-    ...callsTo(file, ['Mutex.await', 'Mutex.lock', 'Mutex.lock!', ':ets.insert_new'], clause),
-  ]) {
+  for (const call of callsTo(file, locking, clause)) {
     if (call.range.start > e.range.start) continue;
     if (call.name === 'set_lock' && !hasRealRequester(file, call)) continue;
     return { kind: 'lock', by: call };
@@ -42,9 +41,9 @@ function heldLock(file: FileFacts, e: Expr): Protection | undefined {
   return undefined;
 }
 
-function dirtyActivity(call: Call): boolean {
-  const kind = call.args[0];
-  return kind?.kind === 'atom' && /dirty|ets/.test(kind.value);
+/** Whether a call of Mnesia runs its function without a transaction. */
+export function isDirtyActivity({ name, args: [kind] }: Call): boolean {
+  return /^(?:async_dirty|sync_dirty|ets)$/.test(name === 'activity' && kind?.kind === 'atom' ? kind.value : name);
 }
 
 /** Names that a requester has whose value differs from caller to caller. */

@@ -3,6 +3,7 @@
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, groupBy, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { callbacks } from '../elixir/kernel';
+import { argumentOf, functionsWhere, libraryFunctionOf } from '../libraries/functions';
 import { originsOf } from './origins';
 import { protectionOf } from './protection';
 import { definitionOf, dependenciesOf, dependsOn, precedes, resultsOf, sameValue } from './values';
@@ -71,16 +72,14 @@ function isComputedFrom(file: FileFacts, value: Expr, read: Call): boolean {
 
 // --- the stores
 
-const args = (call: Call, ...indexes: number[]): (Expr | undefined)[] => indexes.map((i) => call.args[i]);
-
 export function etsApi(file: FileFacts): Api {
   return {
     reads: callsTo(file, [':ets.lookup/2', ':ets.lookup_element/3', ':ets.lookup_element/4']).map((call) => {
-      const [store, key] = args(call, 0, 1);
+      const [store, key] = call.args;
       return { call, store, key };
     }),
     writes: callsTo(file, [':ets.insert/2', ':ets.update_element/3']).flatMap((call): StoreWrite[] => {
-      const [store, second, third] = args(call, 0, 1, 2);
+      const [store, second, third] = call.args;
       if (call.name === 'update_element') return second && third ? [{ call, store, key: second, value: third }] : [];
       const row = second && definitionOf(file, second);
       if (row?.kind !== 'tuple') return [];
@@ -125,86 +124,20 @@ export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefi
   return /^(?:atom|alias|attribute)$/.test(definitionOf(file, table).kind) || undefined;
 }
 
-/** Stores of libraries and of OTP that hold values under keys, beside ETS and Mnesia. */
-interface KeyValue {
-  readonly module: string;
-  readonly read: RegExp;
-  readonly write: RegExp;
-  /** Index of the store argument, where there is one, of the key, and of the value. */
-  readonly store?: number;
-  readonly key?: number;
-  readonly value: number;
-  /** What does both at once. */
-  readonly atomic: string;
-  /** It is mostly written once, while the system starts or code is generated. */
-  readonly settled?: true;
-}
+/** Functions of libraries that overwrite the value of a key. */
+export const overwriting = functionsWhere(({ atomic }) => atomic);
+const reading = functionsWhere(({ does, key }) => does.startsWith('reads') && key !== undefined);
 
-export const keyValueStores: readonly KeyValue[] = [
-  {
-    module: 'Cachex',
-    read: /^get!?$/,
-    write: /^(?:put|update)!?$/,
-    store: 0,
-    key: 1,
-    value: 2,
-    atomic: '`Cachex.get_and_update/3`, `Cachex.incr/3` or `Cachex.transaction/3`',
-  },
-  {
-    module: 'ConCache',
-    read: /^get$/,
-    write: /^(?:put|dirty_put)$/,
-    store: 0,
-    key: 1,
-    value: 2,
-    atomic: '`ConCache.update/3` or `ConCache.isolated/3`',
-  },
-  {
-    module: ':persistent_term',
-    read: /^get$/,
-    write: /^put$/,
-    key: 0,
-    value: 1,
-    atomic: 'one process that owns the value',
-    settled: true,
-  },
-  {
-    module: 'CubDB',
-    read: /^(?:get|fetch)$/,
-    write: /^put$/,
-    store: 0,
-    key: 1,
-    value: 2,
-    atomic: '`CubDB.update/4` or `CubDB.transaction/2`',
-  },
-  { module: 'Horde.Registry', read: /^meta$/, write: /^put_meta$/, store: 0, key: 1, value: 2, atomic: 'one process that owns the value' },
-  {
-    module: 'Registry',
-    read: /^meta$/,
-    write: /^put_meta$/,
-    store: 0,
-    key: 1,
-    value: 2,
-    atomic: '`Registry.update_value/3` or one process that owns the value',
-  },
-];
-
-export function keyValueApi(file: FileFacts, kind: KeyValue): Api {
-  const calls = [...file.calls.entries()].filter(([name]) => name.startsWith(`${kind.module}.`)).flatMap(([, found]) => found);
-  const placeOf = (call: Call): StoreRead => ({
-    call,
-    store: kind.store === undefined ? undefined : call.args[kind.store],
-    key: kind.key === undefined ? undefined : call.args[kind.key],
-  });
-  return {
-    reads: calls.filter((c) => kind.read.test(c.name)).map(placeOf),
-    writes: calls
-      .filter((c) => kind.write.test(c.name))
-      .flatMap((call) => {
-        const value = call.args[kind.value];
-        return value ? [{ ...placeOf(call), value }] : [];
-      }),
-  };
+/** The stores of libraries and of OTP that hold values under keys, beside ETS and Mnesia. */
+export function libraryStores(file: FileFacts): readonly Api[] {
+  const placeOf = (call: Call): StoreRead => ({ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key') });
+  return [...groupBy(callsTo(file, overwriting), ({ module }) => module)].map(([module, calls]) => ({
+    reads: callsTo(file, reading).flatMap((call) => (call.module === module ? placeOf(call) : [])),
+    writes: calls.flatMap((call) => {
+      const value = argumentOf(call, 'value');
+      return value ? [{ ...placeOf(call), value }] : [];
+    }),
+  }));
 }
 
 /** `Agent.get` → `Agent.update(agent, fn _ -> value end)`: the function ignores what the agent holds by then. */
@@ -242,26 +175,6 @@ export function redisApi(file: FileFacts): Api {
   };
 }
 
-export function deltaCrdtApi(file: FileFacts): Api {
-  return {
-    reads: callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read']).map((call) => ({
-      call,
-      store: call.args[0],
-      key: undefined,
-    })),
-    writes: callsTo(file, ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async']).flatMap(
-      (call): StoreWrite[] => {
-        const [store, second, third] = args(call, 0, 1, 2);
-        if (call.name === 'put') return third ? [{ call, store, key: undefined, value: third }] : [];
-        if (call.name === 'merge') return second ? [{ call, store, key: undefined, value: second }] : [];
-        const adds = second?.kind === 'atom' && second.value === 'add' && third?.kind === 'list';
-        const value = adds ? third.items[1] : undefined;
-        return value ? [{ call, store, key: undefined, value }] : [];
-      },
-    ),
-  };
-}
-
 const storeNames = /(?:Store|Storage|Cache)$/;
 
 /** Modules of a project's own (or of an unknown library) that are read by key and written by key. */
@@ -275,7 +188,14 @@ export function ownStores(file: FileFacts): ReadonlyMap<string, Api> {
   for (const calls of file.calls.values()) {
     for (const call of calls) {
       const { module } = call;
-      if (module === undefined || module.startsWith(':') || call.local || module === 'ConCache' || !storeNames.test(module)) continue;
+      if (
+        module === undefined ||
+        module.startsWith(':') ||
+        call.local ||
+        libraryFunctionOf(call)?.key !== undefined ||
+        !storeNames.test(module)
+      )
+        continue;
       const { length } = call.args;
       if (call.name === 'get' && (length === 1 || length === 2)) {
         const [first, second] = call.args;

@@ -2,6 +2,7 @@
 
 import type { FileFacts } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
+import { doesAny, libraryFunctionOf } from '../libraries/functions';
 import { allOrigins, type Origin, originsOf } from './origins';
 import { calledFunction, inputsOf, resultsOf } from './values';
 
@@ -26,7 +27,7 @@ export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefine
     seen.add(next.id);
     for (const origin of originsOf(file, next)) if (origin.kind === 'nodes' && !origin.counted && namesNodes(origin.at)) return origin.at;
     // What other nodes answer is theirs, whoever was asked.
-    if (next.kind === 'call' && /^:(?:rpc|erpc|ra)$/.test(next.module ?? '')) continue;
+    if (next.kind === 'call' && (libraryFunctionOf(next)?.waits || doesAny(next, 'runs on other nodes'))) continue;
     stack.push(...inputsOf(file, next));
     const called = next.kind === 'call' ? calledFunction(file, next) : undefined;
     if (called && called.clauses.length <= 4) stack.push(...called.clauses.flatMap((clause) => resultsOf(clause.clause.body)));

@@ -22,10 +22,13 @@ export const cachex: Library = {
   references: ['https://hexdocs.pm/cachex', 'https://www.erlang.org/doc/apps/stdlib/ets.html'],
 };
 
+const atomic = '`Cachex.get_and_update/3`, `Cachex.incr/3` or `Cachex.transaction/3`';
+
 export const functions: Functions = [
   ['Cachex', 'starts cache', 'start_link start', { store: 0 }],
-  ['Cachex', 'reads cache', 'get exists?', { store: 0 }],
-  ['Cachex', 'fills cache', 'put update', { store: 0, value: 2 }],
+  ['Cachex', 'reads cache', 'get', { store: 0, key: 1 }],
+  ['Cachex', 'reads cache', 'exists?', { store: 0 }],
+  ['Cachex', 'fills cache', 'put update', { store: 0, key: 1, value: 2, atomic }],
   ['Cachex', 'fills cache', 'put_many', { store: 0, value: 1 }],
   ['Cachex', 'clears cache', 'del clear reset purge take', { store: 0 }],
   ['Cachex', 'fills cache', 'get_and_update', { store: 0, value: 2 }],

@@ -3,9 +3,10 @@ import type { Functions } from './library';
 
 export const functions: Functions = [
   ['ConCache', 'starts cache', 'start_link', { store: 0 }],
-  ['ConCache', 'reads cache', 'get', { store: 0 }],
+  ['ConCache', 'reads cache', 'get', { store: 0, key: 1 }],
   ['ConCache', 'clears cache', 'delete dirty_delete', { store: 0 }],
-  ['ConCache', 'fills cache', 'put dirty_put insert_new update update_existing', { store: 0, value: 2 }],
+  ['ConCache', 'fills cache', 'put dirty_put', { store: 0, key: 1, value: 2, atomic: '`ConCache.update/3` or `ConCache.isolated/3`' }],
+  ['ConCache', 'fills cache', 'insert_new update update_existing', { store: 0, value: 2 }],
   ['ConCache', 'fills cache', 'get_or_store fetch_or_store dirty_get_or_store', { store: 0, value: 2, onMiss: true }],
   ['ConCache', 'isolates', 'isolated try_isolated'],
 ];

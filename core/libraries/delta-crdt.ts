@@ -1,5 +1,5 @@
 /** A replicated map that merges. */
-import type { Library } from './library';
+import type { Functions, Library } from './library';
 
 export const deltaCrdt: Library = {
   name: 'CRDT with delta_crdt',
@@ -22,3 +22,10 @@ export const deltaCrdt: Library = {
   ],
   references: ['https://hexdocs.pm/delta_crdt', 'https://arxiv.org/abs/1603.01529', 'https://github.com/derekkraan/delta_crdt_ex/pull/34'],
 };
+
+export const functions: Functions = [
+  ['DeltaCrdt', 'reads store', 'get take to_map read'],
+  ['DeltaCrdt', 'writes store', 'put merge mutate mutate_async', { value: 1, leaves: 'is replicated to other nodes' }],
+];
+
+export const clusterPackages = ['delta_crdt'];

@@ -3,10 +3,13 @@ import type { Functions } from './library';
 
 export const functions: Functions = [
   ['Ecto.Repo', 'reads rows', 'all one get get_by reload stream preload all_by'],
-  ['Ecto.Repo', 'inserts rows', 'insert insert_all'],
-  ['Ecto.Repo', 'changes rows', 'update delete insert_or_update update_all delete_all'],
+  ['Ecto.Repo', 'inserts rows', 'insert insert_all', { leaves: 'is written to the database' }],
+  ['Ecto.Repo', 'changes rows', 'update insert_or_update update_all', { leaves: 'is written to the database' }],
+  ['Ecto.Repo', 'changes rows', 'delete delete_all'],
   ['Ecto.Repo', 'transaction', 'transaction transact'],
   ['Ecto.Multi', 'inserts rows', 'insert insert_all'],
   ['Ecto.Multi', 'changes rows', 'update delete insert_or_update update_all delete_all'],
   ['Ecto.Multi', 'transaction', 'run merge'],
 ];
+
+export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };

@@ -1,4 +1,4 @@
-/** Distributed Erlang itself: its limits, and its processes, messages and remote calls. */
+/** Distributed Erlang itself: its limits, and its nodes, processes and messages. */
 import type { Functions } from './library';
 import { isSize } from './quorum';
 
@@ -20,9 +20,6 @@ export function meshConnections(n: number): number {
 }
 
 export const functions: Functions = [
-  ['GenServer', 'runs on other nodes', 'multi_call', { callback: 'handle_call' }],
-  ['GenServer', 'runs on other nodes', 'abcast', { callback: 'handle_cast' }],
-  [':pg', 'listens', 'join'],
   ['Kernel', 'sends', 'send'],
   ['Process', 'sends', 'send'],
   ['Process', 'repeats', 'send_after'],
@@ -34,11 +31,13 @@ export const functions: Functions = [
   [':timer', 'another process', 'apply_after'],
   ['GenServer', 'calls a server', 'call', { callback: 'handle_call' }],
   ['GenServer', 'calls a server', 'cast', { callback: 'handle_cast' }],
-  [':rpc', 'runs on other nodes', 'call', { remotePids: true }],
-  [':rpc', 'runs on other nodes', 'cast multicall eval_everywhere async_call'],
-  [':erpc', 'runs on other nodes', 'call', { remotePids: true }],
-  [':erpc', 'runs on other nodes', 'cast multicall multicast send_request'],
-  ['Node', 'runs on other nodes', 'spawn spawn_link spawn_monitor', { remotePids: true }],
-  [':pg', 'finds processes', 'get_members'],
-  [':pg2', 'finds processes', 'get_members'],
+  ['Process', 'another process', 'spawn'],
+  ['Supervisor', 'starts child', 'start_child'],
+  ['DynamicSupervisor', 'starts child', 'start_child'],
+  ['Node', 'lists nodes', 'list', { visible: 'others' }],
+  [':erlang', 'lists nodes', 'nodes', { visible: 'others' }],
+  ['Node', 'needs a cluster', 'connect disconnect start ping monitor'],
+  [':net_kernel', 'needs a cluster', 'start monitor_nodes connect_node'],
+  [':net_adm', 'needs a cluster', 'ping ping_list world world_list'],
+  [':erlang', 'needs a cluster', 'monitor_node'],
 ];

@@ -1,13 +1,19 @@
-/** What OTP keeps in the memory of one node. */
+/** What Elixir and OTP keep in the memory or on the disk of one node. */
 import type { Functions } from './library';
+
+const atomic = '`Registry.update_value/3` or one process that owns the value';
 
 export const functions: Functions = [
   [':ets', 'starts cache', 'new', { store: 0 }],
   [':ets', 'reads cache', 'lookup lookup_element member select match match_object', { store: 0 }],
   [':ets', 'fills cache', 'insert insert_new', { store: 0, value: 1 }],
   [':ets', 'clears cache', 'delete delete_all_objects match_delete select_delete take delete_object', { store: 0 }],
-  [':persistent_term', 'reads cache', 'get', { store: 0 }],
-  [':persistent_term', 'fills cache', 'put', { store: 0, value: 1 }],
+  [':persistent_term', 'reads cache', 'get', { store: 0, key: 0 }],
+  [':persistent_term', 'fills cache', 'put', { store: 0, key: 0, value: 1, settled: true, atomic: 'one process that owns the value' }],
   [':persistent_term', 'clears cache', 'erase', { store: 0 }],
   [':ets', 'isolates', 'update_counter'],
+  ['Registry', 'reads store', 'meta', { store: 0, key: 1 }],
+  ['Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, atomic }],
+  [':dets', 'writes store', 'insert insert_new', { value: 1, leaves: 'is written to disk' }],
+  ['File', 'writes store', 'write', { value: 1, leaves: 'is written to a file' }],
 ];

@@ -1,19 +1,53 @@
 /** The functions of all libraries, by their name and by what they do. */
-import type { Call } from '../elixir/ir';
-import { rows } from './index';
+import type { Call, Expr } from '../elixir/ir';
+import { libraries } from './index';
 import type { Doing, LibraryFunction } from './library';
 
+export type Named = { readonly module?: string | undefined; readonly name: string };
+
+const rows = libraries.flatMap(({ functions = [] }) => functions);
+const usualNames = libraries.flatMap(({ usualNames = {} }) => Object.entries(usualNames));
+
 export const libraryFunctions: ReadonlyMap<string, LibraryFunction> = new Map(
-  rows.flatMap(([module, does, names, how]) =>
-    names.split(' ').flatMap((name) => ['', '!'].map((mark) => [`${module}.${name}${mark}`, { does, ...how }] as const)),
-  ),
+  rows.flatMap(([module, does, names, how]) => {
+    const marks = module.startsWith(':') ? [''] : ['', '!'];
+    return names.split(' ').flatMap((name) => marks.map((mark) => [`${module}.${name}${mark}`, { does, ...how }] as const));
+  }),
 );
 
-export const libraryFunctionOf = ({ module, name }: Call): LibraryFunction | undefined => libraryFunctions.get(`${module}.${name}`);
+/** The module of a library that one is named after: `Ecto.Repo` for `Shop.Repo`. Any other is itself. */
+export const libraryModuleOf = (module = ''): string => usualNames.find(([, usual]) => usual.test(module))?.[0] ?? module;
+
+export const libraryFunctionOf = ({ module, name }: Named): LibraryFunction | undefined =>
+  allNames.has(name)
+    ? (libraryFunctions.get(`${module}.${name}`) ?? libraryFunctions.get(`${libraryModuleOf(module)}.${name}`))
+    : undefined;
+
+export const doesAny = (call: Named, ...doings: Doing[]): boolean => doings.includes(libraryFunctionOf(call)?.does as Doing);
+
+/** The argument of the call that plays this part. */
+export const argumentOf = (
+  call: Call,
+  part: 'store' | 'key' | 'value' | 'name' | 'process' | 'resolver' | 'node' | 'runs',
+): Expr | undefined => call.args[libraryFunctionOf(call)?.[part] ?? call.args.length];
 
 /** As `Module.function`. */
-export const functionsWhere = (holds: (known: LibraryFunction) => boolean): readonly string[] =>
+export const functionsWhere = (holds: (known: LibraryFunction) => unknown): readonly string[] =>
   [...libraryFunctions].flatMap(([name, known]) => (holds(known) ? name : []));
+
+export const functionsThat = (what: Doing): readonly string[] => functionsWhere(({ does }) => does === what);
+
+export function splitName(full: string): { readonly module: string; readonly name: string } {
+  const dot = full.lastIndexOf('.');
+  return { module: full.slice(0, Math.max(dot, 0)), name: full.slice(dot + 1) };
+}
+
+const allNames = new Set([...libraryFunctions.keys()].map((full) => splitName(full).name));
+
+/** Words of which one stands in each file that calls such a function: `broadcast`. */
+export const namesOf = (functions: readonly string[]): readonly string[] => [
+  ...new Set(functions.map((full) => splitName(full).name.replace(/[!?]$/, ''))),
+];
 
 /** The modules with a function that does so. */
 export const modulesThat = (does: Doing): readonly string[] => [
@@ -24,6 +58,23 @@ export const modulesThat = (does: Doing): readonly string[] => [
 export const wordsFor = (modules: readonly string[]): readonly string[] => [
   ...new Set(modules.flatMap((module) => /\w+/.exec(module)?.[0] ?? [])),
 ];
+
+/** Functions that answer the nodes or members that can be seen from here. */
+export const nodeLists = functionsWhere(({ visible }) => visible);
+
+/** Modules that keep names for the whole cluster. */
+export const registries = modulesThat('registers name');
+
+/** Modules that run their child on one node of the cluster. */
+export const singletons = modulesThat('starts singleton');
+
+/** Whether the processes of this registry or supervisor are started again elsewhere when their node goes away. */
+export const takesOver = (module: string): boolean => rows.some(([of, , , how]) => of === module && how?.takesOver);
+
+const clusterPackages = libraries.flatMap(({ clusterPackages = [] }) => clusterPackages);
+
+export const isClusterPackage = (name: string): boolean =>
+  clusterPackages.some((known) => (known.endsWith('*') ? name.startsWith(known.slice(0, -1)) : name === known));
 
 /** Clients of other services. */
 export const clients = modulesThat('asks another system');

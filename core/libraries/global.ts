@@ -22,4 +22,9 @@ export const global: Library = {
   references: ['https://www.erlang.org/doc/apps/kernel/global.html', 'https://github.com/erlang/otp/issues/6470'],
 };
 
-export const functions: Functions = [[':global', 'finds processes', 'whereis_name', { absent: 'undefined' }]];
+export const functions: Functions = [
+  [':global', 'finds processes', 'whereis_name', { absent: 'undefined' }],
+  [':global', 'registers name', 'register_name', { name: 0, process: 1, resolver: 2, taken: ':no' }],
+  [':global', 'registers name', 're_register_name', { name: 0, process: 1, resolver: 2 }],
+  [':global', 'needs a cluster', 'trans set_lock del_lock sync disconnect random_exit_name random_notify_name notify_all_name'],
+];

@@ -1,5 +1,5 @@
 /** One child for the whole cluster, on `:global`. */
-import type { Library } from './library';
+import type { Functions, Library } from './library';
 
 export const highlander: Library = {
   name: 'Highlander',
@@ -17,3 +17,10 @@ export const highlander: Library = {
   needs: ['Work that may run on both sides of a partition.', 'libcluster, so that nodes reconnect.'],
   references: ['https://github.com/derekkraan/highlander'],
 };
+
+export const functions: Functions = [
+  ['Highlander', 'starts singleton', 'start_link'],
+  ['HighlanderPG', 'starts singleton', 'start_link'],
+];
+
+export const clusterPackages = ['highlander', 'highlander_pg'];

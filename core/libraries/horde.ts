@@ -39,9 +39,22 @@ export const hordeQuorum: Library = {
   references: ['https://hexdocs.pm/horde', 'https://github.com/elixir-horde/horde/issues/45'],
 };
 
+const leaves = 'is replicated to other nodes';
+const taken = '{:error, {:already_registered, pid}}';
+
 export const functions: Functions = [
   ['Horde.Registry', 'finds processes', 'lookup whereis', { absent: 'empty' }],
   ['Horde.Registry', 'finds processes', 'whereis_name', { absent: 'undefined' }],
   ['Horde.Registry', 'finds processes', 'select'],
   ['Horde.DynamicSupervisor', 'finds processes', 'which_children'],
+  ['Horde.Registry', 'registers name', 'register', { name: 1, value: 2, leaves, taken, takesOver: true }],
+  ['Horde.Registry', 'reads store', 'meta', { store: 0, key: 1 }],
+  ['Horde.Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, leaves, atomic: 'one process that owns the value' }],
+  ['Horde.Registry', 'writes store', 'update_value', { value: 2, leaves }],
+  ['Horde.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true }],
+  ['Horde.Supervisor', 'starts child', 'start_child', { takesOver: true }],
+  ['Horde.Singleton', 'starts singleton', 'start_link'],
+  ['Horde.Cluster', 'lists nodes', 'members', { visible: 'with this node' }],
 ];
+
+export const clusterPackages = ['horde'];

@@ -1,44 +1,75 @@
 /** Written by `npm run generate`. */
-import { functions as cachex } from './cachex';
-import { functions as conCache } from './con-cache';
-import { functions as ecto } from './ecto';
-import { functions as erlang } from './erlang';
-import { functions as ets } from './ets';
-import { functions as exAws } from './ex-aws';
-import { functions as flyRpc } from './fly-rpc';
-import { functions as global } from './global';
-import { functions as horde } from './horde';
-import { functions as httpClients } from './http-clients';
-import { functions as khepri } from './khepri';
-import { functions as mentat } from './mentat';
-import { functions as mnesia } from './mnesia';
-import { functions as nebulex } from './nebulex';
-import { functions as phoenix } from './phoenix';
-import { functions as phoenixPubsub } from './phoenix-pubsub';
-import { functions as postgres } from './postgres';
-import { functions as stripe } from './stripe';
-import { functions as swarm } from './swarm';
-import { functions as syn } from './syn';
+import * as cachex from './cachex';
+import * as clocks from './clocks';
+import * as conCache from './con-cache';
+import * as cubdb from './cubdb';
+import * as deltaCrdt from './delta-crdt';
+import * as ecto from './ecto';
+import * as erlang from './erlang';
+import * as ets from './ets';
+import * as exAws from './ex-aws';
+import * as flyRpc from './fly-rpc';
+import * as global from './global';
+import * as highlander from './highlander';
+import * as horde from './horde';
+import * as httpClients from './http-clients';
+import * as khepri from './khepri';
+import * as libcluster from './libcluster';
+import type { LibraryFile } from './library';
+import * as mentat from './mentat';
+import * as mnesia from './mnesia';
+import * as mutex from './mutex';
+import * as nebulex from './nebulex';
+import * as oban from './oban';
+import * as others from './others';
+import * as partisan from './partisan';
+import * as pg from './pg';
+import * as phoenix from './phoenix';
+import * as phoenixPubsub from './phoenix-pubsub';
+import * as postgres from './postgres';
+import * as ra from './ra';
+import * as redis from './redis';
+import * as rpc from './rpc';
+import * as singleton from './singleton';
+import * as stripe from './stripe';
+import * as swarm from './swarm';
+import * as syn from './syn';
+import * as timex from './timex';
 
-export const rows = [
+export const libraries: readonly LibraryFile[] = [
   cachex,
+  clocks,
   conCache,
+  cubdb,
+  deltaCrdt,
   ecto,
   erlang,
   ets,
   exAws,
   flyRpc,
   global,
+  highlander,
   horde,
   httpClients,
   khepri,
+  libcluster,
   mentat,
   mnesia,
+  mutex,
   nebulex,
+  oban,
+  others,
+  partisan,
+  pg,
   phoenix,
   phoenixPubsub,
   postgres,
+  ra,
+  redis,
+  rpc,
+  singleton,
   stripe,
   swarm,
   syn,
-].flat();
+  timex,
+];

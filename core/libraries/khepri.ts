@@ -19,4 +19,9 @@ export const khepri: Library = {
   references: ['https://github.com/rabbitmq/khepri', 'https://rabbitmq.github.io/khepri/'],
 };
 
-export const functions: Functions = [[':khepri', 'isolates', 'transaction']];
+export const functions: Functions = [
+  [':khepri', 'isolates', 'transaction'],
+  [':khepri', 'writes store', 'put create update delete'],
+];
+
+export const clusterPackages = ['khepri'];

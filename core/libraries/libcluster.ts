@@ -173,3 +173,5 @@ export const connectionFunctions: Readonly<Record<string, Readonly<Record<string
   ':partisan_peer_service': { join: [1], sync_join: [1], leave: [0, 1], members: [0], update_members: [1] },
   Node: { connect: [1], disconnect: [1], list: [0, 1, 2] },
 };
+
+export const clusterPackages = ['libcluster', 'libcluster_*'];

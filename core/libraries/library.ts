@@ -10,48 +10,106 @@ export interface Library {
   readonly references: readonly string[];
 }
 
+/** What a file of this folder may export, beside a `Library`. `npm run generate` lists each file that exports one of these. */
+export interface LibraryFile {
+  readonly functions?: Functions;
+  /** Packages that are there to talk to other nodes: a project with one of them is a cluster. `*` at the end stands for any text. */
+  readonly clusterPackages?: readonly string[];
+  /** By module of the library, what projects call their modules that have its functions. */
+  readonly usualNames?: Readonly<Record<string, RegExp>>;
+  /** Behaviours whose callbacks many processes run at once, and what there is a process for. */
+  readonly processPer?: Readonly<Record<string, string>>;
+}
+
+/**
+ * One row for a function, of any arity. Names are separated by spaces, and each also stands for itself with `!`. A child `{Module, options}` counts
+ * as `start_link`. Where a project says `use Nebulex.Cache`, the row of a cache holds for the module that says so.
+ */
+export type Functions = readonly (readonly [module: string, does: Doing, names: string, how?: Omit<LibraryFunction, 'does'>])[];
+
 export type Doing =
-  | 'reads rows'
-  | 'inserts rows'
-  | 'changes rows'
+  | `${'reads' | 'inserts' | 'changes'} rows`
   | 'transaction'
   /** Runs the function that it is given for one caller at a time. */
   | 'isolates'
-  /** A cache is what each node keeps for itself. */
-  | 'reads cache'
-  | 'fills cache'
-  | 'clears cache'
-  | 'starts cache'
-  | 'tells all nodes'
+  | 'takes lock'
+  /** A cache holds copies that each node keeps for itself; a store holds the data itself. */
+  | `${'starts' | 'reads' | 'fills' | 'clears'} cache`
+  | `${'reads' | 'writes'} store`
+  | `tells ${'all nodes' | 'one node'}`
+  | 'listens'
+  | 'stops listening'
   | 'runs on other nodes'
+  /** Anything else that only makes sense with other nodes. */
+  | 'needs a cluster'
+  | 'lists nodes'
+  /** In the whole cluster. Its module counts as a registry in `{:via, module, name}`. */
+  | 'registers name'
   /** Its answer may hold processes of any node. */
   | 'finds processes'
-  | 'listens'
+  /** Runs the child that it is given on one node of the cluster. */
+  | 'starts singleton'
+  | 'starts child'
   | 'sends'
   | 'repeats'
   | 'another process'
   | 'calls a server'
   /** Changes something there, and waits for the answer. */
-  | 'asks another system';
+  | 'asks another system'
+  | `reads ${'wall' | 'monotonic'} clock`
+  | `${'converts' | 'shifts' | 'subtracts'} time`;
 
+/** A number is the index of an argument, from 0. A rule that needs what is left out says nothing about the function. */
 export interface LibraryFunction {
   readonly does: Doing;
-  /** The index of the argument that names the cache; absent where the module itself is one. */
+
+  /** The cache or store; absent where the module itself is one. */
   readonly store?: number;
-  /** The index of the argument that is kept, or of the function that makes it. */
+  readonly key?: number;
+  /** What is kept or sent, or the function that makes it. */
   readonly value?: number;
   /** It fills the cache only where the key, the argument before `value`, has no entry. */
   readonly onMiss?: true;
+  /** It overwrites the value of `key`. This is what to use in place of a read and this write. */
+  readonly atomic?: string;
+  /** It is mostly written once, while the system starts. */
+  readonly settled?: true;
+  /** Where the arguments from `key` or `value` on leave the VM: `is written to disk`. Broadcasts and remote calls need not say. */
+  readonly leaves?: string;
+  /** The arguments behind `value` stay here. */
+  readonly onlyValue?: true;
+
+  readonly topic?: number;
+  /** Subscribers get a struct whose `event` is the `value`. */
+  readonly isEvent?: true;
+  /** The function of the same module that tells this node only. */
+  readonly locally?: string;
+
+  /** The name that is registered, its process unless that is the caller, and what decides between two processes of one name. */
+  readonly name?: number;
+  readonly process?: number;
+  readonly resolver?: number;
+  /** The answer where another process has the name, in Elixir. */
+  readonly taken?: string;
+  /** The library starts the process again on another node when its node goes away. */
+  readonly takesOver?: true;
   /** It looks up one name, its last argument, and answers this where nobody has it: `:undefined`, `nil`, `[]`. */
   readonly absent?: 'undefined' | 'nil' | 'empty';
+  /** It answers the nodes or members that can be seen from here. */
+  readonly visible?: 'with this node' | 'others';
+
+  /** The node, where it runs on one. */
+  readonly node?: number;
+  /** What runs there: a function, or a module that a name and arguments follow. */
+  readonly runs?: number;
+  /** It waits for the answer of another node. */
+  readonly waits?: true;
+  /** The arities that wait without a time limit. */
+  readonly endless?: readonly number[];
+  /** It answers `{:badrpc, reason}` where it fails. */
+  readonly badrpc?: true;
   /** Beside what it does, it answers like one that finds processes. */
   readonly remotePids?: true;
   /** What runs in the server that is called by the name of its module; the message stands behind that name. */
   readonly callback?: 'handle_call' | 'handle_cast';
 }
-
-/**
- * What a library's file exports as `functions`. Names are separated by spaces, and each also stands for itself with `!`. Where a project says
- * `use Nebulex.Cache`, the row of a cache holds for the module that says so.
- */
-export type Functions = readonly (readonly [module: string, does: Doing, names: string, how?: Omit<LibraryFunction, 'does'>])[];

@@ -43,4 +43,8 @@ export const functions: Functions = [
   [':mnesia', 'isolates', 'transaction sync_transaction'],
   [':mnesia', 'finds processes', 'read wread dirty_read match_object dirty_match_object'],
   ['Memento', 'isolates', 'transaction'],
+  [':mnesia', 'writes store', 'write dirty_write dirty_update_counter', { leaves: 'is written to Mnesia' }],
+  ['Memento.Query', 'writes store', 'write', { leaves: 'is written to Mnesia' }],
 ];
+
+export const clusterPackages = ['mnesiac'];

@@ -29,3 +29,5 @@ export const functions: Functions = [
   ['Nebulex.Cache', 'fills cache', 'put_all', { value: 0 }],
   ['Nebulex.Cache', 'clears cache', 'delete delete_all take flush'],
 ];
+
+export const clusterPackages = ['nebulex_distributed'];

@@ -21,3 +21,5 @@ export const oban: Library = {
   ],
   references: ['https://hexdocs.pm/oban/periodic_jobs.html', 'https://hexdocs.pm/oban/Oban.Peer.html'],
 };
+
+export const processPer = { 'Oban.Worker': 'job' };

@@ -1,4 +1,5 @@
 /** Partisan 5: the settings that it reads, and what people write instead. */
+import type { Functions } from './library';
 
 /** Keys of `config :partisan` that are read; every other one is ignored. */
 export const partisanKeys: ReadonlySet<string> = new Set(
@@ -64,3 +65,10 @@ export function partisanManagerFor(name: string): string | undefined {
   if (lower.includes('clientserver')) return 'partisan_client_server_peer_service_manager';
   return /default|pluggable|fullmesh|fullmembership/.test(lower) ? 'partisan_pluggable_peer_service_manager' : undefined;
 }
+
+export const functions: Functions = [
+  [':partisan', 'lists nodes', 'nodes', { visible: 'others' }],
+  [':partisan_peer_service', 'lists nodes', 'members', { visible: 'others' }],
+];
+
+export const clusterPackages = ['partisan'];

@@ -39,8 +39,12 @@ export const pubsub: Library = {
 };
 
 export const functions: Functions = [
-  ['Phoenix.PubSub', 'tells all nodes', 'broadcast broadcast_from'],
-  ['Phoenix.PubSub', 'listens', 'subscribe'],
+  ['Phoenix.PubSub', 'tells all nodes', 'broadcast', { topic: 1, value: 2, locally: 'local_broadcast' }],
+  ['Phoenix.PubSub', 'tells all nodes', 'broadcast_from', { topic: 2, value: 3, locally: 'local_broadcast_from' }],
+  ['Phoenix.PubSub', 'tells one node', 'direct_broadcast', { value: 3, leaves: 'is broadcast to other nodes' }],
+  ['Phoenix.PubSub', 'listens', 'subscribe', { topic: 1 }],
+  ['Phoenix.PubSub', 'stops listening', 'unsubscribe'],
   ['Phoenix.Tracker', 'finds processes', 'list get_by_key'],
   ['Phoenix.Tracker.State', 'finds processes', 'get_by_topic'],
+  ['Phoenix.Tracker', 'writes store', 'track update', { value: 4, leaves: 'is replicated to other nodes' }],
 ];

@@ -1,5 +1,5 @@
 /** Raft groups with `:ra`. */
-import type { Library } from './library';
+import type { Functions, Library } from './library';
 
 export const ra: Library = {
   name: 'Raft with :ra',
@@ -22,3 +22,11 @@ export const ra: Library = {
   ],
   references: ['https://github.com/rabbitmq/ra', 'https://raft.github.io/raft.pdf'],
 };
+
+export const functions: Functions = [
+  [':ra', 'writes store', 'process_command', { value: 1, onlyValue: true, leaves: 'goes into the Raft log', waits: true }],
+  [':ra', 'writes store', 'pipeline_command', { value: 1, onlyValue: true, leaves: 'goes into the Raft log' }],
+  [':ra', 'reads store', 'consistent_query leader_query local_query members', { waits: true }],
+];
+
+export const clusterPackages = ['ra'];

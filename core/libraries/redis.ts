@@ -1,5 +1,5 @@
 /** Redis, as the nodes of a cluster see it. */
-import type { Library } from './library';
+import type { Functions, Library } from './library';
 
 export const redis: Library = {
   name: 'Redis',
@@ -23,3 +23,8 @@ export const redis: Library = {
     'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html',
   ],
 };
+
+export const functions: Functions = [
+  ['Redix', 'writes store', 'command pipeline transaction_pipeline', { value: 1, leaves: 'is sent to Redis' }],
+  ['Redix', 'writes store', 'noreply_command noreply_pipeline', { value: 1, leaves: 'is sent to Redis' }],
+];

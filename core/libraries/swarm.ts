@@ -18,9 +18,12 @@ export const swarm: Library = {
   references: ['https://github.com/bitwalker/swarm/issues/86'],
 };
 
-export const functions: Functions = [
-  ['Swarm', 'finds processes', 'whereis_name', { absent: 'undefined' }],
-  ['Swarm', 'finds processes', 'members'],
-  [':swarm', 'finds processes', 'whereis_name', { absent: 'undefined' }],
-  [':swarm', 'finds processes', 'members'],
-];
+export const functions = ['Swarm', ':swarm'].flatMap(
+  (module): Functions => [
+    [module, 'finds processes', 'whereis_name', { absent: 'undefined' }],
+    [module, 'finds processes', 'members'],
+    [module, 'registers name', 'register_name', { name: 0, process: 1, taken: ':no', takesOver: true }],
+  ],
+);
+
+export const clusterPackages = ['swarm'];

@@ -23,5 +23,15 @@ export const syn: Library = {
 
 export const functions: Functions = [
   [':syn', 'finds processes', 'lookup whereis_name whereis', { absent: 'undefined' }],
-  [':syn', 'finds processes', 'members'],
+  [':syn', 'finds processes', 'members', { visible: 'others' }],
+  [':syn', 'lists nodes', 'subcluster_nodes', { visible: 'others' }],
+  [
+    ':syn',
+    'registers name',
+    'register',
+    { name: 1, process: 2, value: 3, taken: '{:error, :taken}', leaves: 'is replicated to other nodes' },
+  ],
+  [':syn', 'listens', 'join', { value: 3, leaves: 'is replicated to other nodes' }],
 ];
+
+export const clusterPackages = ['syn'];

@@ -2,6 +2,7 @@
 
 import { type Code, codeOf } from '../analysis/code';
 import type { SourceFile, Sources } from '../analysis/sources';
+import { isClusterPackage } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, cookiesIn, signsInCode, sizesInCode, topologiesOf } from './contribution';
@@ -308,17 +309,6 @@ function packageOf(mixes: readonly MixFile[]): Pick<ProjectFacts, 'package'> {
   for (const { mix, path } of mixes) if (mix.packageRange) return { package: { path, range: mix.packageRange } };
   return {};
 }
-
-/** Whether a package is there to talk to other nodes. */
-export function isClusterPackage(name: string): boolean {
-  return clustering.has(name) || name.startsWith('libcluster_');
-}
-
-const clustering: ReadonlySet<string> = new Set(
-  'libcluster horde swarm syn partisan ra khepri delta_crdt mnesiac nebulex_distributed highlander highlander_pg process_hub raft_fleet rafted_value ekka mria peerage'.split(
-    ' ',
-  ),
-);
 
 function signsOf(
   code: Code,

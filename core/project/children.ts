@@ -4,6 +4,7 @@ import { boundTo } from '../analysis/bindings';
 import type { FileFacts, ModuleDef } from '../elixir/facts';
 import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
 import { keywordValue, pairsOf } from '../elixir/ir';
+import { singletons } from '../libraries/functions';
 import type { Range } from '../text/positions';
 
 export interface Child {
@@ -196,9 +197,6 @@ function child(to: Collector, e: Expr): void {
   }
 }
 
-/** Modules whose argument is itself a child. */
-const wrappers: ReadonlySet<string> = new Set(['Highlander', 'HighlanderPG', 'Singleton', 'Horde.Singleton']);
-
 function tuple(to: Collector, e: Tuple): void {
   const [module, argument] = e.items;
   if (module?.kind !== 'alias') return;
@@ -206,5 +204,5 @@ function tuple(to: Collector, e: Tuple): void {
   if (!argument) return;
   const inside = pairsOf(argument).filter((p) => p.key.kind === 'atom' && /^child(?:_spec)?$/.test(p.key.value));
   for (const each of inside) to.work.push([each.value, 'child']);
-  if (wrappers.has(module.name) && inside.length === 0) to.work.push([argument, 'child']);
+  if (singletons.includes(module.name) && inside.length === 0) to.work.push([argument, 'child']);
 }

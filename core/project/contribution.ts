@@ -5,8 +5,10 @@ import { evaluate } from '../analysis/evaluation/evaluate';
 import { textOf } from '../analysis/evaluation/value';
 import { isLocalLock } from '../analysis/protection';
 import { isBeside } from '../analysis/role';
+import { lastPart } from '../analysis/sources';
 import { type FileFacts, groupBy } from '../elixir/facts';
 import type { Call } from '../elixir/ir';
+import { functionsThat, splitName } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { childrenIn } from './children';
 import type { MixFacts } from './mix';
@@ -40,25 +42,29 @@ function placedTopologies(file: FileFacts): readonly Topology[] {
 }
 
 /** Calls that only make sense with other nodes: in each file the first one of each function. */
-export const signsInCode = (code: Code): ProjectFacts['signs'] =>
-  code.gather(
-    [/\bNode(?:\.(?!self|list|alive)[a-z]|,)|import Node|:net_|monitor_node|multi_call|abcast|:e?rpc\b|:global[.,]|:mnesia/],
-    signsIn,
-  );
+export const signsInCode = (code: Code): ProjectFacts['signs'] => code.gather([signWords], signsIn);
 
 /** How many nodes or voting members literals name. */
 export const sizesInCode = (code: Code): readonly Size[] => code.gather([/\bhosts:|start_cluster/], sizesIn);
 
 type Size = Place & { readonly size: number };
 
-const distributed =
-  /^(?:Node\.(?:connect|disconnect|start|ping|monitor|spawn|spawn_link|spawn_monitor)|:net_kernel\.(?:start|monitor_nodes|connect_node)|:net_adm\.(?:ping|ping_list|world|world_list)|:erlang\.monitor_node|(?:GenServer|:gen_server)\.(?:multi_call|abcast)|:e?rpc\.\w+|:global\.(?!(?:whereis|register|re_register|unregister)_name$|registered_names$|send$)\w+)$/;
+const distributed = new Set([...functionsThat('runs on other nodes'), ...functionsThat('needs a cluster')]);
+
+/** A call, an import, or the module before `as:` or in `apply`. Most files name `GenServer` or `:erlang`: of these the function has to be named. */
+function waysToWrite(full: string): readonly string[] {
+  const { module, name } = splitName(full);
+  if (/^(?:GenServer|:gen_server|:erlang)$/.test(module)) return [name];
+  return [`${lastPart(module)}\\.${name}`, `${module.replace(/^\b/, '\\b')},`, `import ${module}`];
+}
+
+const signWords = new RegExp([...new Set([...distributed].flatMap(waysToWrite)), ':mnesia'].join('|'));
 
 function signsIn(file: FileFacts): ProjectFacts['signs'] {
   if (isBeside(file.path)) return [];
   const signs: ProjectFacts['signs'][number][] = [];
   for (const [name, calls] of file.calls) {
-    const first = distributed.test(name) ? calls.find((call) => !isLocalLock(call)) : calls.find((call) => joinsMnesia(name, call));
+    const first = distributed.has(name) ? calls.find((call) => !isLocalLock(call)) : calls.find((call) => joinsMnesia(name, call));
     if (first) signs.push({ what: name, path: file.path, range: first.callee });
   }
   return signs;

@@ -6,6 +6,7 @@ import { definitionOf, resultsOf } from '../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { keywordValue } from '../elixir/ir';
+import { functionsThat } from '../libraries/functions';
 import type { ProjectFacts } from './project';
 
 export interface StartedChild {
@@ -23,7 +24,7 @@ export interface StartedChild {
   readonly horde: boolean;
 }
 
-const starts = ['DynamicSupervisor', 'Supervisor', 'Horde.DynamicSupervisor', 'Horde.Supervisor'].map((name) => `${name}.start_child/2`);
+const starts = functionsThat('starts child').map((name) => `${name}/2`);
 
 const ofProject = new WeakMap<ProjectFacts, ReadonlyMap<string, readonly StartedChild[]>>();
 const ofFile = new WeakMap<FileFacts, ReadonlyMap<string, readonly StartedChild[]>>();

@@ -1,8 +1,8 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
 import { fullMeshLimit, meshConnections } from '../libraries/erlang';
+import { isClusterPackage } from '../libraries/functions';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import type { Rule, Severity } from '../lint/rule';
-import { isClusterPackage } from '../project/build';
 import { settingOf } from '../project/config';
 import { type Evidence, evidenceOf } from '../project/evidence';
 import type { Environment, ProjectFacts } from '../project/project';

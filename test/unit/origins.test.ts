@@ -20,7 +20,7 @@ function describe(o: Origin): string {
     case 'nodes':
       return ['nodes', ...(o.self ? ['self'] : []), ...(o.counted ? ['counted'] : []), ...(o.part ? ['part'] : [])].join(' ');
     case 'remote':
-      return `${o.via}${o.path.length > 0 ? ' part' : ''}`;
+      return `${o.at.module?.slice(1)}${o.path.length > 0 ? ' part' : ''}`;
     case 'parameter':
       return `parameter ${o.index}${o.path.map((s) => (s.step === 'key' ? `.${s.key}` : `[${s.step}]`)).join('')}`;
     case 'field':

@@ -17,7 +17,7 @@ import {
   onceFor,
 } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
-import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { argumentOf, functionsThat, functionsWhere, libraryFunctionOf, modulesThat, registries } from '../../libraries/functions';
 import type { ProjectFacts } from '../project';
 import { answerWhenTaken, type TakenAnswer } from './already-started';
 
@@ -34,8 +34,6 @@ export interface ClusterName {
   /** The call of another file's function that makes the name, in the file that was asked about. */
   readonly by?: Call;
 }
-
-const registries: ReadonlySet<string> = new Set([':global', 'Horde.Registry', 'Swarm', ':swarm', ':syn']);
 
 /**
  * The name of a process in the whole cluster that the expression is, also through a variable, attribute or function of the module; with the
@@ -73,10 +71,10 @@ function writtenName(file: FileFacts, at: Expr & { readonly kind: 'tuple' }): Cl
   if (tag.value === 'global' && at.items.length === 2) return { registry: ':global', term: second, at, file };
   if (tag.value !== 'via' || !third) return undefined;
   const registry = second.kind === 'alias' ? second.name : second.kind === 'atom' ? `:${second.value}` : '';
-  return registries.has(registry) ? { registry, term: third, at, file } : undefined;
+  return registries.includes(registry) ? { registry, term: third, at, file } : undefined;
 }
 
-const starters = /^(?:GenServer|Agent|Supervisor|DynamicSupervisor|GenStage|GenStateMachine|PartitionSupervisor|Horde\.DynamicSupervisor)$/;
+const starters = ['GenServer', 'Agent', 'GenStage', 'GenStateMachine', 'PartitionSupervisor', ...modulesThat('starts child')];
 
 /** The name that a call like `GenServer.start_link(module, argument, name: …)` gives its process, where it is one of the whole cluster. */
 export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts): ClusterName | undefined {
@@ -84,7 +82,7 @@ export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts)
   if (!/^start(?:_link|_monitor)?$/.test(call.name) || module === undefined) return undefined;
   if (module === ':gen_statem' || module === ':gen_server')
     return args.length === 4 && args[0] ? clusterNameOf(file, args[0], project) : undefined;
-  const last = starters.test(module) ? args.at(-1) : undefined;
+  const last = starters.includes(module) ? args.at(-1) : undefined;
   const name = last && optionIn(file, last, 'name');
   return name && clusterNameOf(file, name, project);
 }
@@ -167,29 +165,14 @@ export interface Registration {
   readonly resolver?: Expr;
 }
 
-const registering: Readonly<Record<string, string>> = {
-  ':global.register_name': ':global',
-  ':global.re_register_name': ':global',
-  'Horde.Registry.register': 'Horde.Registry',
-  ':syn.register': ':syn',
-  'Swarm.register_name': 'Swarm',
-  ':swarm.register_name': 'Swarm',
-};
-
 /** Every function that registers a name, for triggers. */
-export const registrars: readonly string[] = Object.keys(registering);
+export const registrars = functionsThat('registers name');
 
 /** Registrations of the file, in the order of the text; not those that a `name:` option makes. */
 export function registrationsIn(file: FileFacts, within?: ModuleDef): readonly Registration[] {
   return callsTo(file, registrars, within).flatMap((call): Registration[] => {
-    const registry = registering[`${call.module}.${call.name}`];
-    const [first, second, third] = call.args;
-    if (registry === undefined || !first) return [];
-    if (registry === 'Horde.Registry') return second ? [{ call, registry, name: second }] : [];
-    if (registry === ':syn') return second ? [{ call, registry, name: second, ...(third && { process: third }) }] : [];
-    return [
-      { call, registry, name: first, ...(second && { process: second }), ...(registry === ':global' && third && { resolver: third }) },
-    ];
+    const [name, process, resolver] = [argumentOf(call, 'name'), argumentOf(call, 'process'), argumentOf(call, 'resolver')];
+    return name ? [{ call, registry: call.module ?? '', name, ...(process && { process }), ...(resolver && { resolver }) }] : [];
   });
 }
 

@@ -2,7 +2,7 @@
 
 import { bindingOf } from '../../analysis/bindings';
 import { originsOf } from '../../analysis/origins';
-import { protectionOf } from '../../analysis/protection';
+import { isDirtyActivity, protectionOf } from '../../analysis/protection';
 import { type Columns, columnsSet, undoesNothing } from '../../analysis/rows';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
@@ -177,14 +177,6 @@ function isInDirtyActivity(file: FileFacts, e: Expr): boolean {
   for (const ancestor of ancestorsOf(file, e))
     if (ancestor.kind === 'call' && ancestor.module === ':mnesia' && isDirtyActivity(ancestor)) return true;
   return false;
-}
-
-function isDirtyActivity(call: Call): boolean {
-  const [kind] = call.args;
-  return (
-    /^(?:async_dirty|sync_dirty|ets)$/.test(call.name) ||
-    (call.name === 'activity' && kind?.kind === 'atom' && /dirty|ets/.test(kind.value))
-  );
 }
 
 function readsAgain(file: FileFacts, transaction: Call): boolean {

@@ -4,25 +4,16 @@ import { bindingAt, usesOf } from '../../analysis/bindings';
 import { allOrigins, originsOf } from '../../analysis/origins';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call, Clause, Expr } from '../../elixir/ir';
+import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { ProjectContext } from '../project';
 
-/** Functions that wait for ever unless they are told how long, by the arity that has no timeout. */
-const endless = [
-  ':rpc.call/4',
-  ':rpc.block_call/4',
-  ':rpc.multicall/3',
-  ':rpc.multicall/4',
-  ':erpc.call/2',
-  ':erpc.call/4',
-  ':erpc.multicall/2',
-  ':erpc.multicall/4',
-  'GenServer.multi_call/2',
-  'GenServer.multi_call/3',
-] as const;
+/** Functions that wait for ever unless they are told how long. */
+export const endless = functionsWhere(({ endless }) => endless);
 
 /** Calls that wait without limit for an answer of another node. */
 export function endlessCalls(file: FileFacts): readonly Call[] {
   return callsTo(file, endless).filter((call) => {
+    if (!libraryFunctionOf(call)?.endless?.includes(call.args.length)) return false;
     const last = call.args.at(-1);
     // `multicall(module, function, arguments, timeout)` has four arguments too.
     if (call.module === ':rpc' && call.name === 'multicall' && call.args.length === 4)
@@ -37,9 +28,9 @@ function isAtomLike(e: Expr | undefined): boolean {
   );
 }
 
-/** Whether the first argument is certainly this node itself: not only in one branch, or for some callers. */
+/** Whether the node that is called is certainly this node itself: not only in one branch, or for some callers. */
 export function isLocal(file: FileFacts, call: Call): boolean {
-  const [target] = call.args;
+  const target = argumentOf(call, 'node') ?? call.args[0];
   return target !== undefined && allOrigins(originsOf(file, target), (o) => o.kind === 'this-node');
 }
 

@@ -91,7 +91,7 @@ export default {
         const elsewhere = value.range.start < sink.call.range.start || value.range.end > sink.call.range.end;
         yield {
           range: value.range,
-          ...(/broadcast/.test(sink.call.name) && !deadline && { severity: 'info' as const, strict: true }),
+          ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `This monotonic time ${sink.what}, where it means nothing: every run of a node counts from another origin. ${advice}`,
           related: [
             ...(elsewhere ? [{ message: 'Here it leaves the VM.', range: sink.call.callee }] : []),

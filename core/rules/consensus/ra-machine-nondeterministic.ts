@@ -3,9 +3,12 @@ import { clockOf } from '../../analysis/known-functions';
 import { callersOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { appliedCalls, machinesIn } from '../../project/usage/ra';
+
+const changing = 'can answer differently on every node, and again on replay';
 
 /** Calls whose result differs from node to node, or from one replay to the next; and what to say of them. */
 const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
@@ -25,14 +28,8 @@ const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
     call: /^:persistent_term\.get$|^:ets\.(?:lookup\w*|member|match\w*|select\w*|foldl|tab2list|first|next)$/,
     why: 'is local to this node',
   },
-  {
-    call: /(?:^|\.)Repo\.(?:get|all|one|exists|aggregate)\w*[?!]?$|^(?:GenServer|:gen_server)\.call$|^Agent\.get$|^Cachex\.(?:get|fetch)!?$/,
-    why: 'can answer differently on every node, and again on replay',
-  },
-  {
-    call: /^File\.(?:read|stat|ls|exists\?)\w*!?$|^(?:HTTPoison|Req|Finch|Tesla|:httpc)\./,
-    why: 'can answer differently on every node, and again on replay',
-  },
+  { call: /(?:^|\.)Repo\.(?:get|all|one|exists|aggregate)\w*[?!]?$|^(?:GenServer|:gen_server)\.call$|^Agent\.get$/, why: changing },
+  { call: /^File\.(?:read|stat|ls|exists\?)\w*!?$/, why: changing },
 ];
 
 export default {
@@ -182,7 +179,8 @@ function reason(call: Call): string | undefined {
   if (clockOf(call)) return 'is different on every node, and on every replay';
   const name = `${call.module}.${call.name}`;
   if (name === 'Kernel.node' && call.args.length > 0) return undefined;
-  return differing.find((d) => d.call.test(name))?.why;
+  const asks = doesAny(call, 'reads cache') || libraryFunctionOf(call)?.onMiss || clients.includes(call.module ?? '');
+  return differing.find((d) => d.call.test(name))?.why ?? (asks ? changing : undefined);
 }
 
 /** `System.system_time(:millisecond)` in a clause of `apply/3` itself becomes `meta.system_time`. */

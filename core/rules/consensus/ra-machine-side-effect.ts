@@ -1,29 +1,23 @@
 import type { Call } from '../../elixir/ir';
-import { clients } from '../../libraries/functions';
+import { clients, doesAny } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
 import { appliedCalls, machinesIn } from '../../project/usage/ra';
+
+const modCall = 'Return `{:mod_call, module, function, arguments}`';
+
+/** What libraries do outside of the machine. */
+const outside = ['inserts rows', 'changes rows', 'transaction', 'tells all nodes', 'another process', 'runs on other nodes'] as const;
 
 /** Calls that change something outside of the machine, and what to return instead. */
 const effects: readonly { readonly call: RegExp; readonly instead: string; readonly severity?: Severity }[] = [
   { call: /^(?:Kernel|:erlang)\.send$|^Process\.send$/, instead: 'Return `{:send_msg, pid, message}`' },
   { call: /^Process\.send_after$|^:timer\.|^:erlang\.(?:send_after|start_timer)$/, instead: 'Return `{:timer, name, milliseconds}`' },
   { call: /^Process\.monitor$|^:erlang\.monitor$|^Node\.monitor$/, instead: 'Return `{:monitor, :process, pid}`' },
-  {
-    call: /^(?:GenServer|:gen_server|:gen_statem|GenStage)\.(?:cast|call|reply|abcast|multi_call)$/,
-    instead: 'Return `{:mod_call, module, function, arguments}`',
-  },
-  { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: 'Return `{:mod_call, module, function, arguments}`' },
-  { call: /(?:^|\.)Repo\.(?:insert|update|delete|transaction)\w*!?$/, instead: 'Return `{:mod_call, module, function, arguments}`' },
-  { call: new RegExp(`^(?:${clients.join('|')}|Redix)\\.`), instead: 'Return `{:mod_call, module, function, arguments}`' },
-  { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: 'Return `{:mod_call, module, function, arguments}`' },
-  {
-    call: /^Task(?:\.Supervisor)?\.(?:start|async|start_child|start_link)\w*$|^Kernel\.spawn\w*$|^Node\.spawn\w*$/,
-    instead: 'Return `{:mod_call, module, function, arguments}`',
-  },
-  {
-    call: /^(?:DynamicSupervisor|Supervisor|Horde\.DynamicSupervisor)\.(?:start_child|terminate_child)$/,
-    instead: 'Return `{:mod_call, module, function, arguments}`',
-  },
+  { call: /^(?:GenServer|:gen_server|:gen_statem|GenStage)\.(?:cast|call|reply|abcast|multi_call)$/, instead: modCall },
+  { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCall },
+  { call: new RegExp(`^(?:${clients.join('|')}|Redix)\\.`), instead: modCall },
+  { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCall },
+  { call: /^(?:DynamicSupervisor|Supervisor|Horde\.DynamicSupervisor)\.(?:start_child|terminate_child)$/, instead: modCall },
   { call: /^:ra\.(?:process_command|pipeline_command)$/, instead: 'Return `{:append, command}`' },
   {
     call: /^:ets\.(?:insert\w*|delete\w*|update_\w+)$/,
@@ -118,11 +112,11 @@ export default {
     for (const machine of machinesIn(file, context)) {
       for (const call of appliedCalls(file, machine)) {
         const effect = effects.find((known) => known.call.test(nameOf(call)));
-        if (!effect) continue;
+        if (!effect && (!doesAny(call, ...outside) || call.module === 'Ecto.Multi')) continue;
         yield {
           range: call.range,
-          message: `Every replica runs this, and again on every replay of its log. ${effect.instead}.`,
-          ...(effect.severity && { severity: effect.severity }),
+          message: `Every replica runs this, and again on every replay of its log. ${effect?.instead ?? modCall}.`,
+          ...(effect?.severity && { severity: effect.severity }),
         };
       }
     }

@@ -1,9 +1,11 @@
 import { originsOf } from '../../analysis/origins';
-import { deltaCrdtApi, isShared, lostUpdates } from '../../analysis/stores';
+import { type Api, isShared, lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
-import type { FileFacts } from '../../elixir/facts';
-import { descendants, type Expr } from '../../elixir/ir';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+
+const writing = ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async'];
 
 export default {
   id: 'crdt-read-modify-write',
@@ -46,7 +48,7 @@ export default {
     },
     { title: 'An entry of its own for each item', good: 'DeltaCrdt.put(crdt, {cart, item.id}, item)' },
   ],
-  triggers: { calls: ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async'] },
+  triggers: { calls: writing },
 
   *check(file) {
     for (const { read, write } of lostUpdates(file, deltaCrdtApi(file))) {
@@ -60,6 +62,19 @@ export default {
     }
   },
 } satisfies Rule;
+
+function deltaCrdtApi(file: FileFacts): Api {
+  const placeOf = (call: Call) => ({ call, store: call.args[0], key: undefined });
+  return {
+    reads: callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read']).map(placeOf),
+    writes: callsTo(file, writing).flatMap((call) => {
+      const [, second, third] = call.args;
+      const added = second?.kind === 'atom' && second.value === 'add' && third?.kind === 'list' ? third.items[1] : undefined;
+      const value = call.name === 'put' ? third : call.name === 'merge' ? second : added;
+      return value ? [{ ...placeOf(call), value }] : [];
+    }),
+  };
+}
 
 function namesWriter(file: FileFacts, arg: Expr): boolean {
   for (const e of descendants(definitionOf(file, arg))) {

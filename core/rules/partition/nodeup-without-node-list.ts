@@ -14,6 +14,7 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -159,15 +160,7 @@ export default {
 } satisfies Rule;
 
 function asksForNodes(file: FileFacts, module: ModuleDef): boolean {
-  const asking = [
-    'Node.list',
-    ':erlang.nodes',
-    ':net_kernel.nodes_info',
-    ':pg.get_members',
-    ':pg.monitor',
-    ':syn.members',
-    'Horde.Cluster.members',
-  ];
+  const asking = [...nodeLists, ':net_kernel.nodes_info', ':pg.monitor'];
   return callsTo(file, asking).some((call) => moduleOf(file, call) === module);
 }
 

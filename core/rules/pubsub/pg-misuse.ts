@@ -1,8 +1,10 @@
 import { allOrigins, type Origin, originsOf } from '../../analysis/origins';
 import { callsTo, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import type { Call } from '../../elixir/ir';
+import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import { lookupOf } from '../../project/usage/cluster-names';
 
 const pg2 = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
   (name) => `:pg2.${name}`,
@@ -167,7 +169,7 @@ function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
-  if (!allOrigins(origins, isOnAnotherNode) || asksForNode(file, call)) return;
+  if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || asksForNode(file, call)) return;
   const { name } = call;
   yield {
     range: pid.range,
@@ -183,18 +185,10 @@ function asksForNode(file: FileFacts, call: Call): boolean {
   return callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0;
 }
 
-function isOnAnotherNode(origin: Origin): boolean {
+function isOnAnotherNode(file: FileFacts, origin: Origin): boolean {
   if (origin.kind === 'nodes') return origin.at.name === 'get_members' && origin.at.module === ':pg';
-  if (origin.kind === 'remote') return origin.via === 'rpc' || origin.via === 'erpc';
-  if (origin.kind !== 'call') return false;
-  const { module, name, args } = origin.at;
-  if (module === ':global' || module === 'Swarm') return name === 'whereis_name';
-  return module === 'GenServer' && name === 'whereis' && isGlobal(args[0]);
-}
-
-function isGlobal(name: Expr | undefined): boolean {
-  const [tag] = name?.kind === 'tuple' ? name.items : [];
-  return tag?.kind === 'atom' && tag.value === 'global';
+  if (origin.kind === 'remote') return libraryFunctionOf(origin.at)?.remotePids === true;
+  return origin.kind === 'call' && lookupOf(file, origin.at) !== undefined;
 }
 
 /** `start_pg` in any file, a call of `:pg.start…`, or a child `{:pg, :start_link, []}`. */

@@ -1,15 +1,17 @@
 import type { Code } from '../../analysis/code';
-import { calleesOf, does, findIn, libraryOf, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
+import { calleesOf, does, findIn, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
 import { messagesToItself } from '../../analysis/local-caches';
 import { branchesAround } from '../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import { subscribes } from './shared/broadcasts';
 
-const subscribes = searchFor(/\bsubscribe\b/, (code, step) => libraryOf(code, step)?.does === 'listens' && /\.subscribe$/.test(step.calls));
-const unsubscribes = searchFor(/unsubscribe/, (_, { calls }) => /\.unsubscribe/.test(calls));
+const leaving = namesOf(functionsThat('stops listening'));
+const unsubscribes = searchFor(new RegExp(leaving.join('|')), (_, { calls }) => leaving.some((name) => calls.includes(`.${name}`)));
 const readsRows: ReadonlySet<Doing> = new Set(['reads rows']);
 const makesRows: ReadonlySet<Doing> = new Set(['inserts rows']);
 

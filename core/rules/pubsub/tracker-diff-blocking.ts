@@ -1,20 +1,19 @@
 import { runsElsewhere } from '../../analysis/tasks';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
-import { clients } from '../../libraries/functions';
+import { clients, doesAny, libraryFunctionOf, libraryModuleOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { callsInside, diffCallbacks } from './shared/tracker';
 
 /** By module, which functions wait for something, and for what. */
 const waits: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [
-  { module: /(?:^|\.)Repo$/, what: 'the database' },
+  { module: /^Ecto\.Repo$/, what: 'the database' },
   { module: new RegExp(`^(?:${clients.join('|')})$`), what: 'another service' },
   {
     module: /^(?:GenServer|:gen_server|:gen_statem|Agent)$/,
     name: /^(?:call|multi_call|get|get_and_update|update)$/,
     what: 'another process',
   },
-  { module: /^(?::rpc|:erpc)$/, name: /call$/, what: 'another node' },
   { module: /^(?:Process|:timer)$/, name: /^sleep$/, what: 'a timer' },
   { module: /^Task$/, name: /^(?:await|await_many|yield)$/, what: 'a task' },
   { module: /^File$/, name: /^(?:read|write|stream|copy|cp|rm)/, what: 'the disk' },
@@ -138,6 +137,7 @@ export default {
 } satisfies Rule;
 
 function waitsFor(file: FileFacts, call: Call | Capture): string | undefined {
-  const row = waits.find(({ module, name }) => module.test(call.module ?? '') && (!name || name.test(call.name)));
-  return row && !runsElsewhere(file, call) ? row.what : undefined;
+  const row = waits.find(({ module, name }) => module.test(libraryModuleOf(call.module)) && (!name || name.test(call.name)));
+  const what = row?.what ?? (doesAny(call, 'runs on other nodes') && libraryFunctionOf(call)?.waits ? 'another node' : undefined);
+  return what && !runsElsewhere(file, call) ? what : undefined;
 }

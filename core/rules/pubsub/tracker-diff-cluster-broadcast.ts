@@ -1,5 +1,6 @@
 import { type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
+import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
@@ -182,7 +183,7 @@ export default {
     for (const { def, clauses } of diffCallbacks(file)) {
       const calls = callsInside(file, clauses).filter((call) => call.kind === 'call');
       if (calls.some(isNode)) continue;
-      const broadcasts = calls.filter(isBroadcast);
+      const broadcasts = calls.filter((call) => doesAny(call, 'tells all nodes'));
       const isInCallback = (call: Call): boolean => functionClauseOf(file, call)?.def === def;
       for (const call of broadcasts.slice(0, 1)) {
         const isOwn = isInCallback(call);
@@ -200,20 +201,13 @@ export default {
   },
 } satisfies Rule;
 
-function isBroadcast({ module, name }: Call): boolean {
-  if (!/^broadcast(?:_from)?!?$/.test(name)) return false;
-  return module !== undefined && /^Phoenix\.PubSub$|^Phoenix\.Channel\.Server$|(?:^|\.)Endpoint$/.test(module);
-}
-
 /** `node()`, which tells the nodes apart. */
 const isNode = ({ module, name, args }: Call): boolean =>
   args.length === 0 && ((module === 'Kernel' && name === 'node') || (module === 'Node' && name === 'self'));
 
 /** The local functions cannot fail, and have no name with `!`. */
 function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {
-  const written = textOf(file, call.callee);
-  const name = /broadcast(?:_from)?!?$/.exec(written)?.[0];
-  if (name === undefined) return undefined;
-  const start = call.callee.end - name.length;
-  return replace({ start, end: call.callee.end }, `local_${name.replace('!', '')}`);
+  const local = libraryFunctionOf(call)?.locally;
+  const { end } = call.callee;
+  return local && textOf(file, call.callee).endsWith(call.name) ? replace({ start: end - call.name.length, end }, local) : undefined;
 }

@@ -1,4 +1,5 @@
 import { protectionOf } from '../../analysis/protection';
+import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { bootstrapsIn } from './shared/cluster-bootstrap';
 
@@ -98,9 +99,7 @@ export default {
         end`,
     },
   ],
-  triggers: {
-    calls: ['Node.list', ':erlang.nodes', ':pg.get_members', ':syn.members', 'Horde.Cluster.members', ':partisan.nodes'],
-  },
+  triggers: { calls: nodeLists },
 
   *check(file) {
     const reported = new Set<number>();

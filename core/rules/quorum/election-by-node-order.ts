@@ -4,6 +4,7 @@ import { namedValuesIn } from '../../analysis/quorum';
 import { definitionOf } from '../../analysis/values';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Binary, descendants, type Expr } from '../../elixir/ir';
+import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
 import { firstNodeBranch, isGuarded, isThisNode, namesLeader, type Pick, pickBehind, pickOf } from './shared/election';
@@ -106,7 +107,7 @@ export default {
     },
   ],
   triggers: {
-    calls: ['Node.list', ':erlang.nodes', 'Horde.Cluster.members', ':pg.get_members', ':syn.members', ':partisan.nodes'],
+    calls: nodeLists,
     parts: ['connected_nodes', 'visible_nodes', 'alive_nodes', 'live_nodes', 'online_nodes', 'reachable_nodes', 'available_nodes'],
   },
 

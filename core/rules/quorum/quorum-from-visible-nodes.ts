@@ -2,6 +2,7 @@ import { decidesForNodes } from '../../analysis/counted-nodes';
 import { actualTotal, type HalfBased, namedQuorumsIn, quorumComparisonsIn } from '../../analysis/quorum';
 import { visibleNodesOf } from '../../analysis/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
+import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 
@@ -95,17 +96,7 @@ export default {
         end`,
     },
   ],
-  triggers: {
-    calls: [
-      'Node.list',
-      ':erlang.nodes',
-      'Horde.Cluster.members',
-      ':pg.get_members',
-      ':syn.members',
-      ':syn.subcluster_nodes',
-      ':partisan.nodes',
-    ],
-  },
+  triggers: { calls: nodeLists },
 
   *check(file) {
     const reported = new Set<number>();

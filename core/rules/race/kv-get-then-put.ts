@@ -2,22 +2,26 @@ import { allOrigins, originsOf } from '../../analysis/origins';
 import {
   agentApi,
   isShared,
-  keyValueApi,
-  keyValueStores,
   type LostUpdate,
+  libraryStores,
   lostUpdates,
   mayBeCallback,
+  overwriting,
   ownStores,
   redisApi,
 } from '../../analysis/stores';
 import { dependsOn } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 
 /** A write to something that is named like a store, or may be renamed by an alias. */
-const writesStore =
-  /(?:Store|Storage|Cache|Agent|Cachex|ConCache|persistent_term|CubDB|Registry|Redix)\.(?:put|update|cast|command|noreply|dirty)|\bas: [A-Z]|@\w+\.put/;
+const writesOwn = /(?:Store|Storage|Cache|Agent|Redix)\.(?:put|update|cast|command|noreply|dirty)|\bas: [A-Z]|@\w+\.put/;
+const writesStore = new RegExp([writesOwn.source, ...overwriting.map((name) => name.split('.').slice(-2).join('\\.'))].join('|'));
+
+/** Modules that keep something. */
+const keeping = new Set(['Agent', 'GenServer', 'Ecto.Repo', '?', ...modulesThat('fills cache'), ...modulesThat('writes store')]);
 
 export default {
   id: 'kv-get-then-put',
@@ -142,15 +146,15 @@ export default {
     },
   ],
   triggers: {
-    calls: ['Agent.update', 'Agent.cast', 'Redix.command', 'Redix.command!', ...keyValueStores.map((s) => `${s.module}.*`)],
+    calls: ['Agent.update', 'Agent.cast', 'Redix.command', 'Redix.command!', ...overwriting],
     pattern: writesStore,
     parts: ['store', 'storage', 'cache'],
   },
 
   *check(file, context) {
-    for (const kind of keyValueStores) {
-      const updates = lostUpdates(file, keyValueApi(file, kind)).filter(({ write }) => !kind.settled || !mayBeCallback(file, write.call));
-      yield* findings(file, updates, kind.atomic);
+    for (const update of libraryStores(file).flatMap((api) => lostUpdates(file, api))) {
+      const { atomic, settled } = libraryFunctionOf(update.write.call) ?? {};
+      if (atomic && !(settled && mayBeCallback(file, update.write.call))) yield* findings(file, [update], atomic);
     }
     yield* findings(
       file,
@@ -191,14 +195,7 @@ function isOwnAgent(file: FileFacts, { write: { store } }: LostUpdate): boolean 
 function isPureData(module: string, context: Context): boolean {
   const file = context.project?.code.homeOf(module);
   if (!file) return false;
-  for (const name of file.calls.keys()) {
-    if (
-      /^(?::ets|:dets|:mnesia|:persistent_term|Agent|GenServer|File|Redix|Cachex|ConCache|CubDB|DeltaCrdt|:ra|:khepri|Registry)\.|Repo\.|^\?\./.test(
-        name,
-      )
-    )
-      return false;
-  }
+  if ([...file.calls.keys()].some((name) => keeping.has(libraryModuleOf(splitName(name).module)))) return false;
   return !file.modules.some((m) => m.behaviours.length > 0 || m.uses.length > 0);
 }
 

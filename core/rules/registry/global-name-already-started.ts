@@ -4,6 +4,7 @@ import { roleOf } from '../../analysis/role';
 import { callersOf, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants } from '../../elixir/ir';
+import { registries, singletons, wordsFor } from '../../libraries/functions';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { runsSeveral } from '../../project/evidence';
 import { restartIn, type StartedChild, startedOnDemand } from '../../project/on-demand';
@@ -373,7 +374,7 @@ export default {
     },
   ],
   triggers: {
-    words: ['global', 'Horde', 'syn', 'Swarm', 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name'],
+    words: [...wordsFor(registries), 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name'],
     pattern: /\bstart(?:_link|_monitor|_child|\()|child_spec|Supervisor/,
   },
 
@@ -483,9 +484,6 @@ function mayBeStartedAlready({ file, call }: StartedChild): boolean {
   });
 }
 
-/** What starts one child on one node of the cluster. */
-const wrappers = ['Highlander', 'HighlanderPG', 'Singleton', 'Horde.Singleton'];
-
 /** The places at which supervisors start the module on every node. */
 function staticChildren(project: ProjectFacts, module: string): readonly Place[] {
   return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isWrapped(project, place));
@@ -493,7 +491,7 @@ function staticChildren(project: ProjectFacts, module: string): readonly Place[]
 
 /** Whether the child, or one of the supervisors above it, runs on one node of the cluster. */
 function isWrapped(project: ProjectFacts, place: Place, hops = 3): boolean {
-  const wrapped = wrappers.flatMap((name) => project.children.get(name) ?? []);
+  const wrapped = singletons.flatMap((name) => project.children.get(name) ?? []);
   if (wrapped.some((w) => w.path === place.path && contains(w.range, place.range))) return true;
   const supervisor = project.code
     .factsAt(place.path)

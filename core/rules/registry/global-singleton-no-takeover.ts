@@ -1,6 +1,7 @@
 import { takesMessage } from '../../analysis/messages';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
+import { takesOver } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOnOneNode } from '../../project/single';
 import { type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
@@ -108,12 +109,11 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['already_started'], pattern: /\b(?:global|syn)\b/ },
+  triggers: { words: ['already_started'], pattern: /\b(?:global|via)\b/ },
 
   *check(file, { project }) {
     for (const start of namedStartsIn(file)) {
-      // Horde and Swarm start their children again elsewhere by themselves.
-      const ignored = /^:(?:global|syn)$/.test(start.name.registry) ? ignoring(file, start) : undefined;
+      const ignored = takesOver(start.name.registry) ? undefined : ignoring(file, start);
       if (!ignored || watches(start.clause.def.module, file)) continue;
       const module = start.clause.def.module.name;
       const places = project?.children.get(module) ?? [];

@@ -1,14 +1,9 @@
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { registrars, registrationsIn } from '../../project/usage/cluster-names';
-
-/** What says that the name was not to be had. */
-const refusals: Readonly<Record<string, string>> = {
-  ':syn': '`{:error, :taken}`',
-  'Horde.Registry': '`{:error, {:already_registered, pid}}`',
-};
 
 export default {
   id: 'register-result-ignored',
@@ -110,17 +105,14 @@ export default {
 
   *check(file) {
     for (const { call, registry } of registrationsIn(file)) {
-      if (
-        call.name === 're_register_name' ||
-        call.args.slice(0, 2).some((name) => isFresh(file, name)) ||
-        !(isDropped(file, call) || isBesideError(file, call))
-      )
+      const taken = libraryFunctionOf(call)?.taken;
+      if (!taken || call.args.slice(0, 2).some((name) => isFresh(file, name)) || !(isDropped(file, call) || isBesideError(file, call)))
         continue;
       // Given a module instead of a process, Swarm starts it, and answers like `start_link`.
-      const refusal = registry === 'Swarm' && call.args.length > 2 ? '`{:error, reason}`' : (refusals[registry] ?? '`:no`');
+      const refusal = /^:?swarm$/i.test(registry) && call.args.length > 2 ? '{:error, reason}' : taken;
       yield {
         range: call.callee,
-        message: `Where another process has this name, the answer is ${refusal}, and nothing is registered. Handle it.`,
+        message: `Where another process has this name, the answer is \`${refusal}\`, and nothing is registered. Handle it.`,
       };
     }
   },

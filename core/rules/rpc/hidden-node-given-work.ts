@@ -3,6 +3,7 @@ import { originsOf } from '../../analysis/origins';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { argumentOf, functionsWhere } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Related, Rule } from '../../lint/rule';
 
@@ -19,13 +20,7 @@ const choosing = [
 ];
 /** Functions that start something on the node that they are given, as such or as `{name, node}`. */
 const starting = [
-  'Node.spawn',
-  'Node.spawn_link',
-  'Node.spawn_monitor',
-  ':rpc.call',
-  ':rpc.async_call',
-  ':erpc.call',
-  ':erpc.send_request',
+  ...functionsWhere(({ node }) => node !== undefined),
   'Task.Supervisor.async',
   'Task.Supervisor.async_nolink',
   'Task.Supervisor.start_child',
@@ -129,7 +124,8 @@ export default {
       if (asked && !found.has(asked)) found.set(asked, { message, range: by.callee });
     };
     for (const call of callsTo(file, choosing)) add(call.args[call.name === 'add_nodes' ? 1 : 0], call, 'One of them is chosen here.');
-    for (const call of callsTo(file, starting)) add(collectionFor(file, call.args[0]), call, 'It is told to run something here.');
+    for (const call of callsTo(file, starting))
+      add(collectionFor(file, argumentOf(call, 'node') ?? call.args[0]), call, 'It is told to run something here.');
     for (const [asked, related] of found) {
       const fix = visibleOnly(asked);
       yield {

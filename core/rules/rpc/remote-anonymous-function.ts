@@ -2,28 +2,15 @@ import { originsOf } from '../../analysis/origins';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Call, Capture, Expr, Fn } from '../../elixir/ir';
+import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { raMajor } from '../../project/usage/ra';
 import { isLocal } from '../../project/usage/remote';
 
-/** Calls that take a function for another node, with its place among the arguments. */
-const taking: readonly (readonly [call: string, index: number])[] = [
-  [':erpc.call/2', 1],
-  [':erpc.call/3', 1],
-  [':erpc.cast/2', 1],
-  [':erpc.multicall/2', 1],
-  [':erpc.multicall/3', 1],
-  [':erpc.multicast/2', 1],
-  [':erpc.send_request/2', 1],
-  ['Node.spawn/2', 1],
-  ['Node.spawn/3', 1],
-  ['Node.spawn_link/2', 1],
-  ['Node.spawn_monitor/2', 1],
-  [':erlang.spawn/2', 1],
-];
+/** Calls that are told what to run on another node. */
+const running = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];
 /** Tasks, which run on another node when their supervisor is `{name, node}`. */
 const tasks = ['Task.Supervisor.async', 'Task.Supervisor.async_nolink', 'Task.Supervisor.start_child'];
-const rpcs = [':rpc.call', ':rpc.block_call', ':rpc.multicall', ':erpc.call', ':erpc.multicall'];
 const queries = [':ra.consistent_query', ':ra.leader_query'];
 
 export default {
@@ -96,7 +83,7 @@ export default {
     { title: 'A supervisor of this node', good: 'Task.Supervisor.async(MyApp.Tasks, fn -> Job.run(job) end)' },
     { title: 'A query that ra 3 takes', good: ':ra.consistent_query(server, {Stock, :count, [sku]})' },
   ],
-  triggers: { calls: [...taking.map(([call]) => call), ...tasks, ...rpcs, ...queries] },
+  triggers: { calls: [...running, ...tasks, ...queries] },
 
   *check(file, context) {
     for (const { fn, call } of sentFunctions(file)) {
@@ -132,11 +119,11 @@ function sentFunctions(file: FileFacts): readonly Sent[] {
   const add = (call: Call, fn: Expr | undefined): void => {
     if (fn && isBound(file, definitionOf(file, fn)) && !isLocal(file, call)) found.push({ call, fn });
   };
-  for (const [mfa, index] of taking) for (const call of callsTo(file, [mfa])) add(call, call.args[index]);
   for (const call of callsTo(file, tasks)) if (isElsewhere(file, call)) add(call, call.args[1]);
-  // `:rpc.call(node, :erlang, :apply, [fn …, arguments])`
-  for (const call of callsTo(file, rpcs)) {
-    const [, , name, args] = call.args;
+  for (const call of callsTo(file, running)) {
+    const [code, name, args] = call.args.slice(libraryFunctionOf(call)?.runs ?? 1);
+    add(call, code);
+    // `:rpc.call(node, :erlang, :apply, [fn …, arguments])`
     if (name?.kind === 'atom' && name.value === 'apply' && args?.kind === 'list') add(call, args.items[0]);
   }
   return found.sort((a, b) => a.fn.range.start - b.fn.range.start);

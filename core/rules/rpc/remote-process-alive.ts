@@ -12,6 +12,7 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import type { Call, Capture, Expr, Field } from '../../elixir/ir';
+import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { clusterSourceOf, ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
@@ -295,12 +296,7 @@ function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   return undefined;
 }
 
-const broadcasts = [
-  'Phoenix.PubSub.broadcast',
-  'Phoenix.PubSub.broadcast!',
-  'Phoenix.PubSub.broadcast_from',
-  'Phoenix.PubSub.broadcast_from!',
-];
+const broadcasts = functionsWhere(({ does, isEvent }) => does === 'tells all nodes' && !isEvent);
 
 function tagOf(message: Expr | undefined): string | undefined {
   const [tag] = message?.kind === 'tuple' ? message.items : [];

@@ -10,10 +10,11 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import type { Call, Clause, Expr } from '../../elixir/ir';
+import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isLocal, isWrapper, matchesTagged, namesTag, type Use, usesOfValue } from '../../project/usage/remote';
 
-const calls = [':rpc.call', ':rpc.block_call', ':rpc.yield'];
+const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
 /** Looking at the answer before using it, or handing it to something that will. */
 const looks = /^(?:is_\w+|inspect|match\?|to_string|then|tap|elem|send|reply)$/;

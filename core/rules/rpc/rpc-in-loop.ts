@@ -2,11 +2,12 @@ import { bindingOf } from '../../analysis/bindings';
 import { originsOf } from '../../analysis/origins';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isBounded, isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
 
-const calls = [':rpc.call', ':rpc.block_call', ':erpc.call', 'GenServer.call'];
+const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 
 /** Functions that run another one for each element, and for all of them. */
 const visiting =
@@ -96,7 +97,7 @@ export default {
       const loop = node && !isBounded(file, call) && !isInteractive(file, call) ? loopOver(file, call, node) : undefined;
       if (!loop || reported.has(loop)) continue;
       reported.add(loop);
-      const raises = call.module !== ':rpc' && !isCaught(file, call);
+      const raises = !libraryFunctionOf(call)?.badrpc && !isCaught(file, call);
       const instead = call.module === 'GenServer' ? '`GenServer.multi_call/4`' : '`:erpc.multicall/5`';
       yield {
         range: call.callee,
@@ -109,7 +110,7 @@ export default {
 /** The node that is called. */
 function nodeOf(call: Call): Expr | undefined {
   const [target] = call.args;
-  if (call.module !== 'GenServer') return target;
+  if (call.module !== 'GenServer') return argumentOf(call, 'node');
   return target?.kind === 'tuple' && target.items.length === 2 ? target.items[1] : undefined;
 }
 

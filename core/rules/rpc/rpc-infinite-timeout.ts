@@ -4,7 +4,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { appendArgument } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
-import { endlessCalls, isBounded, isInteractive, isLocal, isWrapper, usesOfValue } from '../../project/usage/remote';
+import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper, usesOfValue } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
 
 export default {
@@ -180,7 +180,7 @@ export default {
         |> Enum.to_list()`,
     },
   ],
-  triggers: { calls: [':rpc.*', ':erpc.*', 'GenServer.multi_call', 'GenServer.call/3'] },
+  triggers: { calls: [...endless, 'GenServer.call/3'] },
 
   *check(file, context) {
     for (const call of endlessCalls(file)) {

@@ -2,6 +2,7 @@ import { evaluate } from '../../analysis/evaluation/evaluate';
 import { entriesOf, isNil, lookUp, textOf } from '../../analysis/evaluation/value';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { environmentsAt, environmentsOfPath } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
@@ -11,20 +12,12 @@ import { isInteractive } from '../../project/usage/remote';
 import { untrustedSource } from './shared/untrusted';
 
 const cookies = ['Node.set_cookie', ':erlang.set_cookie'];
-/** Calls that reach another node, with the indices of the arguments that say where to or what is to run there. */
-const remote: Readonly<Record<string, readonly number[]>> = {
-  ':rpc.call': [1, 2],
-  ':rpc.cast': [1, 2],
-  ':rpc.block_call': [1, 2],
-  ':rpc.async_call': [1, 2],
-  ':erpc.call/4': [1, 2],
-  ':erpc.call/5': [1, 2],
-  ':erpc.cast/4': [1, 2],
-  'Node.spawn/4': [1, 2],
-  'Node.spawn_link/4': [1, 2],
-  'Node.connect': [0],
-  ':net_kernel.connect_node': [0],
-};
+/** Calls that are told which node to reach, or what to run there. */
+const remote = [
+  'Node.connect',
+  ':net_kernel.connect_node',
+  ...functionsWhere(({ node, runs }) => node !== undefined && runs !== undefined),
+];
 
 const firmware = (carets = '') => `
   defmodule Camera.MixProject do
@@ -315,7 +308,7 @@ export default {
   ],
   triggers: {
     words: ['cookie', 'Gossip'],
-    calls: [...cookies, ...Object.keys(remote)],
+    calls: [...cookies, ...remote],
     manifestWords: ['setcookie', 'RELEASE_COOKIE'],
   },
 
@@ -324,8 +317,9 @@ export default {
     yield* setCookies(file);
     yield* releaseCookies(file, context);
     for (const topology of topologiesIn(file)) yield* openGossip(file, context, topology);
-    for (const [mfa, indices] of Object.entries(remote)) {
-      for (const call of callsTo(file, [mfa])) yield* foreignCalls(file, call, indices);
+    for (const call of callsTo(file, remote)) {
+      const runs = libraryFunctionOf(call)?.runs;
+      if (runs === undefined || call.args.length > runs + 2) yield* foreignCalls(file, call, runs === undefined ? [0] : [runs, runs + 1]);
     }
   },
 

@@ -12,9 +12,11 @@ import {
   searchFor,
   stepAt,
 } from '../../../analysis/linking';
-import type { Step, Summary, Term } from '../../../analysis/summary';
+import type { Summary, Term } from '../../../analysis/summary';
 import type { Clause, Expr } from '../../../elixir/ir';
 import { apart, step } from '../../../elixir/step-budget';
+import { functionsThat, functionsWhere, namesOf } from '../../../libraries/functions';
+import type { LibraryFunction } from '../../../libraries/library';
 
 /** What is sent: `{:changed, user}` as `:changed/2`, a lone atom as `:changed/0`, and of `Endpoint.broadcast` the event. */
 export type Message = { readonly tag: string; readonly size: number } | { readonly event: string };
@@ -63,9 +65,9 @@ export function* subscriptionsOf(code: Code, by: Summary, args?: readonly Term[]
     const library = libraryOf(code, each);
     const given_ = args ? each.args.map((arg) => given(arg, args)) : each.args;
     if (library) {
-      const topic = library.does === 'listens' ? topicIn(each, given_) : undefined;
+      const topic = library.does === 'listens' ? topicOf(given_[library.topic ?? -1] ?? unknown) : undefined;
       if (topic !== undefined) yield { topic, at: { by, at } };
-    } else if (hops > 0 && listens(code, { by, at }, hops)) {
+    } else if (hops > 0 && subscribes(code, { by, at }, hops)) {
       // A callback that calls its own clauses subscribes to nothing more.
       const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || keyOf(callee) !== keyOf(by));
       for (const callee of callees) yield* subscriptionsOf(code, callee, given_, hops - 1);
@@ -73,13 +75,10 @@ export function* subscriptionsOf(code: Code, by: Summary, args?: readonly Term[]
   }
 }
 
-const listens = searchFor(/\bsubscribe\b/, (code, call) => libraryOf(code, call)?.does === 'listens');
+const subscribing = (known: LibraryFunction | undefined): boolean => known?.does === 'listens' && known.topic !== undefined;
+const subscribeWords = new RegExp(`\\b(?:${namesOf(functionsWhere(subscribing)).join('|')})\\b`);
 
-/** `Phoenix.PubSub.subscribe(server, topic)`, `Endpoint.subscribe(topic)`. */
-const topicIn = ({ calls }: Pick<Step, 'calls'>, args: readonly Term[]): string | undefined =>
-  /^(?:Phoenix\.PubSub|.*Endpoint|endpoint)\./.test(calls)
-    ? topicOf(args[calls.startsWith('Phoenix.PubSub.') ? 1 : 0] ?? unknown)
-    : undefined;
+export const subscribes = searchFor(subscribeWords, (code, call) => subscribing(libraryOf(code, call)));
 
 const byTopic = onceInCode<'all', ReadonlyMap<string, readonly Broadcast[]>>();
 
@@ -88,14 +87,13 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
   const all = byTopic(code, 'all', () =>
     apart(() => {
       const found = new Map<string, Broadcast[]>();
-      for (const by of code.filesWith(['broadcast']).flatMap(({ functions }) => functions)) {
+      const files = new Set(namesOf(functionsThat('tells all nodes')).flatMap((name) => code.filesWith([name])));
+      for (const by of [...files].flatMap(({ functions }) => functions)) {
         for (const [at, each] of by.steps.entries()) {
-          if (libraryOf(code, each)?.does !== 'tells all nodes') continue;
-          const isEvent = !each.calls.startsWith('Phoenix.PubSub.');
-          // The server first, and whom to leave out.
-          const before = (isEvent ? 0 : 1) + (/_from!?$/.test(each.calls) ? 1 : 0);
-          const [topic = unknown, message = unknown] = each.args.slice(before);
-          for (const one of broadcastsAt(code, { by, at }, topic, message, isEvent, depth)) {
+          const known = libraryOf(code, each);
+          if (known?.does !== 'tells all nodes') continue;
+          const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
+          for (const one of broadcastsAt(code, { by, at }, topic, message, known.isEvent === true, depth)) {
             const others = found.get(one.topic);
             if (others) others.push(one);
             else found.set(one.topic, [one]);

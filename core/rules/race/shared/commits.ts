@@ -7,27 +7,33 @@ import type { Step } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, children, type Expr } from '../../../elixir/ir';
-import { modulesThat, wordsFor } from '../../../libraries/functions';
+import {
+  doesAny,
+  functionsThat,
+  libraryModuleOf,
+  modulesThat,
+  type Named,
+  namesOf,
+  splitName,
+  wordsFor,
+} from '../../../libraries/functions';
 import type { Unparsed } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `Shop.Repo.transaction`, `repo.update`. */
 export function isRepo(call: Call): boolean {
   if (call.receiver) return call.receiver.kind === 'variable' && call.receiver.name === 'repo';
-  return /(?:^|\.)\w*Repo$/.test(call.module ?? '');
+  return libraryModuleOf(call.module) === 'Ecto.Repo';
 }
 
 /** `Shop.Repo.update`, as a step; of any Repo where none is named. */
-function isWrite({ calls }: Step, names: RegExp, repo?: string): boolean {
-  const dot = calls.lastIndexOf('.');
-  const module = calls.slice(0, dot);
-  return (
-    (module === 'repo' || (repo === undefined ? /(?:^|\.)\w*Repo$/.test(module) : module === repo)) && names.test(calls.slice(dot + 1))
-  );
+function isWrite({ calls }: Step, does: (call: Named) => boolean, repo?: string): boolean {
+  const { module, name } = splitName(calls);
+  return does({ module, name }) && (module === 'repo' || (repo === undefined ? libraryModuleOf(module) === 'Ecto.Repo' : module === repo));
 }
 
-const writing = /^(?:insert|update|delete)(?:_all|_or_update)?!?$/;
-const changing = /^(?:update|delete)(?:_all)?!?$/;
+const writing = (call: Named): boolean => doesAny(call, 'inserts rows', 'changes rows');
+const changing = (call: Named): boolean => doesAny(call, 'changes rows');
 
 export interface Early {
   readonly kind: 'answered in transaction' | 'cleared in transaction' | 'told in transaction' | 'cleared before write';
@@ -49,7 +55,7 @@ const clears = searchFor(new RegExp([...cacheWords, 'Cache'].join('|')), (code, 
   return library?.does === 'clears cache' && !step.calls.startsWith(':');
 });
 const tells = searchFor(
-  /broadcast/,
+  new RegExp(namesOf(functionsThat('tells all nodes')).join('|')),
   (code, step) => libraryOf(code, step)?.does === 'tells all nodes' && step.args.at(-1)?.onlyNames === true,
 );
 /** Writes to a row. */
@@ -150,9 +156,9 @@ export function transactionOf(file: FileFacts, call: Call): readonly Transaction
 const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
 
 /** Whether a step of an `Ecto.Multi` writes: `Ecto.Multi.update`, or the function of `Ecto.Multi.run`. */
-function writesInStep({ name, args }: Call, isHeld: Find, orInserts: boolean): boolean {
+function writesInStep({ module, name, args }: Call, isHeld: Find, orInserts: boolean): boolean {
   if (name === 'run') return args[2] !== undefined && isHeld(args[2]) !== undefined;
-  return /^(?:update|delete)(?:_all)?$/.test(name) || (orInserts && /^insert(?:_all|_or_update)?$/.test(name));
+  return (orInserts ? writing : changing)({ module, name });
 }
 
 /** The outermost calls in the code. */

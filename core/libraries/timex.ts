@@ -1,0 +1,9 @@
+/** Dates and times. */
+import type { Functions } from './library';
+
+export const functions: Functions = [
+  ['Timex', 'reads wall clock', 'now local'],
+  ['Timex', 'converts time', 'to_unix'],
+  ['Timex', 'shifts time', 'shift add subtract'],
+  ['Timex', 'subtracts time', 'diff'],
+];
