@@ -1,6 +1,5 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
-
-import { libraryFunctions } from '../libraries/functions';
+import { isLocalCache, libraryFunctions, usedCaches } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import { type Code, onceInCode } from './code';
 import {
@@ -125,8 +124,8 @@ export function keepsEntries(code: Code, change: Spot): boolean {
 
 /** Whether entries go by themselves, or other nodes see them at once. */
 export function expires(code: Code, name: string): Answer {
-  const use = code.moduleNamed(name)?.uses.find(({ module }) => module === 'Nebulex.Cache');
-  if (use && use.options.adapter !== 'Nebulex.Adapters.Local')
+  const use = code.moduleNamed(name)?.uses.find(({ module }) => usedCaches.includes(module));
+  if (use && !isLocalCache(use.module, use.options.adapter))
     return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
   const at = cacheNamed(code, name).expiring;
   return at ? { holds: true, because: 'Entries expire.', at } : { holds: false };

@@ -56,9 +56,10 @@ export function hasRealRequester(file: FileFacts, call: Call): boolean {
 }
 
 /** A lock of `:global` on `[node()]` alone is one of this node. */
-export function isLocalLock(call: Call): boolean {
+export function isLocalLock(file: FileFacts, call: Call): boolean {
   if (call.module !== ':global' || !/^(?:trans|set_lock|del_lock)$/.test(call.name)) return false;
-  const nodes = call.args[call.name === 'trans' ? 2 : 1];
+  const given = call.args[call.name === 'trans' ? 2 : 1];
+  const nodes = given && definitionOf(file, given);
   const [only, ...others] = nodes?.kind === 'list' && !nodes.tail ? nodes.items : [];
   return only?.kind === 'call' && (only.name === 'node' || only.name === 'self') && only.args.length === 0 && others.length === 0;
 }

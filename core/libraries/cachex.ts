@@ -1,17 +1,12 @@
 /** Caches of one node. */
 import type { Functions, Library } from './library';
+import { type PartKind, unaffected } from './part';
 
 export const cachex: Library = {
   name: 'Local memory (ETS, Cachex), not replicated',
   packages: [
-    {
-      name: 'cachex',
-      version: '4.1.1',
-    },
-    {
-      name: 'ets',
-      note: 'part of OTP',
-    },
+    { name: 'cachex', version: '4.1.1' },
+    { name: 'ets', note: 'part of OTP' },
   ],
   partition: {
     majority: 'Not affected.',
@@ -35,3 +30,5 @@ export const functions: Functions = [
   ['Cachex', 'fills cache', 'fetch', { store: 0, value: 2, onMiss: true }],
   ['Cachex', 'isolates', 'transaction'],
 ];
+
+export const parts: readonly PartKind[] = [{ ...cachex, ...unaffected, id: 'local-cache', heading: 'Local caches' }];

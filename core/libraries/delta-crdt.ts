@@ -1,14 +1,12 @@
 /** A replicated map that merges. */
+
+import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { merges, type PartKind } from './part';
 
 export const deltaCrdt: Library = {
   name: 'CRDT with delta_crdt',
-  packages: [
-    {
-      name: 'delta_crdt',
-      version: '0.6.4',
-    },
-  ],
+  packages: [{ name: 'delta_crdt', version: '0.6.4' }],
   partition: {
     majority: 'Reads and writes locally.',
     minority: 'Reads and writes locally.',
@@ -29,3 +27,15 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['delta_crdt'];
+
+export const hovers: readonly Hover[] = [
+  hoverOf(
+    deltaCrdt,
+    'DeltaCrdt',
+    'child_spec start_link put get take to_map merge drop delete mutate mutate_async read',
+    'crdt-read-modify-write',
+  ),
+  hoverOf(deltaCrdt, 'DeltaCrdt', 'set_neighbours', 'crdt-one-way-neighbours', 'crdt-neighbours-overwrite'),
+];
+
+export const parts: readonly PartKind[] = [{ ...deltaCrdt, ...merges, id: 'delta-crdt', heading: 'Delta CRDTs', rules: /^crdt-/ }];

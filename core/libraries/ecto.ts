@@ -1,5 +1,7 @@
 /** Rows of a database. `Ecto.Repo` stands for each Repo of the project. */
 import type { Functions } from './library';
+import { needsDatabase, type PartKind } from './part';
+import { postgres } from './postgres';
 
 export const functions: Functions = [
   ['Ecto.Repo', 'reads rows', 'all one get get_by reload stream preload all_by'],
@@ -13,3 +15,15 @@ export const functions: Functions = [
 ];
 
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };
+
+export const parts: readonly PartKind[] = [
+  {
+    ...postgres,
+    ...needsDatabase,
+    id: 'repo',
+    heading: 'Ecto databases',
+    rules: /^repo-/,
+    uses: ['Ecto.Repo'],
+    adapter: 'Ecto.Adapters.Postgres',
+  },
+];

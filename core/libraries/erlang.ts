@@ -1,5 +1,8 @@
 /** Distributed Erlang itself: its limits, and its nodes, processes and messages. */
+
+import type { Hover } from './hover';
 import type { Functions } from './library';
+import type { PartKind } from './part';
 import { isSize } from './quorum';
 
 /**
@@ -13,6 +16,7 @@ export const fullMeshEnd = 200;
 
 /** How long a node that vanished without closing its connections counts as up: net_ticktime of 60 s and four ticks. */
 export const nodeDownSeconds = { from: 45, to: 75 } as const;
+export const downAfter = `${nodeDownSeconds.from} to ${nodeDownSeconds.to} s`;
 
 /** The links of a full mesh: n(n−1)/2; NaN unless `n` is a size. */
 export function meshConnections(n: number): number {
@@ -40,4 +44,61 @@ export const functions: Functions = [
   [':net_kernel', 'needs a cluster', 'start monitor_nodes connect_node'],
   [':net_adm', 'needs a cluster', 'ping ping_list world world_list'],
   [':erlang', 'needs a cluster', 'monitor_node'],
+];
+
+export const hovers: readonly Hover[] = [
+  {
+    functions: ['Node.monitor', ':erlang.monitor_node'],
+    split: `\`{:nodedown, node}\` arrives immediately if the connection closes, or after ${downAfter} if packets are silently lost. The node may still be running on its side.`,
+    heal: 'A monitor fires once and does not report the reconnect. Set it again, or use `:net_kernel.monitor_nodes/1`.',
+    rules: ['nodedown-not-handled'],
+  },
+  {
+    functions: [':net_kernel.monitor_nodes'],
+    split: `\`:nodedown\` arrives immediately if the connection closes, or after ${downAfter} if packets are silently lost. The node may still be running on its side.`,
+    heal: '`:nodeup` arrives once node discovery, a call or a message reconnects the nodes.',
+    rules: ['monitor-nodes-message-shape', 'node-event-unhandled', 'nodedown-handled-as-nodeup', 'nodedown-not-handled'],
+  },
+  {
+    functions: ['Node.list', ':erlang.nodes'],
+    split: `Each side sees only itself. Unreachable nodes are listed until they are considered down (${downAfter}).`,
+    heal: 'Nodes are listed again once node discovery, a call or a message reconnects them.',
+    rules: ['quorum-from-visible-nodes'],
+  },
+  {
+    functions: ['Node.connect', ':net_kernel.connect_node'],
+    split: 'Waits for the unreachable node (7 s by default, see `net_setuptime`) and returns `false`.',
+    heal: 'The first successful connection joins both sides: every node connects to the nodes on the other side.',
+    rules: ['node-connect-result'],
+  },
+  {
+    functions: ['Node.ping', ':net_adm.ping'],
+    split: 'Waits for the node (7 s by default, see `net_setuptime`) and returns `:pang`, whether it is down or only unreachable.',
+    heal: 'Returns `:pong` and reconnects the nodes.',
+    rules: [],
+    reference: 'https://hexdocs.pm/elixir/Node.html#ping/1',
+  },
+  {
+    functions: ['Node.disconnect', ':erlang.disconnect_node'],
+    split: 'Causes a partition: since OTP 25, `:global` disconnects further nodes until no node sees both sides.',
+    heal: 'Node discovery, or the next call or message, reconnects the nodes.',
+    rules: ['node-disconnect-overlap'],
+  },
+];
+
+export const parts: readonly PartKind[] = [
+  {
+    id: 'node-events',
+    heading: 'Node monitoring',
+    purpose: 'nodes',
+    partition: {
+      majority: 'Receives `:nodedown` for each node on the other side. A partition looks the same as a crash.',
+      minority: 'The same.',
+      heal: 'Receives `:nodeup` for each node once something connects them again.',
+    },
+    glance: ['Receives `:nodedown`', 'Receives `:nodedown`', 'Receives `:nodeup` when reconnected'],
+    needs: [],
+    rules: /^(?:monitor-nodes|nodedown|node-connect)-/,
+    calls: [':net_kernel.monitor_nodes', 'Node.monitor', ':erlang.monitor_node'],
+  },
 ];

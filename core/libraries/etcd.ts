@@ -4,14 +4,8 @@ import type { Library } from './library';
 export const etcd: Library = {
   name: 'etcd or Consul',
   packages: [
-    {
-      name: 'eetcd',
-      note: 'etcd v3 client',
-    },
-    {
-      name: 'req',
-      note: 'Consul has an HTTP API',
-    },
+    { name: 'eetcd', note: 'etcd v3 client' },
+    { name: 'req', note: 'Consul has an HTTP API' },
   ],
   partition: {
     majority: 'Nodes that reach the majority of the service continue.',

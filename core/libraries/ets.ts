@@ -1,5 +1,6 @@
 /** What Elixir and OTP keep in the memory or on the disk of one node. */
 import type { Functions } from './library';
+import { type PartKind, unaffected } from './part';
 
 const atomic = '`Registry.update_value/3` or one process that owns the value';
 
@@ -16,4 +17,20 @@ export const functions: Functions = [
   ['Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, atomic }],
   [':dets', 'writes store', 'insert insert_new', { value: 1, leaves: 'is written to disk' }],
   ['File', 'writes store', 'write', { value: 1, leaves: 'is written to a file' }],
+];
+
+export const parts: readonly PartKind[] = [
+  {
+    id: 'ets',
+    heading: 'Local ETS tables',
+    purpose: 'cache',
+    partition: {
+      majority: 'Unaffected: each node has its own table, with its own content.',
+      minority: 'The same.',
+      heal: 'Nothing is exchanged unless this code does so.',
+    },
+    glance: unaffected.glance,
+    needs: ['Do not keep data here that must be the same on all nodes, such as a cluster-wide limit or counter.'],
+    rules: /^ets-/,
+  },
 ];

@@ -1,7 +1,7 @@
 /** The functions of all libraries, by their name and by what they do. */
 import type { Call, Expr } from '../elixir/ir';
 import { libraries } from './index';
-import type { Doing, LibraryFunction } from './library';
+import type { Doing, LibraryFile, LibraryFunction } from './library';
 
 export type Named = { readonly module?: string | undefined; readonly name: string };
 
@@ -71,10 +71,11 @@ export const singletons = modulesThat('starts singleton');
 /** Whether the processes of this registry or supervisor are started again elsewhere when their node goes away. */
 export const takesOver = (module: string): boolean => rows.some(([of, , , how]) => of === module && how?.takesOver);
 
-const clusterPackages = libraries.flatMap(({ clusterPackages = [] }) => clusterPackages);
-
-export const isClusterPackage = (name: string): boolean =>
-  clusterPackages.some((known) => (known.endsWith('*') ? name.startsWith(known.slice(0, -1)) : name === known));
+/** The library of a package that is there to talk to other nodes. */
+export function clusterLibraryOf(name: string): LibraryFile | undefined {
+  const isIt = (known: string): boolean => (known.endsWith('*') ? name.startsWith(known.slice(0, -1)) : name === known);
+  return libraries.find(({ clusterPackages }) => clusterPackages?.some(isIt));
+}
 
 /** Clients of other services. */
 export const clients = modulesThat('asks another system');
@@ -83,3 +84,13 @@ export const clients = modulesThat('asks another system');
 export const usedCaches: readonly string[] = rows.flatMap(([module, does, , how]) =>
   does === 'clears cache' && how?.store === undefined ? module : [],
 );
+
+/** Whether a module that says `use` of this one has its functions. */
+export const isUsed = (module: string): boolean => usedCaches.includes(module) || usualNames.some(([of]) => of === module);
+
+/** Whether a module that uses this cache keeps its entries on one node. */
+export function isLocalCache(module: string, adapter = ''): boolean {
+  return libraries.some(
+    ({ functions, localAdapters }) => functions?.some(([of]) => of === module) && (localAdapters?.includes(adapter) ?? true),
+  );
+}

@@ -1,14 +1,15 @@
 /** Names and locks of OTP for all connected nodes. */
+
+import { etcd } from './etcd';
+import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { namePerSide, type PartKind } from './part';
+import { advisoryLock } from './postgres';
+import { ra } from './ra';
 
 export const global: Library = {
   name: ':global',
-  packages: [
-    {
-      name: 'kernel',
-      note: 'part of OTP',
-    },
-  ],
+  packages: [{ name: 'kernel', note: 'part of OTP' }],
   partition: {
     majority: 'Registers the name on its side.',
     minority: 'Registers the same name on its side.',
@@ -27,4 +28,62 @@ export const functions: Functions = [
   [':global', 'registers name', 'register_name', { name: 0, process: 1, resolver: 2, taken: ':no' }],
   [':global', 'registers name', 're_register_name', { name: 0, process: 1, resolver: 2 }],
   [':global', 'needs a cluster', 'trans set_lock del_lock sync disconnect random_exit_name random_notify_name notify_all_name'],
+];
+
+export const nameHover = hoverOf(
+  global,
+  ':global',
+  'register_name re_register_name unregister_name whereis_name send',
+  'global-default-resolver-kills',
+  'global-singleton-no-takeover',
+);
+
+/** What `:global` does with two processes of one name when the sides meet, by resolver. */
+export const globalResolvers: Readonly<Record<string, string>> = {
+  random_exit_name: global.partition.heal,
+  random_notify_name:
+    'One process keeps the name. The other one receives `{:global_name_conflict, name}` and continues until it stops itself.',
+  notify_all_name: 'The name is unregistered, and both processes receive `{:global_name_conflict, name, other}`.',
+};
+
+export const hovers: readonly Hover[] = [
+  nameHover,
+  {
+    functions: functionsOf(':global', 'trans set_lock'),
+    split: 'Only connected nodes are asked, so both sides get the same lock.',
+    heal: 'Nothing is reconciled. Use a fencing token for the resource that the lock protects.',
+    rules: ['global-lock-as-cluster-mutex', 'global-lock-shared-requester'],
+  },
+];
+
+const isAboutLocks = (need: string): boolean => /\block\b/.test(need);
+
+export const parts: readonly PartKind[] = [
+  {
+    ...global,
+    ...namePerSide,
+    id: 'global-name',
+    heading: '`:global` names',
+    needs: global.needs.filter((need) => !isAboutLocks(need)),
+    rules: /^global-(?!lock)/,
+    registries: [':global'],
+  },
+  {
+    id: 'global-lock',
+    heading: '`:global` locks',
+    purpose: 'one holder',
+    partition: {
+      majority: 'Grants the lock. Only the nodes that are connected are asked.',
+      minority: 'Grants the same lock.',
+      heal: 'Nothing is reconciled: work that both sides did under the lock remains.',
+    },
+    glance: ['Grants the lock', 'Grants the same lock', 'Duplicate work remains'],
+    consistency: 'one-per-side',
+    needs: [
+      ...global.needs.filter(isAboutLocks),
+      'Use it only to avoid duplicate work. It does not protect a resource outside the cluster.',
+    ],
+    alternatives: [advisoryLock, etcd, ra],
+    rules: /^global-lock-/,
+  },
 ];

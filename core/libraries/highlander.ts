@@ -1,14 +1,13 @@
 /** One child for the whole cluster, on `:global`. */
+
+import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { copyPerSide, needsDatabase, type PartKind } from './part';
+import { advisoryLock } from './postgres';
 
 export const highlander: Library = {
   name: 'Highlander',
-  packages: [
-    {
-      name: 'highlander',
-      version: '0.2.1',
-    },
-  ],
+  packages: [{ name: 'highlander', version: '0.2.1' }],
   partition: {
     majority: 'Runs a copy.',
     minority: 'Also runs a copy, once the owner’s node is considered down.',
@@ -24,3 +23,17 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['highlander', 'highlander_pg'];
+
+export const hovers: readonly Hover[] = [hoverOf(highlander, 'Highlander', 'child_spec', 'global-singleton-no-takeover')];
+
+export const parts: readonly PartKind[] = [
+  { ...highlander, ...copyPerSide, id: 'highlander', heading: '`Highlander` singletons', children: ['Highlander'] },
+  {
+    ...advisoryLock,
+    ...needsDatabase,
+    id: 'highlander-pg',
+    heading: '`HighlanderPG` singletons',
+    purpose: 'one holder',
+    children: ['HighlanderPG'],
+  },
+];

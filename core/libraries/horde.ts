@@ -1,14 +1,12 @@
 /** A registry and a supervisor over several nodes. */
+
+import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { copyPerSide, namePerSide, type PartKind } from './part';
 
 export const horde: Library = {
   name: 'Horde, uniform distribution',
-  packages: [
-    {
-      name: 'horde',
-      version: '0.10.0',
-    },
-  ],
+  packages: [{ name: 'horde', version: '0.10.0' }],
   partition: {
     majority: 'Starts the children of the unreachable members.',
     minority: 'The same, so every child runs on both sides.',
@@ -24,12 +22,7 @@ export const horde: Library = {
 
 export const hordeQuorum: Library = {
   name: 'Horde, quorum distribution',
-  packages: [
-    {
-      name: 'horde',
-      version: '0.10.0',
-    },
-  ],
+  packages: [{ name: 'horde', version: '0.10.0' }],
   partition: {
     majority: 'Starts the children of the unreachable members.',
     minority: 'Refuses new children and keeps the existing ones running.',
@@ -58,3 +51,37 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['horde'];
+
+const supervising = ['Horde.DynamicSupervisor', 'child_spec start_child terminate_child which_children count_children'] as const;
+export const uniformHover = hoverOf(horde, ...supervising, 'horde-name-conflict-swallowed', 'horde-members-missing');
+export const quorumHover = hoverOf(hordeQuorum, ...supervising, 'horde-quorum-not-enforced', 'horde-quorum-with-auto-members');
+const naming = 'child_spec register unregister lookup whereis_name send select';
+
+export const hovers: readonly Hover[] = [
+  uniformHover,
+  {
+    ...hoverOf(horde, 'Horde.Registry', naming, 'horde-name-conflict-swallowed', 'registry-check-then-act'),
+    split: 'Each side registers and looks up names on its own, so one name may have a process on each side.',
+  },
+];
+
+export const parts: readonly PartKind[] = [
+  { ...horde, ...copyPerSide, id: 'horde-supervisor', heading: 'Horde supervisors', rules: /^horde-(?!name|quorum)/ },
+  {
+    ...hordeQuorum,
+    ...copyPerSide,
+    id: 'horde-quorum',
+    heading: 'Horde supervisors with a quorum',
+    glance: ['Starts the missing children', 'Keeps its children, starts none', 'One copy is stopped'],
+    rules: /^horde-quorum/,
+  },
+  {
+    ...horde,
+    ...namePerSide,
+    id: 'horde-registry',
+    heading: 'Horde registries',
+    partition: { ...horde.partition, majority: 'Registers names on its side.', minority: 'Registers the same names on its side.' },
+    rules: /^horde-name/,
+    registries: ['Horde.Registry'],
+  },
+];

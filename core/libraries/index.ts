@@ -23,10 +23,12 @@ import * as nebulex from './nebulex';
 import * as oban from './oban';
 import * as others from './others';
 import * as partisan from './partisan';
+import * as peerage from './peerage';
 import * as pg from './pg';
 import * as phoenix from './phoenix';
 import * as phoenixPubsub from './phoenix-pubsub';
 import * as postgres from './postgres';
+import * as quantum from './quantum';
 import * as ra from './ra';
 import * as redis from './redis';
 import * as rpc from './rpc';
@@ -60,10 +62,12 @@ export const libraries: readonly LibraryFile[] = [
   oban,
   others,
   partisan,
+  peerage,
   pg,
   phoenix,
   phoenixPubsub,
   postgres,
+  quantum,
   ra,
   redis,
   rpc,

@@ -1,15 +1,12 @@
 /** A replicated tree on `:ra`. */
+
+import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { needsMajority, type PartKind } from './part';
 
 export const khepri: Library = {
   name: 'Khepri',
-  packages: [
-    {
-      name: 'khepri',
-      version: '0.18.0',
-      note: 'before 1.0: the API may still change',
-    },
-  ],
+  packages: [{ name: 'khepri', version: '0.18.0', note: 'before 1.0: the API may still change' }],
   partition: {
     majority: 'Stays available.',
     minority: 'Writes time out. Reads with `favor: :low_latency` return stale data, and reads with `favor: :consistency` time out.',
@@ -25,3 +22,17 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['khepri'];
+
+export const hovers: readonly Hover[] = [
+  hoverOf(
+    khepri,
+    ':khepri',
+    'put create update delete transaction get exists count get_many compare_and_swap',
+    'ra-timeout-as-failure',
+    'ra-stale-read',
+  ),
+];
+
+export const parts: readonly PartKind[] = [
+  { ...khepri, ...needsMajority, id: 'khepri', heading: 'Khepri', calls: [':khepri.start', ':khepri_cluster.join'] },
+];

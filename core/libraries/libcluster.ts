@@ -175,3 +175,4 @@ export const connectionFunctions: Readonly<Record<string, Readonly<Record<string
 };
 
 export const clusterPackages = ['libcluster', 'libcluster_*'];
+export const parts = [];

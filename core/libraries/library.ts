@@ -1,3 +1,7 @@
+/** What the file of a library may say. Types only. */
+import type { Hover } from './hover';
+import type { PartKind } from './part';
+
 /** What is known of a library or a service that clusters are built on. Hovers, reviews and decisions read it; facts hold for the versions named. */
 export interface Library {
   /** As in a heading: `Raft with :ra`. */
@@ -13,6 +17,11 @@ export interface Library {
 /** What a file of this folder may export, beside a `Library`. `npm run generate` lists each file that exports one of these. */
 export interface LibraryFile {
   readonly functions?: Functions;
+  readonly hovers?: readonly Hover[];
+  /** What a review shows; empty for a library that only connects nodes. Local caches and remote calls are shown without this. */
+  readonly parts?: readonly PartKind[];
+  /** Of a cache that a module uses with an `adapter:`, those that keep the entries on one node. */
+  readonly localAdapters?: readonly string[];
   /** Packages that are there to talk to other nodes: a project with one of them is a cluster. `*` at the end stands for any text. */
   readonly clusterPackages?: readonly string[];
   /** By module of the library, what projects call their modules that have its functions. */

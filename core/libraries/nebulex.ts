@@ -1,18 +1,12 @@
 /** Caches whose keys are spread over the nodes. */
 import type { Functions, Library } from './library';
+import type { PartKind } from './part';
 
 export const nebulex: Library = {
   name: 'Partitioned cache (Nebulex, Cachex with a ring)',
   packages: [
-    {
-      name: 'nebulex',
-      version: '3.0.4',
-      note: 'with nebulex_distributed for Nebulex.Adapters.Partitioned',
-    },
-    {
-      name: 'cachex',
-      version: '4.1.1',
-    },
+    { name: 'nebulex', version: '3.0.4', note: 'with nebulex_distributed for Nebulex.Adapters.Partitioned' },
+    { name: 'cachex', version: '4.1.1' },
   ],
   partition: {
     majority: 'Keys of unreachable owners are cache misses and are loaded again.',
@@ -30,4 +24,16 @@ export const functions: Functions = [
   ['Nebulex.Cache', 'clears cache', 'delete delete_all take flush'],
 ];
 
-export const clusterPackages = ['nebulex_distributed'];
+export const localAdapters = ['Nebulex.Adapters.Local'];
+
+export const parts: readonly PartKind[] = [
+  {
+    ...nebulex,
+    id: 'distributed-cache',
+    heading: 'Distributed caches',
+    purpose: 'database',
+    glance: ['Serves its own side', 'Serves its own side', 'May return old values'],
+    uses: ['Nebulex.Cache'],
+    adapter: 'Nebulex.Adapters.Partitioned',
+  },
+];

@@ -1,15 +1,10 @@
 /** Jobs in the database. */
 import type { Library } from './library';
+import { needsDatabase, type PartKind } from './part';
 
 export const oban: Library = {
   name: 'Oban',
-  packages: [
-    {
-      name: 'oban',
-      version: '2.23.0',
-      note: '`Oban.Plugins.Cron`, from 2.23 also `Oban.Cron`',
-    },
-  ],
+  packages: [{ name: 'oban', version: '2.23.0', note: '`Oban.Plugins.Cron`, from 2.23 also `Oban.Cron`' }],
   partition: {
     majority: 'Nodes that reach the database continue, however few they are.',
     minority: 'Nodes that cannot reach it start no new jobs. Running jobs continue, and may be rescued and run again elsewhere.',
@@ -23,3 +18,5 @@ export const oban: Library = {
 };
 
 export const processPer = { 'Oban.Worker': 'job' };
+
+export const parts: readonly PartKind[] = [{ ...oban, ...needsDatabase, id: 'oban', heading: 'Oban jobs', purpose: 'jobs' }];

@@ -72,3 +72,4 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['partisan'];
+export const parts = [];

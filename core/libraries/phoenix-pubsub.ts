@@ -1,14 +1,12 @@
 /** Messages and presence between connected nodes. */
+
+import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { delivers, merges, type PartKind } from './part';
 
 export const tracker: Library = {
   name: 'Phoenix.Tracker or Phoenix.Presence',
-  packages: [
-    {
-      name: 'phoenix_pubsub',
-      version: '2.2.0',
-    },
-  ],
+  packages: [{ name: 'phoenix_pubsub', version: '2.2.0' }],
   partition: {
     majority: 'Lists only its own side. Entries from the other side disappear after `down_period`.',
     minority: 'The same.',
@@ -23,12 +21,7 @@ export const tracker: Library = {
 
 export const pubsub: Library = {
   name: 'Phoenix.PubSub alone',
-  packages: [
-    {
-      name: 'phoenix_pubsub',
-      version: '2.2.0',
-    },
-  ],
+  packages: [{ name: 'phoenix_pubsub', version: '2.2.0' }],
   partition: {
     majority: 'Delivers on its own side.',
     minority: 'Delivers on its own side.',
@@ -47,4 +40,39 @@ export const functions: Functions = [
   ['Phoenix.Tracker', 'finds processes', 'list get_by_key'],
   ['Phoenix.Tracker.State', 'finds processes', 'get_by_topic'],
   ['Phoenix.Tracker', 'writes store', 'track update', { value: 4, leaves: 'is replicated to other nodes' }],
+];
+
+const telling = 'broadcast broadcast! broadcast_from broadcast_from! subscribe';
+const tracking = 'track untrack update list get_by_key';
+
+export const hovers: readonly Hover[] = [
+  hoverOf(pubsub, 'Phoenix.PubSub', `child_spec direct_broadcast direct_broadcast! ${telling}`, 'pubsub-pool-size-varies'),
+  hoverOf(pubsub, 'Phoenix.Endpoint', telling, 'pubsub-pool-size-varies'),
+  hoverOf(tracker, 'Phoenix.Tracker', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
+  hoverOf(tracker, 'Phoenix.Presence', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
+];
+
+export const parts: readonly PartKind[] = [
+  {
+    ...tracker,
+    ...merges,
+    id: 'tracker',
+    heading: 'Phoenix Presence and trackers',
+    glance: ['Lists its own side', 'Lists its own side', 'Merges both sides'],
+    rules: /^tracker-/,
+    uses: ['Phoenix.Presence', 'Phoenix.Tracker'],
+  },
+  { ...pubsub, ...delivers, id: 'pubsub', heading: '`Phoenix.PubSub`', rules: /^pubsub-/ },
+  {
+    id: 'pubsub-adapter',
+    heading: '`Phoenix.PubSub` with a custom adapter',
+    purpose: 'messages',
+    partition: {
+      majority: 'Nodes that reach the service behind the adapter deliver to each other.',
+      minority: 'Nodes that cannot reach it deliver to themselves at most.',
+      heal: 'Missed messages are lost unless the adapter stores them.',
+    },
+    glance: ['Depends on the adapter', 'Depends on the adapter', 'Depends on the adapter'],
+    needs: [],
+  },
 ];

@@ -3,15 +3,7 @@ import type { Functions, Library } from './library';
 
 export const postgres: Library = {
   name: 'Postgres',
-  packages: [
-    {
-      name: 'ecto_sql',
-      version: '3.13',
-    },
-    {
-      name: 'postgrex',
-    },
-  ],
+  packages: [{ name: 'ecto_sql', version: '3.13' }, { name: 'postgrex' }],
   partition: {
     majority: 'Nodes that reach the primary continue, however few they are.',
     minority: 'Nodes that cannot reach it fail with a connection error. A replica can serve stale reads.',
@@ -26,15 +18,7 @@ export const postgres: Library = {
 
 export const advisoryLock: Library = {
   name: 'A lock in Postgres',
-  packages: [
-    {
-      name: 'postgrex',
-    },
-    {
-      name: 'ecto_sql',
-      version: '3.13',
-    },
-  ],
+  packages: [{ name: 'postgrex' }, { name: 'ecto_sql', version: '3.13' }],
   partition: {
     majority: 'Nodes that reach the database compete for the lock.',
     minority: 'A holder that loses its connection must stop. The database releases the lock when the session ends.',

@@ -1,15 +1,12 @@
 /** Raft groups with `:ra`. */
+
+import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { needsMajority, type PartKind } from './part';
 
 export const ra: Library = {
   name: 'Raft with :ra',
-  packages: [
-    {
-      name: 'ra',
-      version: '3.1.10',
-      note: 'needs OTP 26 or later; 2.16.0 was the last version to support OTP 25',
-    },
-  ],
+  packages: [{ name: 'ra', version: '3.1.10', note: 'needs OTP 26 or later; 2.16.0 was the last version to support OTP 25' }],
   partition: {
     majority: 'Stays available. If the leader was lost, a new one is elected, which delays commands by a few seconds at most.',
     minority: 'Commands return `{:timeout, server_id}`, which means that the outcome is unknown. `:ra.local_query/3` returns stale data.',
@@ -30,3 +27,47 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['ra'];
+
+export const hovers: readonly Hover[] = [
+  hoverOf(
+    ra,
+    ':ra',
+    'process_command pipeline_command transfer_leadership trigger_election restart_server start_server',
+    'ra-timeout-as-failure',
+    'ra-stale-read',
+  ),
+  {
+    ...hoverOf(ra, ':ra', 'consistent_query consistent_aux', 'ra-stale-read', 'ra-result-shape'),
+    split: 'Majority side: returns the latest state after a round trip to a majority. Minority side: returns `{:timeout, server_id}`.',
+  },
+  {
+    ...hoverOf(ra, ':ra', 'leader_query', 'ra-stale-read', 'ra-result-shape'),
+    split: 'A leader on the minority side that has not yet noticed the partition returns stale data.',
+  },
+  {
+    functions: [':ra.local_query', ':ra_leaderboard.lookup_leader', ':ra_leaderboard.lookup_members'],
+    split: 'Returns this node’s data on both sides. On the minority side, the data is increasingly stale.',
+    heal: ra.partition.heal,
+    rules: ['ra-stale-read'],
+  },
+  {
+    ...hoverOf(
+      ra,
+      ':ra',
+      'add_member remove_member leave_and_terminate leave_and_delete_server delete_cluster',
+      'ra-timeout-as-failure',
+      'quorum-even-or-two-node',
+    ),
+    split:
+      'A membership change is a command. The majority side commits it. On the minority side it returns `{:timeout, server_id}` and may still take effect later.',
+  },
+  {
+    functions: functionsOf(':ra', 'start_cluster start_or_restart_cluster'),
+    split:
+      'Forms the cluster only if a majority of the listed members can be reached. Otherwise, it returns `{:error, :cluster_not_formed}`.',
+    heal: 'Members that could not be started are listed in `{:ok, started, not_started}` and must be started later.',
+    rules: ['ra-start-cluster-signature', 'ra-config-durability'],
+  },
+];
+
+export const parts: readonly PartKind[] = [{ ...ra, ...needsMajority, id: 'ra', heading: '`:ra` state machines', rules: /^ra-/ }];

@@ -3,12 +3,7 @@ import type { Functions, Library } from './library';
 
 export const redis: Library = {
   name: 'Redis',
-  packages: [
-    {
-      name: 'redix',
-      version: '1.6.0',
-    },
-  ],
+  packages: [{ name: 'redix', version: '1.6.0' }],
   partition: {
     majority: 'Nodes that reach the primary continue.',
     minority: 'Nodes that cannot reach it get errors. An old primary may still accept writes that are discarded later.',

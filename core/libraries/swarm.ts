@@ -1,14 +1,12 @@
 /** A registry that moves processes; nobody maintains it. */
+
+import { hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { namePerSide, type PartKind } from './part';
 
 export const swarm: Library = {
   name: 'Swarm',
-  packages: [
-    {
-      name: 'swarm',
-      version: '3.4.0',
-    },
-  ],
+  packages: [{ name: 'swarm', version: '3.4.0' }],
   partition: {
     majority: 'Runs the process.',
     minority: 'Also runs it, with the default ring.',
@@ -18,7 +16,9 @@ export const swarm: Library = {
   references: ['https://github.com/bitwalker/swarm/issues/86'],
 };
 
-export const functions = ['Swarm', ':swarm'].flatMap(
+const modules = ['Swarm', ':swarm'];
+
+export const functions = modules.flatMap(
   (module): Functions => [
     [module, 'finds processes', 'whereis_name', { absent: 'undefined' }],
     [module, 'finds processes', 'members'],
@@ -27,3 +27,11 @@ export const functions = ['Swarm', ':swarm'].flatMap(
 );
 
 export const clusterPackages = ['swarm'];
+
+const naming = 'register_name unregister_name whereis_name whereis_or_register_name send';
+
+export const hovers = modules.map((module) => hoverOf(swarm, module, naming, 'swarm-static-quorum-misconfigured'));
+
+export const parts: readonly PartKind[] = [
+  { ...swarm, ...namePerSide, id: 'swarm', heading: 'Swarm names', rules: /^swarm-/, registries: modules },
+];

@@ -1,14 +1,13 @@
 /** Names and groups over several nodes. */
+
+import { downAfter } from './erlang';
+import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
+import { namePerSide, type PartKind } from './part';
 
 export const syn: Library = {
   name: 'syn',
-  packages: [
-    {
-      name: 'syn',
-      version: '3.4.1',
-    },
-  ],
+  packages: [{ name: 'syn', version: '3.4.1' }],
   partition: {
     majority: 'Registers names on its side.',
     minority: 'The same.',
@@ -35,3 +34,18 @@ export const functions: Functions = [
 ];
 
 export const clusterPackages = ['syn'];
+
+export const hovers: readonly Hover[] = [
+  hoverOf(syn, ':syn', 'register unregister lookup whereis_name', 'syn-wall-clock-conflict'),
+  {
+    functions: functionsOf(':syn', 'join leave members publish'),
+    split: `Each group contains only the members on this side, once the other nodes are considered down (${downAfter}).`,
+    heal: 'The nodes exchange their members again. Messages published in the meantime do not reach the other side.',
+    rules: [],
+    reference: 'https://hexdocs.pm/syn',
+  },
+];
+
+export const parts: readonly PartKind[] = [
+  { ...syn, ...namePerSide, id: 'syn', heading: '`:syn` names and groups', rules: /^syn-/, registries: [':syn'] },
+];

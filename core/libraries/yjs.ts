@@ -3,13 +3,7 @@ import type { Library } from './library';
 
 export const yjs: Library = {
   name: 'Document CRDT with Yjs (y_ex)',
-  packages: [
-    {
-      name: 'y_ex',
-      version: '0.10.5',
-      note: 'binding to the Rust library y-crdt',
-    },
-  ],
+  packages: [{ name: 'y_ex', version: '0.10.5', note: 'binding to the Rust library y-crdt' }],
   partition: {
     majority: 'People edit together on each side that can still save.',
     minority: 'Where saving fails, documents close and cannot be opened. Edits stay in each browser.',

@@ -2,7 +2,7 @@
 
 import { type Code, codeOf } from '../analysis/code';
 import type { SourceFile, Sources } from '../analysis/sources';
-import { isClusterPackage } from '../libraries/functions';
+import { clusterLibraryOf } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, cookiesIn, signsInCode, sizesInCode, topologiesOf } from './contribution';
@@ -322,7 +322,7 @@ function signsOf(
   };
   for (const { name, only, place } of dependencies.values()) {
     const runs = only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
-    if (place && runs && isClusterPackage(name)) add(name, place);
+    if (place && runs && clusterLibraryOf(name)) add(name, place);
   }
   for (const sign of signsInCode(code)) add(sign.what, sign);
   for (const setting of release) {

@@ -64,7 +64,7 @@ function signsIn(file: FileFacts): ProjectFacts['signs'] {
   if (isBeside(file.path)) return [];
   const signs: ProjectFacts['signs'][number][] = [];
   for (const [name, calls] of file.calls) {
-    const first = distributed.has(name) ? calls.find((call) => !isLocalLock(call)) : calls.find((call) => joinsMnesia(name, call));
+    const first = distributed.has(name) ? calls.find((call) => !isLocalLock(file, call)) : calls.find((call) => joinsMnesia(name, call));
     if (first) signs.push({ what: name, path: file.path, range: first.callee });
   }
   return signs;

@@ -1,8 +1,8 @@
 /** The five answers that a review begins with. */
 import { fullMeshLimit, nodeDownSeconds } from '../libraries/erlang';
+import type { Consistency } from '../libraries/part';
 import type { Severity } from '../lint/rule';
 import { continued } from '../text/markdown';
-import type { Consistency } from './kinds';
 import { code, counted, enumerated } from './prose';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding, Spot } from './review';
 

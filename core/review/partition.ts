@@ -1,13 +1,13 @@
 /** What happens to the parts of one kind in a partition, where the project's code decides what is otherwise left to the library. */
 
 import { isBeside } from '../analysis/role';
+import type { AtAGlance, PartKind } from '../libraries/part';
 import type { ProjectFacts } from '../project/project';
 import { conflictResolvers } from '../project/usage/syn';
-import type { AtAGlance, InPartition, PartKind } from './kinds';
 import type { Item } from './parts';
 
 interface Behaviour {
-  readonly partition: InPartition;
+  readonly partition: PartKind['partition'];
   readonly glance: AtAGlance;
 }
 

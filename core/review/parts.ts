@@ -1,10 +1,13 @@
 /** Which distributed parts a project has, and where. What is only run by hand or in tests is none. */
 
+import { isLocalLock } from '../analysis/protection';
 import { isBeside } from '../analysis/role';
 import { definitionOf } from '../analysis/values';
 import { callsTo, type FileFacts, moduleOf, textOf } from '../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../elixir/ir';
+import { doesAny, isLocalCache, modulesThat, splitName, usedCaches } from '../libraries/functions';
 import type { ProjectFacts } from '../project/project';
+import { isOnOneNode } from '../project/single';
 import { type ClusterName, clusterNameOf, nameOfStart, registrationsIn } from '../project/usage/cluster-names';
 import { startedTypes } from '../project/usage/crdt';
 import { type HordePart, hordesIn, usesQuorum } from '../project/usage/horde';
@@ -13,12 +16,12 @@ import { machinesIn, raStarts } from '../project/usage/ra';
 import { remotenessOf } from '../project/usage/remote-targets';
 import type { Place } from '../text/positions';
 import { contains, type Range } from '../text/positions';
-import type { KindId } from './kinds';
+import { partKinds } from './kinds';
 import { code } from './prose';
 
 /** One distributed part: a name, a table, a machine, a scheduler. */
 export interface Item {
-  readonly kind: KindId;
+  readonly kind: string;
   /** Short, as a developer would call it, with code between back ticks; several places of one name are one item. */
   readonly name: string;
   readonly places: readonly Place[];
@@ -27,7 +30,7 @@ export interface Item {
 }
 
 interface Found {
-  readonly kind: KindId;
+  readonly kind: string;
   readonly name: string;
   readonly range: Range;
   readonly note?: string | undefined;
@@ -35,7 +38,7 @@ interface Found {
 
 /** The parts of a project by kind and name, in the order of its files. */
 export function itemsOf(project: ProjectFacts): readonly Item[] {
-  const items = new Map<string, { kind: KindId; name: string; places: Place[]; note?: string }>();
+  const items = new Map<string, { kind: string; name: string; places: Place[]; note?: string }>();
   const spreads = spreadsMnesia(project);
   for (const file of project.code.factsWith([''])) {
     if (isBeside(file.path) || /(?:^|\/)(?:mix\.exs|config\/)/.test(file.path)) continue;
@@ -55,25 +58,22 @@ export function itemsOf(project: ProjectFacts): readonly Item[] {
 type Finder = (file: FileFacts, project: ProjectFacts) => Iterable<Found>;
 
 const finders: readonly Finder[] = [
+  declared,
   clusterNames,
   synScopes,
   globalLocks,
   hordes,
   processGroups,
   pubsubs,
-  trackers,
   stateMachines,
   mnesiaTables,
   mnesiaCopies,
   deltaCrdts,
-  singletons,
   jobs,
   schedulers,
-  repos,
   caches,
   etsTables,
   remoteCalls,
-  nodeEvents,
 ];
 
 /** Code as a name: short, and the same only where it means the same. */
@@ -93,23 +93,38 @@ function moduleAt(file: FileFacts, range: Range): string {
   return code(file.modules.filter((module) => contains(module.range, range)).at(-1)?.name || file.path);
 }
 
-const registryKinds: Readonly<Record<string, KindId>> = {
-  ':global': 'global-name',
-  'Horde.Registry': 'horde-registry',
-  Swarm: 'swarm',
-  ':swarm': 'swarm',
-  ':syn': 'syn',
-};
+/** The parts that the files of the libraries say how to find. */
+function* declared(file: FileFacts, project: ProjectFacts): Iterable<Found> {
+  for (const { id: kind, children = [], calls = [], uses = [], adapter } of partKinds) {
+    for (const { module, range, options } of childrenOf(file, project, children))
+      yield { kind, name: options ? shown(file, optionOf(file, options, 'name') ?? options) : code(module), range };
+    for (const call of callsTo(file, calls)) yield { kind, name: moduleName(file, call), range: call.callee };
+    yield* users(file, kind, (used, given) => uses.includes(used) && (adapter === undefined || given === adapter));
+  }
+}
+
+/** The modules that use such a one, or have its behaviour. */
+function* users(file: FileFacts, kind: string, is: (used: string, adapter?: string) => boolean): Iterable<Found> {
+  for (const { name, nameRange, uses, behaviours } of file.modules) {
+    const isUser = uses.some(({ module, options }) => {
+      const adapter = keywordValue(options, 'adapter');
+      return is(module, adapter?.kind === 'alias' ? adapter.name : undefined);
+    });
+    if (isUser || behaviours.some((behaviour) => is(behaviour))) yield { kind, name: code(name), range: nameRange };
+  }
+}
+
+const kindOfNames = (registry: string): string | undefined => partKinds.find(({ registries }) => registries?.includes(registry))?.id;
 
 /** Names of the whole cluster that processes are started with or registered under. */
 function* clusterNames(file: FileFacts): Iterable<Found> {
   for (const e of file.exprs) {
     const given = nameGivenBy(file, e);
-    const kind = given && registryKinds[given.registry];
+    const kind = given && kindOfNames(given.registry);
     if (given && kind) yield { kind, name: shown(file, given.term), range: given.at.range };
   }
   for (const { call, registry, name, resolver } of registrationsIn(file)) {
-    const kind = registryKinds[registry];
+    const kind = kindOfNames(registry);
     const note = resolver && `Conflicts are resolved by ${shown(file, resolver)}.`;
     if (kind) yield { kind, name: shown(file, name), range: call.callee, note };
   }
@@ -139,16 +154,8 @@ function* synScopes(file: FileFacts): Iterable<Found> {
 function* globalLocks(file: FileFacts): Iterable<Found> {
   for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
     const [id] = call.args;
-    const nodes = call.args[call.name === 'trans' ? 2 : 1];
-    if (id && !(nodes && isOnlyThisNode(file, nodes))) yield { kind: 'global-lock', name: shown(file, id), range: call.callee };
+    if (id && !isLocalLock(file, call)) yield { kind: 'global-lock', name: shown(file, id), range: call.callee };
   }
-}
-
-/** `[node()]`. */
-function isOnlyThisNode(file: FileFacts, nodes: Expr): boolean {
-  const list = definitionOf(file, nodes);
-  const [only, ...others] = list.kind === 'list' && !list.tail ? list.items : [];
-  return only?.kind === 'call' && /^(?:node|self)$/.test(only.name) && only.args.length === 0 && others.length === 0;
 }
 
 function* hordes(file: FileFacts, project: ProjectFacts): Iterable<Found> {
@@ -222,22 +229,10 @@ function* pubsubs(file: FileFacts, project: ProjectFacts): Iterable<Found> {
   }
 }
 
-function* trackers(file: FileFacts): Iterable<Found> {
-  for (const module of file.modules) {
-    if (
-      module.behaviours.includes('Phoenix.Tracker') ||
-      module.uses.some(({ module: used }) => used === 'Phoenix.Presence' || used === 'Phoenix.Tracker')
-    )
-      yield { kind: 'tracker', name: code(module.name), range: module.nameRange };
-  }
-}
-
 function* stateMachines(file: FileFacts, project: ProjectFacts): Iterable<Found> {
   for (const module of machinesIn(file, { project, rpcWrappers: [] }))
     yield { kind: 'ra', name: code(module.name), range: module.nameRange };
   for (const { call } of raStarts(file)) yield { kind: 'ra', name: `cluster started in ${moduleName(file, call)}`, range: call.callee };
-  for (const call of callsTo(file, [':khepri.start', ':khepri_cluster.join']))
-    yield { kind: 'khepri', name: moduleName(file, call), range: call.callee };
 }
 
 function* mnesiaTables(file: FileFacts): Iterable<Found> {
@@ -266,7 +261,7 @@ function* mnesiaCopies(file: FileFacts, project: ProjectFacts): Iterable<Found> 
 }
 
 /** The copies are of the tables that are known. */
-function copiedKind(project: ProjectFacts): KindId {
+function copiedKind(project: ProjectFacts): string {
   const majorities = project.code
     .factsWith([/:mnesia|Memento/])
     .flatMap((file) => tablesIn(file).map((table) => isOn(file, table, 'majority')));
@@ -282,11 +277,6 @@ function* deltaCrdts(file: FileFacts): Iterable<Found> {
   for (const type of startedTypes(file)) yield { kind: 'delta-crdt', name: `replica in ${moduleName(file, type)}`, range: type.range };
 }
 
-function* singletons(file: FileFacts, project: ProjectFacts): Iterable<Found> {
-  for (const { module, range, options } of childrenOf(file, project, ['Highlander', 'HighlanderPG']))
-    yield { kind: module === 'HighlanderPG' ? 'highlander-pg' : 'highlander', name: options ? shown(file, options) : code(module), range };
-}
-
 function* jobs(file: FileFacts, project: ProjectFacts): Iterable<Found> {
   const peers = project.config.find(({ keys, value }) => keys.at(-1) === 'peer' && isGlobalPeer(value));
   const note = peers && 'With `Oban.Peers.Global`, each side of a partition elects its own leader.';
@@ -300,45 +290,24 @@ function isGlobalPeer(value: Expr): boolean {
 }
 
 function* schedulers(file: FileFacts, project: ProjectFacts): Iterable<Found> {
-  const single = ['Highlander', 'HighlanderPG'].flatMap((name) => project.children.get(name) ?? []);
   for (const module of file.modules) {
     if (!module.uses.some(({ module: used }) => /^Quantum(?:\.Scheduler)?$/.test(used))) continue;
     const places = project.children.get(module.name) ?? [];
-    const isSingle = places.some((place) => single.some((outer) => outer.path === place.path && contains(outer.range, place.range)));
+    const isSingle = places.some((place) => isOnOneNode(project, place));
     const note = isSingle ? 'Runs under a singleton: on one node per side of a partition.' : undefined;
     yield { kind: 'quantum', name: code(module.name), range: module.nameRange, note };
   }
 }
 
-function* repos(file: FileFacts): Iterable<Found> {
-  for (const module of file.modules) {
-    for (const { module: used, options } of module.uses) {
-      const adapter = used === 'Ecto.Repo' ? keywordValue(options, 'adapter') : undefined;
-      if (adapter?.kind === 'alias' && adapter.name === 'Ecto.Adapters.Postgres')
-        yield { kind: 'repo', name: code(module.name), range: module.nameRange };
-    }
-  }
-}
-
 function* caches(file: FileFacts, project: ProjectFacts): Iterable<Found> {
-  for (const { module, range, options } of childrenOf(file, project, ['Cachex', 'ConCache'])) {
+  for (const { module, range, options } of childrenOf(file, project, modulesThat('starts cache'))) {
     // A router of Cachex may spread its keys over nodes.
     if (optionOf(file, options, 'router') || optionOf(file, options, 'nodes')) continue;
     const name = options?.kind === 'alias' || options?.kind === 'atom' ? options : optionOf(file, options, 'name');
     yield { kind: 'local-cache', name: name ? shown(file, name) : `${code(module)} in ${moduleAt(file, range)}`, range };
   }
-  for (const module of file.modules) {
-    const use = module.uses.find(({ module: used }) => used === 'Nebulex.Cache');
-    const adapter = keywordValue(use?.options, 'adapter');
-    const kind = adapter?.kind !== 'alias' ? undefined : nebulex[adapter.name];
-    if (kind) yield { kind, name: code(module.name), range: module.nameRange };
-  }
+  yield* users(file, 'local-cache', (used, adapter) => usedCaches.includes(used) && isLocalCache(used, adapter));
 }
-
-const nebulex: Readonly<Record<string, KindId>> = {
-  'Nebulex.Adapters.Local': 'local-cache',
-  'Nebulex.Adapters.Partitioned': 'distributed-cache',
-};
 
 /** Named tables: those that other processes of the node use as well. */
 function* etsTables(file: FileFacts): Iterable<Found> {
@@ -350,14 +319,12 @@ function* etsTables(file: FileFacts): Iterable<Found> {
   }
 }
 
-const remote =
-  /^(?::rpc|:erpc)\.(?:call|cast|block_call|async_call|multicall|send_request|eval_everywhere|sbcast|abcast)$|^GenServer\.(?:multi_call|abcast)$|^Node\.spawn/;
 const addressed =
   /^(?:GenServer\.(?:call|cast)|:gen_server\.(?:call|cast)|:gen_statem\.(?:call|cast)|Kernel\.send|Process\.send|Agent\.\w+|Task\.Supervisor\.\w+)$/;
 
 function* remoteCalls(file: FileFacts): Iterable<Found> {
   for (const [name, calls] of file.calls) {
-    if (remote.test(name)) for (const call of calls) yield remoteCall(file, call);
+    if (doesAny(splitName(name), 'runs on other nodes')) for (const call of calls) yield remoteCall(file, call);
     else if (addressed.test(name)) {
       for (const call of calls) {
         const [target] = call.args;
@@ -369,9 +336,4 @@ function* remoteCalls(file: FileFacts): Iterable<Found> {
 
 function remoteCall(file: FileFacts, call: Call): Found {
   return { kind: 'remote-call', name: moduleName(file, call), range: call.callee };
-}
-
-function* nodeEvents(file: FileFacts): Iterable<Found> {
-  for (const call of callsTo(file, [':net_kernel.monitor_nodes', 'Node.monitor', ':erlang.monitor_node']))
-    yield { kind: 'node-events', name: moduleName(file, call), range: call.callee };
 }

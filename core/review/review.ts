@@ -1,6 +1,7 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
 import { fullMeshLimit, meshConnections } from '../libraries/erlang';
-import { isClusterPackage } from '../libraries/functions';
+import { clusterLibraryOf } from '../libraries/functions';
+import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import type { Rule, Severity } from '../lint/rule';
 import { settingOf } from '../project/config';
@@ -9,7 +10,7 @@ import type { Environment, ProjectFacts } from '../project/project';
 import type { Place } from '../text/positions';
 import { lineStarts, positionAt, type Range } from '../text/positions';
 import { type Answer, answersOf, bySeverity } from './answers';
-import { type AtAGlance, type Consistency, type InPartition, type KindId, type PartKind, partKinds } from './kinds';
+import { partKinds } from './kinds';
 import { inPartition } from './partition';
 import { type Item, itemsOf } from './parts';
 
@@ -45,11 +46,11 @@ export interface ReviewFinding extends Spot {
 }
 
 export interface ReviewedPart {
-  readonly kind: KindId;
+  readonly kind: string;
   readonly heading: string;
   /** None where only findings tell of it. */
   readonly items: readonly { readonly name: string; readonly places: readonly Spot[]; readonly note?: string }[];
-  readonly partition: InPartition;
+  readonly partition: PartKind['partition'];
   readonly glance: AtAGlance;
   readonly consistency?: Consistency;
   /** What it needs to work as described, as sentences. */
@@ -120,7 +121,7 @@ export function reviewProject({ project, name, findings, textOf }: ReviewInput):
   const items = itemsOf(project).filter((item) => isShown(item, project));
   const present = new Set(items.map(({ kind }) => kind));
   const placed = findings.map((finding) => ({ home: homeOf(finding.rule.id, present), finding: reviewed(finding, spotOf) }));
-  const at = (home: Home): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));
+  const at = (home: string): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));
   const [app] = project.apps;
   const facts: ReviewFacts = {
     cluster: clusterOf(project, spotOf),
@@ -140,25 +141,14 @@ export function reviewProject({ project, name, findings, textOf }: ReviewInput):
   };
 }
 
-/** Where a finding is shown: with the cluster, with a part, or with all others. */
-type Home = KindId | 'cluster' | 'other';
-
-function homeOf(rule: string, present: ReadonlySet<KindId>): Home {
+/** Where a finding is shown: with the `cluster`, with a kind of part, or with all `other` ones. */
+function homeOf(rule: string, present: ReadonlySet<string>): string {
   if (clusterRules.test(rule)) return 'cluster';
-  const kind = partKinds.find(({ rules }) => rules.test(rule))?.id;
+  const kind = partKinds.find(({ rules }) => rules?.test(rule))?.id;
   // Decisions of its own have no other trace than what is found in them.
   if (kind === undefined || kind === 'decision' || present.has(kind)) return kind ?? 'other';
-  return (relatives[kind] ?? []).find((relative) => present.has(relative)) ?? 'other';
+  return partKinds.find(({ id }) => present.has(id) && id.split('-')[0] === kind.split('-')[0])?.id ?? 'other';
 }
-
-/** Kinds that show the findings of another one that is not there. */
-const relatives: Readonly<Partial<Record<KindId, readonly KindId[]>>> = {
-  mnesia: ['mnesia-majority', 'mnesia-local'],
-  'horde-supervisor': ['horde-quorum', 'horde-registry'],
-  'horde-quorum': ['horde-supervisor'],
-  'horde-registry': ['horde-supervisor', 'horde-quorum'],
-  pubsub: ['pubsub-adapter'],
-};
 
 function reviewed(finding: ProjectFinding, spotOf: (place: Place) => Spot): ReviewFinding {
   return { ...spotOf(finding), rule: finding.rule.id, severity: finding.severity, message: finding.message };
@@ -183,7 +173,7 @@ function partOf(
     ...inPartition(kind, items, project),
     ...(kind.consistency && { consistency: kind.consistency }),
     needs: kind.needs,
-    alternatives: kind.alternatives.map(({ name }) => name),
+    alternatives: kind.alternatives?.map(({ name }) => name) ?? [],
     findings: bySeverity(findings),
   };
 }
@@ -198,10 +188,15 @@ function clusterOf(project: ProjectFacts, spotOf: (place: Place) => Spot): Revie
     ...(elixir && { elixir: { ...spotOf(elixir), requirement: elixir.requirement } }),
     ...(otp && { otp: { ...spotOf(otp), major: otp.major } }),
     libraries: [...project.dependencies.values()]
-      .filter(({ name, place }) => place !== undefined && isClusterPackage(name))
+      .filter(({ name, place }) => place !== undefined && clusterLibraryOf(name))
       .map(({ name, locked, requirement, place }) => {
         const version = locked ?? requirement;
-        return { name, ...(version !== undefined && { version }), modelled: modelled.test(name), ...(place && spotOf(place)) };
+        return {
+          name,
+          ...(version !== undefined && { version }),
+          modelled: clusterLibraryOf(name)?.parts !== undefined,
+          ...(place && spotOf(place)),
+        };
       }),
     topologies: project.topologies.map((topology) => ({
       ...spotOf(topology),
@@ -237,9 +232,6 @@ function tickOf({ release, config }: ProjectFacts): Pick<ReviewedCluster, 'tickS
 }
 
 const connecting: readonly string[] = ['Node.connect', ':net_kernel.connect_node'];
-
-/** Libraries whose behaviour in a partition the review knows, or that only connect nodes. */
-const modelled = /^(?:libcluster(?:_\w+)?|dns_cluster|peerage|horde|swarm|syn|partisan|ra|khepri|delta_crdt|highlander|highlander_pg)$/;
 
 /** Settings that decide how nodes are named, found, trusted and parted. */
 const distributionSettings =

@@ -4,33 +4,24 @@ import { countOf } from '../analysis/replica-lists';
 import { definitionOf } from '../analysis/values';
 import { type FileFacts, moduleOf, parentOf } from '../elixir/facts';
 import type { Call, Expr, Tuple } from '../elixir/ir';
+import { isUsed, splitName } from '../libraries/functions';
+import { globalResolvers, nameHover } from '../libraries/global';
+import { quorumHover, uniformHover } from '../libraries/horde';
+import type { Hover } from '../libraries/hover';
+import { libraries } from '../libraries/index';
+import { majorityHover, tableHover } from '../libraries/mnesia';
 import { majority, toleratedFailures } from '../libraries/quorum';
+import { remoteCall, remoteSend } from '../libraries/rpc';
 import type { ProjectFacts } from '../project/project';
-import { clusterNameOf } from '../project/usage/cluster-names';
+import { clusterNameOf, registrars } from '../project/usage/cluster-names';
 import { type HordePart, hordeOption, hordesIn, usesQuorum } from '../project/usage/horde';
 import { areSeveralNodes, isOn, tablesIn } from '../project/usage/mnesia';
 import { raStarts } from '../project/usage/ra';
 import type { Range } from '../text/positions';
 import type { Lesson } from './lesson';
-import {
-  children,
-  globalName,
-  globalResolvers,
-  hordeQuorum,
-  hordeUniform,
-  mnesiaMajority,
-  mnesiaPlain,
-  type Primitive,
-  primitives,
-  pubsub,
-  registries,
-  remoteCall,
-  remoteSend,
-  tracker,
-} from './primitives';
 
-const byFunction: ReadonlyMap<string, Primitive> = new Map(
-  primitives.flatMap((primitive) => primitive.functions.map((name) => [name, primitive] as const)),
+const byFunction: ReadonlyMap<string, Hover> = new Map(
+  libraries.flatMap(({ hovers = [] }) => hovers.flatMap((hover) => hover.functions.map((name) => [name, hover] as const))),
 );
 
 /** What the file and its project say about a place. */
@@ -64,8 +55,8 @@ export function callLessonAt(file: FileFacts, offset: number, project: ProjectFa
   return undefined;
 }
 
-function lesson(what: string, range: Range, { partition, rules, reference }: Primitive, more: readonly string[] = []): Lesson {
-  const lines = [`**During a partition:** ${partition.split}`, `**Afterwards:** ${partition.heal}`, ...more];
+function lesson(what: string, range: Range, { split, heal, rules, reference }: Hover, more: readonly string[] = []): Lesson {
+  const lines = [`**During a partition:** ${split}`, `**Afterwards:** ${heal}`, ...more];
   const text = `${what} in a partition\n\n${lines.map((line) => `- ${line}`).join('\n')}`;
   return { range, text, rules, ...(reference !== undefined && { reference }) };
 }
@@ -76,13 +67,13 @@ function wrote(file: FileFacts, { callee, range }: Call): Range {
   return /[\r\n]/.test(file.text.slice(whole.start, whole.end)) ? callee : whole;
 }
 
-function primitiveOf(place: Place, call: Call): Primitive | undefined {
+function primitiveOf(place: Place, call: Call): Hover | undefined {
   const { file } = place;
   const name = `${call.module}.${call.name}`;
   const known = byFunction.get(name) ?? ofOwnModule(place, call);
-  if (known === mnesiaPlain) return mnesiaOf(place, call);
-  if (known === hordeUniform) return hordeOf(place, call.args[0]);
-  if (known === globalName) return globalOf(file, call);
+  if (known === tableHover) return mnesiaOf(place, call);
+  if (known === uniformHover) return hordeOf(place, call.args[0]);
+  if (known === nameHover) return globalOf(file, call);
   if (known) return known;
   const [target] = call.args;
   if (!target) return undefined;
@@ -90,15 +81,11 @@ function primitiveOf(place: Place, call: Call): Primitive | undefined {
   return remoteSend.functions.includes(name) && isRemote(file, target) ? remoteSend : undefined;
 }
 
-/** Functions that a module of the project has because it uses one of Phoenix’s: `MyApp.Presence.track`, `MyAppWeb.Endpoint.broadcast`. */
-function ofOwnModule({ file, project }: Place, { module, name }: Call): Primitive | undefined {
+/** Functions that a module of the project has because it uses one of a library: `MyApp.Presence.track`, `MyAppWeb.Endpoint.broadcast`. */
+function ofOwnModule({ file, project }: Place, { module, name }: Call): Hover | undefined {
   if (module === undefined) return undefined;
-  const uses = (of: string): boolean =>
-    [file, project?.code.homeOf(module)].some((facts) =>
-      facts?.modules.some((def) => def.name === module && def.uses.some((use) => use.module === of)),
-    );
-  if (tracker.functions.includes(`Phoenix.Presence.${name}`) && uses('Phoenix.Presence')) return tracker;
-  return pubsub.functions.includes(`Phoenix.PubSub.${name}`) && uses('Phoenix.Endpoint') ? pubsub : undefined;
+  const uses = (file.modules.find((def) => def.name === module) ?? project?.code.moduleNamed(module))?.uses ?? [];
+  return uses.flatMap((use) => (isUsed(use.module) && byFunction.get(`${use.module}.${name}`)) || [])[0];
 }
 
 /** `{name, node}` of another node, or a name in the whole cluster. */
@@ -114,7 +101,7 @@ function isRemote(file: FileFacts, target: Expr): boolean {
  * By the tables of the project, or the one that is created here: those with copies on several nodes, and whether they ask for a majority. Nothing
  * where no table has; a project that creates none is taken to share those of somebody else.
  */
-function mnesiaOf({ file, project }: Place, call: Call): Primitive | undefined {
+function mnesiaOf({ file, project }: Place, call: Call): Hover | undefined {
   const files = filesOf(file, project, /:mnesia|Memento/);
   const own = tablesIn(file).filter(({ created }) => created === call);
   const tables =
@@ -122,18 +109,18 @@ function mnesiaOf({ file, project }: Place, call: Call): Primitive | undefined {
   const copiedLater = files.some((at) => at.calls.has(':mnesia.add_table_copy'));
   const shared = tables.filter(({ table, at }) => copiedLater || table.copies.some(({ value }) => areSeveralNodes(at, value)));
   if (tables.length > 0 && shared.length === 0) return undefined;
-  return shared.length > 0 && shared.every(({ table, at }) => isOn(at, table, 'majority')) ? mnesiaMajority : mnesiaPlain;
+  return shared.length > 0 && shared.every(({ table, at }) => isOn(at, table, 'majority')) ? majorityHover : tableHover;
 }
 
 /** By the strategy of the supervisor that is named, or of all supervisors where they agree. */
-function hordeOf({ file, project }: Place, supervisor: Expr | undefined): Primitive {
+function hordeOf({ file, project }: Place, supervisor: Expr | undefined): Hover {
   const name = supervisor && definitionOf(file, supervisor);
   const all = filesOf(file, project, /Horde|Supervisor/).flatMap((other) =>
     hordesIn(other, project).filter((parts) => parts.some(({ start }) => start.module === 'Horde.DynamicSupervisor')),
   );
   const named = all.filter((parts) => parts.some((part) => name?.kind === 'alias' && isNamed(part, name.name)));
   const asked = named.length > 0 ? named : all;
-  return asked.length > 0 && asked.every(usesQuorum) ? hordeQuorum : hordeUniform;
+  return asked.length > 0 && asked.every(usesQuorum) ? quorumHover : uniformHover;
 }
 
 function isNamed({ file, start }: HordePart, name: string): boolean {
@@ -148,14 +135,14 @@ function filesOf(file: FileFacts, project: ProjectFacts | undefined, word: RegEx
 }
 
 /** `:global` with the resolver that this registration names. */
-function globalOf(file: FileFacts, call: Call): Primitive {
+function globalOf(file: FileFacts, call: Call): Hover {
   const resolver = /register_name$/.test(call.name) && call.name !== 'unregister_name' ? call.args[2] : undefined;
-  if (!resolver) return globalName;
+  if (!resolver) return nameHover;
   const value = definitionOf(file, resolver);
   const known = value.kind === 'capture' && value.module === ':global' ? globalResolvers[value.name] : undefined;
   const heal = known ?? 'The resolver that is passed here decides which process keeps the name and what happens to the other one.';
   const rules = ['global-conflict-message-unhandled', 'global-singleton-no-takeover'];
-  return { ...globalName, partition: { ...globalName.partition, heal }, rules };
+  return { ...nameHover, heal, rules };
 }
 
 /** The members that a cluster of `:ra` is formed of, where they are written out. */
@@ -171,18 +158,18 @@ function membersOf(file: FileFacts, call: Call): readonly string[] {
 function childAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
   const [module, options] = tuple.items;
   if (module?.kind !== 'alias' || !options || tuple.items.length !== 2 || module.range.end < offset) return undefined;
-  const primitive = Object.hasOwn(children, module.name) ? children[module.name] : undefined;
+  const primitive = byFunction.get(`${module.name}.child_spec`);
   if (!primitive) return undefined;
-  if (primitive !== hordeUniform) return lesson(`\`${module.name}\``, module.range, primitive);
+  if (primitive !== uniformHover) return lesson(`\`${module.name}\``, module.range, primitive);
   const own = hordesIn(place.file, place.project).find((parts) => parts.some(({ start }) => start.at.start === module.range.start));
-  return lesson(`\`${module.name}\``, module.range, own && usesQuorum(own) ? hordeQuorum : hordeUniform);
+  return lesson(`\`${module.name}\``, module.range, own && usesQuorum(own) ? quorumHover : uniformHover);
 }
 
 /** `{:global, name}` or `{:via, Horde.Registry, term}` where it names a process, up to the term. */
 function nameAt(file: FileFacts, tuple: Tuple, offset: number): Lesson | undefined {
   const name = clusterNameOf(file, tuple);
   if (!name || name.at !== tuple || name.term.range.start < offset || !isName(file, tuple)) return undefined;
-  const primitive = registries[name.registry];
+  const primitive = byFunction.get(registrars.find((full) => splitName(full).module === name.registry) ?? '');
   return primitive && lesson(`A name of \`${name.registry}\``, tuple.range, primitive);
 }
 

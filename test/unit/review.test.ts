@@ -32,7 +32,7 @@ const itemsOf = (files: Readonly<Record<string, string>>, kind: string): readonl
 
 test('a rule belongs to one kind of part at most', () => {
   for (const { id } of rules) {
-    const kinds = partKinds.filter((kind) => kind.rules.test(id)).map((kind) => kind.id);
+    const kinds = partKinds.filter((kind) => kind.rules?.test(id)).map((kind) => kind.id);
     assert.ok(kinds.length <= 1, `${id}: ${kinds}`);
   }
 });

@@ -6,21 +6,23 @@ import { textOf } from '../../core/elixir/facts';
 import { deltaCrdt } from '../../core/libraries/delta-crdt';
 import { global } from '../../core/libraries/global';
 import { highlander } from '../../core/libraries/highlander';
-import { horde } from '../../core/libraries/horde';
+import { horde, quorumHover } from '../../core/libraries/horde';
+import { libraries } from '../../core/libraries/index';
 import type { Library } from '../../core/libraries/library';
-import { mnesia } from '../../core/libraries/mnesia';
+import { majorityHover, mnesia } from '../../core/libraries/mnesia';
 import { pubsub, tracker } from '../../core/libraries/phoenix-pubsub';
 import { visibleNodesCaveat } from '../../core/libraries/quorum';
 import { ra } from '../../core/libraries/ra';
+import { remoteCall, remoteSend } from '../../core/libraries/rpc';
 import { swarm } from '../../core/libraries/swarm';
 import { syn } from '../../core/libraries/syn';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
-import { hordeQuorum, mnesiaMajority, primitives, remoteCall, remoteSend } from '../../core/teach/primitives';
 import { lessonAt } from '../../core/teach/teach';
 import { dedent } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
 
+const primitives = libraries.flatMap(({ hovers = [] }) => hovers);
 const extract = await createExtractor();
 
 interface Taught {
@@ -145,11 +147,11 @@ function linesOf({ text }: Taught): readonly string[] {
 
 test('every primitive is told in two lines, with a page that says more', () => {
   const ids = new Set(rules.map(({ id }) => id));
-  for (const primitive of [...primitives, remoteCall, remoteSend, hordeQuorum, mnesiaMajority]) {
-    const { functions, partition, rules: pages, reference } = primitive;
+  for (const primitive of [...primitives, remoteCall, remoteSend, quorumHover, majorityHover]) {
+    const { functions, split, heal, rules: pages, reference } = primitive;
     assert.ok(pages.length > 0 || reference?.startsWith('https://'), functions[0]);
     for (const id of pages) assert.ok(ids.has(id), `${functions[0]}: there is no rule ${id}`);
-    for (const line of [partition.split, partition.heal]) {
+    for (const line of [split, heal]) {
       assert.match(line, /^[^a-z\n].*[^.]\.$/, functions[0]);
       assert.ok(line.length < 300, `${functions[0]}: ${line.length} characters`);
     }

@@ -95,7 +95,7 @@ export default {
   *check(file, context) {
     if (isReleased(file, context)) return;
     for (const call of callsTo(file, [':global.set_lock'])) {
-      if (isLocalLock(call) || !decidesHere(file, call) || belongsToProcess(file, call) || runsElsewhere(file, call)) continue;
+      if (isLocalLock(file, call) || !decidesHere(file, call) || belongsToProcess(file, call) || runsElsewhere(file, call)) continue;
       yield {
         range: call.callee,
         message:

@@ -1,0 +1,4 @@
+/** Finds nodes and connects them. */
+
+export const clusterPackages = ['peerage'];
+export const parts = [];

@@ -1,0 +1,23 @@
+/** A scheduler that runs on each node that starts it. */
+
+import { highlander } from './highlander';
+import { oban } from './oban';
+import type { PartKind } from './part';
+import { advisoryLock } from './postgres';
+
+export const parts: readonly PartKind[] = [
+  {
+    id: 'quantum',
+    heading: 'Quantum schedulers',
+    purpose: 'jobs',
+    partition: {
+      majority: 'Every node that starts a scheduler runs its jobs, with or without a partition.',
+      minority: 'The same.',
+      heal: 'Nothing to repair: the schedulers do not coordinate.',
+    },
+    glance: ['Runs its jobs', 'Runs its jobs', 'Nothing to repair'],
+    needs: ['For jobs that must run once, start a single scheduler or take a lock outside the cluster for each run.'],
+    alternatives: [oban, advisoryLock, highlander],
+    rules: /^scheduler-/,
+  },
+];
