@@ -1,9 +1,9 @@
 /** What functions do together: questions that follow calls through the whole project, down to what is called and up to who calls. */
 
 import { type FileFacts, functionClauseOf, onceFor } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
+import type { Call, Capture, Expr } from '../elixir/ir';
 import { apart, step } from '../elixir/step-budget';
-import { libraryFunctionOf, libraryFunctions, splitName, usedCaches } from '../libraries/functions';
+import { functionsWhere, libraryFunctionOf, libraryFunctions, splitName, usedCaches } from '../libraries/functions';
 import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
@@ -170,7 +170,7 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean)
     // What is near counts first: it is what the call is there for.
     for (const within of [0, hops]) {
       for (const [at, each] of by.steps.entries()) {
-        const found = mayTake(by, each.clause, call) && !runsElsewhere(code, each) ? search(code, { by, at }, within) : undefined;
+        const found = mayTake(by, each.clause, call) && !runsElsewhere(each) ? search(code, { by, at }, within) : undefined;
         if (found) return found;
       }
     }
@@ -187,8 +187,9 @@ function targetsOf(code: Code, call: Asked): readonly string[] {
 }
 
 /** Whether another process runs the call, counted from `around` functions that are given code. */
-export const runsElsewhere = (code: Code, { under }: Step, around = 0): boolean =>
-  under.slice(around).some((name) => libraryOf(code, { calls: name })?.does === 'another process');
+export const runsElsewhere = ({ under }: Step, around = 0): boolean => under.slice(around).some((name) => starting.has(name));
+
+const starting = new Set(functionsWhere(({ does, waits }) => does === 'another process' || (does === 'runs on other nodes' && !waits)));
 
 /** The functions of a file by where their names stand. */
 const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by])));
@@ -220,14 +221,15 @@ export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
 }
 
 /** A call of the file as a step of its function; undefined where it is none. */
-export function spotOf(file: FileFacts, call: Call): Spot | undefined {
+export function spotOf(file: FileFacts, call: Call | Capture): Spot | undefined {
+  const { start } = call.kind === 'call' ? call.callee : call.range;
   const by = summaryAround(file, call);
-  const place = by && placesOf(by)[firstFrom(placesOf(by), call.callee.start)];
-  return by && place?.start === call.callee.start ? { by, at: place.at } : undefined;
+  const place = by && placesOf(by)[firstFrom(placesOf(by), start)];
+  return by && place?.start === start ? { by, at: place.at } : undefined;
 }
 
 /** The calls that stand in an expression of a function and run in its process, in the order of the text. */
-export function spotsIn(code: Code, file: FileFacts, e: Expr): readonly Spot[] {
+export function spotsIn(file: FileFacts, e: Expr): readonly Spot[] {
   const by = summaryAround(file, e);
   if (!by) return [];
   const places = placesOf(by);
@@ -239,7 +241,7 @@ export function spotsIn(code: Code, file: FileFacts, e: Expr): readonly Spot[] {
   }
   inside.sort((a, b) => a.at - b.at);
   const around = Math.min(...inside.map((spot) => stepAt(spot).under.length));
-  return inside.filter((spot) => !runsElsewhere(code, stepAt(spot), around));
+  return inside.filter((spot) => !runsElsewhere(stepAt(spot), around));
 }
 
 /** The first call of a kind that runs when a function does. */
@@ -253,7 +255,7 @@ export function findInFunction(search: Search, code: Code, by: Summary): Spot | 
 
 /** The first call of a kind that runs when an expression does. */
 export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): Spot | undefined {
-  const inside = spotsIn(code, file, e);
+  const inside = spotsIn(file, e);
   for (const within of [0, hops]) {
     for (const spot of inside) {
       const found = search(code, spot, within);

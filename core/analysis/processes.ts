@@ -1,7 +1,7 @@
 /** Which processes run a call: the callbacks that lead to it, through the whole project. */
 
 import type { FileFacts } from '../elixir/facts';
-import type { Call } from '../elixir/ir';
+import type { Call, Capture } from '../elixir/ir';
 import { processBehaviours } from '../elixir/kernel';
 import { apart } from '../elixir/step-budget';
 import { libraries } from '../libraries/index';
@@ -27,8 +27,14 @@ const known = onceInCode<Summary, readonly Entry[]>();
 /** The nearest first. */
 export function entriesOf(code: Code, spot: Spot | undefined): readonly Entry[] {
   if (!spot) return [];
-  if (runsElsewhere(code, stepAt(spot))) return [{ kind: 'task', by: spot.by, through: [] }];
+  if (runsElsewhere(stepAt(spot))) return [{ kind: 'task', by: spot.by, through: [] }];
   return entriesOfFunction(code, spot.by);
+}
+
+/** Whether the call stands in a function that is handed to another process. */
+export function isInTask(file: FileFacts, call: Call | Capture): boolean {
+  const spot = spotOf(file, call);
+  return spot !== undefined && runsElsewhere(stepAt(spot));
 }
 
 export const entriesOfFunction = (code: Code, by: Summary): readonly Entry[] =>
@@ -44,7 +50,7 @@ function* findEntries(code: Code, start: Summary): Iterable<Entry> {
       const callers = callersOfFunction(code, by);
       if (callers.length === 0) yield { kind: 'uncalled', by, through };
       for (const caller of callers) {
-        if (runsElsewhere(code, stepAt(caller))) yield { kind: 'task', by: caller.by, through: [caller, ...through] };
+        if (runsElsewhere(stepAt(caller))) yield { kind: 'task', by: caller.by, through: [caller, ...through] };
         else if (!ways.has(caller.by)) ways.set(caller.by, [caller, ...through]);
       }
     }

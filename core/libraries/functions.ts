@@ -62,6 +62,9 @@ export const wordsFor = (modules: readonly string[]): readonly string[] => [
 /** Functions that answer the nodes or members that can be seen from here. */
 export const nodeLists = functionsWhere(({ visible }) => visible);
 
+/** Matches the text of a file that tells all nodes. */
+export const broadcastWords = new RegExp(namesOf(functionsThat('tells all nodes')).join('|'));
+
 /** Modules that keep names for the whole cluster. */
 export const registries = modulesThat('registers name');
 

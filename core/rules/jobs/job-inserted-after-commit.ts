@@ -98,7 +98,7 @@ const rows = searchFor(/[Rr]epo/, (_, { calls }) => /(?:^|\.)\w*Repo\.insert(?:_
 
 /** The calls that insert a job, themselves or through a function of the project. */
 function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
-  const places = new Set(spotsIn(code, file, body).flatMap((spot) => (jobs(code, spot, 2) ? [placeOf(spot).range] : [])));
+  const places = new Set(spotsIn(file, body).flatMap((spot) => (jobs(code, spot, 2) ? [placeOf(spot).range] : [])));
   if (places.size === 0) return [];
   const found = [...descendants(body)].filter((e): e is Call => e.kind === 'call' && places.has(e.callee));
   return found.filter((call) => !found.some((other) => other !== call && isWithin(other, call)));
@@ -124,5 +124,5 @@ function isInTransaction(code: Code, file: FileFacts, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
   // Whoever was handed the function may call it anywhere.
   if (def && file.captures.has(`${def.module.name}.${def.name}`)) return true;
-  return spotsIn(code, file, call).some((spot) => isRunBy(code, spot, 'transaction'));
+  return spotsIn(file, call).some((spot) => isRunBy(code, spot, 'transaction'));
 }

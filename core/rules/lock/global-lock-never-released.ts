@@ -1,5 +1,5 @@
+import { isInTask } from '../../analysis/processes';
 import { isLocalLock } from '../../analysis/protection';
-import { runsElsewhere } from '../../analysis/tasks';
 import { callsTo, type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
@@ -95,7 +95,7 @@ export default {
   *check(file, context) {
     if (isReleased(file, context)) return;
     for (const call of callsTo(file, [':global.set_lock'])) {
-      if (isLocalLock(file, call) || !decidesHere(file, call) || belongsToProcess(file, call) || runsElsewhere(file, call)) continue;
+      if (isLocalLock(file, call) || !decidesHere(file, call) || belongsToProcess(file, call) || isInTask(file, call)) continue;
       yield {
         range: call.callee,
         message:

@@ -200,7 +200,7 @@ function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionC
   const isOwn = def.name === 'handle_info' && sendsItself(code, module.name, clause.clause.patterns[0]);
   const calls = exprsIn(file, clause).filter((e) => e.kind === 'call');
   if (isOwn || calls.some(({ name }) => leaves.test(name))) return undefined;
-  for (const spot of spotsIn(code, file, clause.clause.body)) {
+  for (const spot of spotsIn(file, clause.clause.body)) {
     const to = subscribingBy(project, spot);
     const call = to && calls.find(({ callee }) => callee.start === placeOf(spot).range.start);
     const sources = stepAt(spot).args.flatMap(({ from }) => from);

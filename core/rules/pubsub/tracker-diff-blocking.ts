@@ -1,4 +1,4 @@
-import { runsElsewhere } from '../../analysis/tasks';
+import { isInTask } from '../../analysis/processes';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf, libraryModuleOf } from '../../libraries/functions';
@@ -139,5 +139,5 @@ export default {
 function waitsFor(file: FileFacts, call: Call | Capture): string | undefined {
   const row = waits.find(({ module, name }) => module.test(libraryModuleOf(call.module)) && (!name || name.test(call.name)));
   const what = row?.what ?? (doesAny(call, 'runs on other nodes') && libraryFunctionOf(call)?.waits ? 'another node' : undefined);
-  return what && !runsElsewhere(file, call) ? what : undefined;
+  return what && !isInTask(file, call) ? what : undefined;
 }

@@ -199,7 +199,7 @@ export default {
       for (const table of tables) before.add(table);
       const read = tables.flatMap((table) => readsByOthers(file, file).get(table) ?? [])[0];
       const fill = read && fillAfter(file, clause, tables, clear);
-      const by = fill && project && spotsIn(project.code, file, clear)[0]?.by;
+      const by = fill && project && spotsIn(file, clear)[0]?.by;
       if (!fill || (by && isOnlyAtStart(project.code, by))) continue;
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;

@@ -195,7 +195,7 @@ function doneTwice(
 /** What a function does that others notice each time. */
 function noticedIn(file: FileFacts, { clause }: FunctionClause, project: ProjectFacts | undefined): readonly Twice[] {
   const code = codeAround(file, project);
-  const spots = new Map(spotsIn(code, file, clause.body).map((spot) => [placeOf(spot).range.start, spot]));
+  const spots = new Map(spotsIn(file, clause.body).map((spot) => [placeOf(spot).range.start, spot]));
   return [...descendants(clause.body)].flatMap((at): readonly Twice[] => {
     const spot = at.kind === 'call' ? spots.get(at.callee.start) : undefined;
     if (at.kind !== 'call' || !spot) return [];

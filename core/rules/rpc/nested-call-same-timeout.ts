@@ -1,4 +1,4 @@
-import { runsElsewhere } from '../../analysis/tasks';
+import { isInTask } from '../../analysis/processes';
 import { definitionOf } from '../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Clause, Expr } from '../../elixir/ir';
@@ -140,7 +140,7 @@ export default {
     for (const call of calls) {
       const outer = functionClauseOf(file, call);
       if (outer?.def.callback !== 'GenServer.handle_call/3' || limitOf(file, call) < 5_000 || !catchesTimeout(file, call)) continue;
-      if (runsElsewhere(file, call)) continue;
+      if (isInTask(file, call)) continue;
       const callers = calls.filter((c) => c !== call && c.args[1] && asks(file, c.args[1], outer.clause));
       if (callers.length === 0 || callers.some((caller) => limitOf(file, caller) !== 5_000)) continue;
       yield {

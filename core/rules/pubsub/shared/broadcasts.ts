@@ -15,7 +15,7 @@ import {
 import type { Summary, Term } from '../../../analysis/summary';
 import type { Clause, Expr } from '../../../elixir/ir';
 import { apart, step } from '../../../elixir/step-budget';
-import { functionsThat, functionsWhere, namesOf } from '../../../libraries/functions';
+import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
 
 /** What is sent: `{:changed, user}` as `:changed/2`, a lone atom as `:changed/0`, and of `Endpoint.broadcast` the event. */
@@ -61,7 +61,7 @@ const textOf = ({ constant, template, parameter }: Term = unknown): string =>
 export function* subscriptionsOf(code: Code, by: Summary, args?: readonly Term[], hops = depth): Iterable<Subscription> {
   for (const [at, each] of by.steps.entries()) {
     step();
-    if (runsElsewhere(code, each) || (args && !isClauseFor(by, each.clause, args))) continue;
+    if (runsElsewhere(each) || (args && !isClauseFor(by, each.clause, args))) continue;
     const library = libraryOf(code, each);
     const given_ = args ? each.args.map((arg) => given(arg, args)) : each.args;
     if (library) {
@@ -87,8 +87,7 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
   const all = byTopic(code, 'all', () =>
     apart(() => {
       const found = new Map<string, Broadcast[]>();
-      const files = new Set(namesOf(functionsThat('tells all nodes')).flatMap((name) => code.filesWith([name])));
-      for (const by of [...files].flatMap(({ functions }) => functions)) {
+      for (const by of code.filesWith([broadcastWords]).flatMap(({ functions }) => functions)) {
         for (const [at, each] of by.steps.entries()) {
           const known = libraryOf(code, each);
           if (known?.does !== 'tells all nodes') continue;

@@ -1,6 +1,6 @@
 /** Callbacks of `Phoenix.Tracker` and `Phoenix.Presence` that run on every node for each change, in the process of the tracker. */
 
-import { runsElsewhere } from '../../../analysis/tasks';
+import { isInTask } from '../../../analysis/processes';
 import { calledFunction, everyCallSeen } from '../../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
@@ -31,7 +31,7 @@ function reachedBy(file: FileFacts, def: FunctionDef): readonly FunctionClause[]
   for (const each of reached) {
     for (const call of callsInside(file, each.clauses)) {
       const callee = call.kind === 'call' ? calledFunction(file, call) : undefined;
-      if (callee && everyCallSeen(file, callee) && !runsElsewhere(file, call)) reached.add(callee);
+      if (callee && everyCallSeen(file, callee) && !isInTask(file, call)) reached.add(callee);
     }
   }
   return [...reached].flatMap((each) => each.clauses);

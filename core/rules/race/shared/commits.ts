@@ -7,16 +7,7 @@ import type { Step } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, children, type Expr } from '../../../elixir/ir';
-import {
-  doesAny,
-  functionsThat,
-  libraryModuleOf,
-  modulesThat,
-  type Named,
-  namesOf,
-  splitName,
-  wordsFor,
-} from '../../../libraries/functions';
+import { broadcastWords, doesAny, libraryModuleOf, modulesThat, type Named, splitName, wordsFor } from '../../../libraries/functions';
 import type { Unparsed } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
@@ -55,7 +46,7 @@ const clears = searchFor(new RegExp([...cacheWords, 'Cache'].join('|')), (code, 
   return library?.does === 'clears cache' && !step.calls.startsWith(':');
 });
 const tells = searchFor(
-  new RegExp(namesOf(functionsThat('tells all nodes')).join('|')),
+  broadcastWords,
   (code, step) => libraryOf(code, step)?.does === 'tells all nodes' && step.args.at(-1)?.onlyNames === true,
 );
 /** Writes to a row. */

@@ -33,7 +33,7 @@ const locked = onceInCode<FunctionClause, boolean>();
 function holdsLock(code: Code, file: FileFacts, body: Expr): boolean {
   const isHeldBy = (by: Summary, hops: number): boolean =>
     callersOfFunction(code, by).some((caller) => caller.by.steps.some(takesLock) || (hops > 1 && isHeldBy(caller.by, hops - 1)));
-  const [spot] = spotsIn(code, file, body);
+  const [spot] = spotsIn(file, body);
   return holdsRowLock(body) || findIn(locking, code, file, body, 1) !== undefined || (spot !== undefined && isHeldBy(spot.by, 2));
 }
 
