@@ -70,14 +70,16 @@ function processServer({ child, ended }: ReturnType<typeof owned>, reader: Messa
   return { reader, writer, ended, errors: () => stderr };
 }
 
-export const stdio: Transport = {
+export const stdioOf = (bundle: string): Transport => ({
   name: 'stdio',
   hasDisk: true,
   async start(t) {
     const server = owned(t, spawn(process.execPath, [...execArgv, bundle, '--stdio'], { stdio: 'pipe' }));
     return processServer(server, new StreamMessageReader(server.child.stdout), new StreamMessageWriter(server.child.stdin));
   },
-};
+});
+
+export const stdio = stdioOf(bundle);
 
 export const nodeIpc: Transport = {
   name: 'node-ipc',
