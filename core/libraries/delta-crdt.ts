@@ -1,5 +1,4 @@
 /** A replicated map that merges. */
-
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { merges, type PartKind } from './part';

@@ -1,5 +1,4 @@
 /** Distributed Erlang itself: its limits, and its nodes, processes and messages. */
-
 import type { Hover } from './hover';
 import type { Functions } from './library';
 import type { PartKind } from './part';

@@ -1,5 +1,4 @@
 /** Names and locks of OTP for all connected nodes. */
-
 import { etcd } from './etcd';
 import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';

@@ -1,5 +1,4 @@
 /** One child for the whole cluster, on `:global`. */
-
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { copyPerSide, needsDatabase, type PartKind } from './part';

@@ -1,5 +1,4 @@
 /** A registry and a supervisor over several nodes. */
-
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { copyPerSide, namePerSide, type PartKind } from './part';

@@ -1,5 +1,4 @@
 /** A replicated tree on `:ra`. */
-
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { needsMajority, type PartKind } from './part';

@@ -1,5 +1,4 @@
 /** Tables of OTP’s own database, copied to several nodes. */
-
 import { type Hover, hoverOf } from './hover';
 import { khepri } from './khepri';
 import type { Functions, Library } from './library';

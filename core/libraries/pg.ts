@@ -1,5 +1,4 @@
 /** Process groups of OTP. */
-
 import { downAfter } from './erlang';
 import { functionsOf, type Hover } from './hover';
 import type { Functions } from './library';

@@ -1,5 +1,4 @@
 /** Messages and presence between connected nodes. */
-
 import { type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { delivers, merges, type PartKind } from './part';

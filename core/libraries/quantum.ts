@@ -1,5 +1,4 @@
 /** A scheduler that runs on each node that starts it. */
-
 import { highlander } from './highlander';
 import { oban } from './oban';
 import type { PartKind } from './part';

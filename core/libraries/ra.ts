@@ -1,5 +1,4 @@
 /** Raft groups with `:ra`. */
-
 import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { needsMajority, type PartKind } from './part';

@@ -1,5 +1,4 @@
 /** Remote calls of OTP. */
-
 import { downAfter } from './erlang';
 import { functionsOf, type Hover } from './hover';
 import type { Functions } from './library';

@@ -1,5 +1,4 @@
 /** A registry that moves processes; nobody maintains it. */
-
 import { hoverOf } from './hover';
 import type { Functions, Library } from './library';
 import { namePerSide, type PartKind } from './part';

@@ -1,5 +1,4 @@
 /** Names and groups over several nodes. */
-
 import { downAfter } from './erlang';
 import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Functions, Library } from './library';

@@ -175,21 +175,9 @@ function hordeName({ file, start }: HordePart): string {
 }
 
 function* processGroups(file: FileFacts): Iterable<Found> {
-  for (const call of callsTo(file, [
-    ':pg.start_link',
-    ':pg.start',
-    ':pg.join',
-    ':pg.get_members',
-    ':pg.monitor_scope',
-    ':pg2.join',
-    ':pg2.create',
-  ])) {
-    const scope =
-      call.name === 'join' || call.name === 'get_members'
-        ? call.args.length === (call.name === 'join' ? 3 : 2)
-          ? call.args[0]
-          : undefined
-        : call.args[0];
+  const calls = [':pg.start_link', ':pg.start', ':pg.join', ':pg.get_members', ':pg.monitor_scope', ':pg2.join', ':pg2.create'];
+  for (const call of callsTo(file, calls)) {
+    const scope = /^(?:join\/2|get_members\/1)$/.test(`${call.name}/${call.args.length}`) ? undefined : call.args[0];
     const name = call.module === ':pg2' ? '`:pg2`' : scope ? `scope ${shown(file, scope)}` : 'default scope';
     yield { kind: 'pg', name, range: call.callee };
   }
