@@ -7,6 +7,8 @@ import { createWitness } from './witness';
 export interface RunDisk extends Disk {
   /** Puts a text in the place of what the disk holds: standard input, a fixed file. */
   put(file: string, source: Source): void;
+  /** Frees the text of a file that the run is done with. */
+  release?(file: string): void;
 }
 
 export function createDisk(witness = createWitness()): RunDisk {
@@ -27,6 +29,7 @@ export function createDisk(witness = createWitness()): RunDisk {
       sources.set(file, source);
       return source;
     },
+    release: (file) => void sources.delete(file),
     stat: (place) => witness.ask('stat', place),
     put: (file, source) => void sources.set(file, source),
   };

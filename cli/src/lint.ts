@@ -163,6 +163,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
     if (root !== undefined) projects.drop(root);
     threads?.forget();
+    if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }
   const files = targets.length - skipped.size;
   const [first, last] = [before.all(), after.all()];

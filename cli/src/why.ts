@@ -1,8 +1,14 @@
 /** Why a line has the findings that it has, or none: for `--why PATH:LINE`. */
-import { codeAround } from '../../core/analysis/code';
-import { placeOf, spotOf, stepAt, summaryAround } from '../../core/analysis/linking';
+
+import { type Code, codeAround } from '../../core/analysis/code';
+import { libraryOf, placeOf, type Spot, spotOf, stepAt, summaryAround } from '../../core/analysis/linking';
 import { type Entry, entriesOf, entriesOfFunction, lifetimeOf } from '../../core/analysis/processes';
+import type { Doing } from '../../core/libraries/library';
 import type { Related } from '../../core/lint/rule';
+import { startedOnDemand } from '../../core/project/on-demand';
+import type { ProjectFacts } from '../../core/project/project';
+import { isOnOneNode } from '../../core/project/single';
+import { namedStartsIn } from '../../core/project/usage/cluster-names';
 import { lineAt, lineStarts, type Range } from '../../core/text/positions';
 import { createLinter, type Linted } from '../../core/workspace/linting';
 import { Failure } from './failure';
@@ -65,7 +71,10 @@ function explain(
   const entries = spot ? entriesOf(code, spot) : by ? entriesOfFunction(code, by) : [];
   const runners = entries
     .slice(0, mostShown)
-    .flatMap((entry) => [runnerOf(entry), ...entry.through.map((call) => `  ${place(placeOf(call))}: calls ${stepAt(call).calls}`)]);
+    .flatMap((entry) => [
+      runnerOf(entry),
+      ...[...startsOf(entry, project), ...entry.through.map((call) => callOf(code, call))].map((one) => `  ${place(one)}: ${one.message}`),
+    ]);
   if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
   if (all.length > 0) return [...all, ...runners].join('\n');
   const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
@@ -90,4 +99,34 @@ function runnerOf(entry: Entry): string {
   if (entry.kind === 'unknown') return `Reached from ${by}, whose callers are not followed.`;
   const each = lifetimeOf(entry);
   return each === undefined ? `Run by ${by}, a callback of ${behaviour}.` : `Run by a process for each ${each}, from ${by}.`;
+}
+
+/** On which nodes the process of a callback runs, and how many of it. */
+function startsOf({ kind, by }: Entry, project: ProjectFacts | undefined): readonly Related[] {
+  const file = kind === 'callback' ? project?.code.homeOf(by.module) : undefined;
+  if (!project || !file) return [];
+  const name = namedStartsIn(file, project).find(({ clause }) => clause.def.module.name === by.module)?.name;
+  if (name) return [{ message: 'the cluster has one process of this name, on any node', path: name.file.path, range: name.at.range }];
+  return [
+    ...(project.children.get(by.module) ?? []).map((at) => ({
+      ...at,
+      message: isOnOneNode(project, at) ? 'one node of the cluster starts it' : 'each node that runs this supervisor starts it',
+    })),
+    ...(startedOnDemand(file, project).get(by.module) ?? []).map(({ file: { path }, call, horde }) => ({
+      path,
+      range: call.callee,
+      message: `it is started on demand${horde ? ', on any node' : ''}`,
+    })),
+  ];
+}
+
+const circumstances: Partial<Record<Doing, string>> = { 'runs on other nodes': 'on another node', transaction: 'in a transaction' };
+
+function callOf(code: Code, spot: Spot): Related {
+  const { calls, under } = stepAt(spot);
+  const how = under.flatMap((name) => {
+    const library = libraryOf(code, { calls: name });
+    return name === 'catch' ? 'and catches exits' : ((library && circumstances[library.does]) ?? []);
+  });
+  return { ...placeOf(spot), message: ['calls', calls, ...how.reverse()].join(' ') };
 }

@@ -60,8 +60,8 @@ export function codeOf(sources: Sources): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
   const holding = ([first, ...others]: Words): readonly SourceFile[] =>
     sources
-      .where(`has ${first}`, (source) => runs(source) && has(source, first))
-      .filter((source) => others.every((word) => has(source, word)));
+      .where(`has ${first}`, (source) => runs(source) && source.has(first))
+      .filter((source) => others.every((word) => source.has(word)));
   const factsWith: Code['factsWith'] = (words) => holding(words).map((source) => source.facts());
 
   const reaches = outlined(sources);
@@ -75,10 +75,10 @@ export function codeOf(sources: Sources): Code {
     const isEverywhere = module === '?' || macros.some(({ text }) => renamed.test(text) || text.includes('import unquote'));
     const own = homesOf(module);
     const word = new RegExp(String.raw`\b${called}`);
-    return holding([isEverywhere ? name : lastPart(module), word]).filter((source) => {
+    return holding([isEverywhere ? name : lastPart(module), name, word]).filter((source) => {
       if (isEverywhere || own.includes(source)) return true;
-      const isNamed = macros.length > 0 || partsOf(module).every((part) => has(source, part));
-      return isNamed && (has(source, directly) || has(source, renamed));
+      const isNamed = macros.length > 0 || partsOf(module).every((part) => source.has(part));
+      return isNamed && (source.has(directly) || source.has(renamed));
     });
   }
   const callingFacts = (name: string): readonly FileFacts[] =>
@@ -134,7 +134,7 @@ export function codeOf(sources: Sources): Code {
       const inQuote = /\bquote\b/;
       return holding([name]).some(
         (source) =>
-          (own.has(source) || source.text.includes(last) || source.text.includes('apply(')) &&
+          (own.has(source) || source.has(last) || source.has('apply(')) &&
           (asValue.test(source.text) || (own.has(source) && inQuote.test(source.text))),
       );
     },
@@ -166,8 +166,6 @@ function expansionsOf({ name, inherited }: ModuleSummary, own: readonly Summary[
 const escaped = (name: string): string => name.replace(/\W/g, '\\$&');
 
 const runs = ({ role }: SourceFile): boolean => role !== 'test';
-
-const has = ({ text }: SourceFile, word: Words[0]): boolean => (typeof word === 'string' ? text.includes(word) : word.test(text));
 
 /** However a name is written, through aliases or imports, its parts stand in the file. */
 const partsOf = (name: string): Words => [lastPart(name), ...name.split('.').slice(0, -1)];

@@ -56,9 +56,10 @@ const caches = onceInCode<string, Cache>();
 
 const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => findCache(code, name));
 
+const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.slice(name.indexOf(' ') + 1))]);
+
 function findCache(code: Code, name: string): Cache {
-  const word = lastPart(name.slice(name.indexOf(' ') + 1));
-  const spots = code.filesWith([word]).flatMap(({ functions }) => functions.flatMap((by) => by.steps.map((_, at): Spot => ({ by, at }))));
+  const spots = filesNaming(code, name).flatMap(({ functions }) => functions.flatMap((by) => by.steps.map((_, at): Spot => ({ by, at }))));
   const touches = spots.flatMap((spot): Touch[] => {
     const library = cacheOf(code, stepAt(spot)) === name ? libraryOf(code, stepAt(spot)) : undefined;
     return library ? [{ ...spot, does: library.does }] : [];
@@ -159,6 +160,8 @@ function isRow(code: Code, spot: Spot, { from }: Term, hops: number): boolean {
 
 /** Whether other nodes change it as well: on a message that each of them takes, by a remote call, or again and again. */
 export function isRenewedElsewhere(code: Code, name: string): Answer {
+  const unread = filesNaming(code, name).find(({ broken }) => broken);
+  if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
   const cache = cacheNamed(code, name);
   for (const touch of changes(cache)) {
     const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, touch.does, cache, new Set());

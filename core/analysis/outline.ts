@@ -29,7 +29,8 @@ interface Outline {
 const definition = /\bdef(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
 const sharing =
   /\b(?:import|use|to:) +[:A-Z][\w.]*|\balias [:\w.]+,\s*as: \w+|\n *@(?!doc|moduledoc|spec|type|impl|callback)\w+ +(?:"""[^"]*|.*)/g;
-const call = /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/]| +[\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
+const call =
+  /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/])|(?<= {2}|= |do: |-> )[a-z_]\w*[?!]?(?= [\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
 const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 
 const prose = /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
@@ -70,9 +71,9 @@ function callsIn(text: string): readonly string[] {
 const namesIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
 
 export function outlined(sources: Sources): MayReach {
-  const around = new Map<SourceFile, readonly SourceFile[]>();
+  const around = new Map<SourceFile, readonly Outline[]>();
   /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
-  function filesAround(source: SourceFile): readonly SourceFile[] {
+  function outlinesAround(source: SourceFile): readonly Outline[] {
     const known = around.get(source);
     if (known) return known;
     const found = new Set([source]);
@@ -80,12 +81,19 @@ export function outlined(sources: Sources): MayReach {
       if (each !== source && !outlineOf(each).isMacro) continue;
       for (const name of namesIn(outlineOf(each).shared)) for (const home of sources.homesEndingIn(name)) found.add(home);
     }
-    around.set(source, [...found]);
-    return [...found];
+    const all = [...found].map(outlineOf);
+    around.set(source, all);
+    return all;
   }
 
-  const piecesOf = (source: SourceFile, name: string): readonly Piece[] =>
-    filesAround(source).flatMap((each) => outlineOf(each).pieces.get(name) ?? []);
+  function piecesOf(source: SourceFile, name: string): readonly Piece[] {
+    const pieces: Piece[] = [];
+    for (const outline of outlinesAround(source)) {
+      const piece = outline.pieces.get(name);
+      if (piece) pieces.push(piece);
+    }
+    return pieces;
+  }
 
   const callees = new Map<Piece, readonly Piece[]>();
   function calleesOf(piece: Piece): readonly Piece[] {
@@ -95,8 +103,7 @@ export function outlined(sources: Sources): MayReach {
       piece.calls.flatMap((written) => {
         const dot = written.indexOf('.');
         const [module, name] = [written.slice(0, dot), written.slice(dot + 1)];
-        const isHere =
-          dot < 0 || module === '__MODULE__' || filesAround(piece.source).some((each) => outlineOf(each).renamed.includes(module));
+        const isHere = dot < 0 || module === '__MODULE__' || outlinesAround(piece.source).some(({ renamed }) => renamed.includes(module));
         return (isHere ? [piece.source] : sources.homesEndingIn(module)).flatMap((home) => piecesOf(home, name));
       });
     callees.set(piece, known);

@@ -3,6 +3,7 @@
 import type { Extract } from '../elixir/extract';
 import { type FileFacts, groupBy } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
+import { fingerprintOf, mayHold } from '../text/fingerprint';
 import { type Macros, macrosIn } from './macros';
 import { type Role, roleOf } from './role';
 
@@ -11,6 +12,8 @@ export interface SourceFile {
   readonly path: string;
   readonly text: string;
   readonly role: Role;
+  /** Whether it stands in the text. */
+  has(word: string | RegExp): boolean;
   /** The file before it was edited: the last text of it that parsed. */
   readonly earlier: SourceFile | undefined;
   /** The same object for as long as somebody holds it. */
@@ -37,7 +40,7 @@ export interface Sources {
 }
 
 /** Characters of the files whose IR is kept because they were asked for last. The IR is some thirty times as large. */
-const keptText = 1_000_000;
+const keptText = 600_000;
 
 const origins = new WeakMap<FileFacts, SourceFile>();
 
@@ -129,6 +132,7 @@ function opener(extract: Extract): (path: string, text: string, macros: Macros, 
 
   return (path, text, macros, earlier) => {
     let data: Map<Derive<unknown>, unknown> | undefined;
+    let fingerprint: Uint8Array | undefined;
     let handedOut: Pick<WeakRef<FileFacts>, 'deref'> | undefined;
     const read = (): FileFacts => {
       const facts = recent.get(source) ?? handedOut?.deref() ?? extract(path, text, macros);
@@ -141,6 +145,8 @@ function opener(extract: Extract): (path: string, text: string, macros: Macros, 
       text,
       earlier,
       role: roleOf(path),
+      has: (word) =>
+        typeof word === 'string' ? mayHold((fingerprint ??= fingerprintOf(text)), word) && text.includes(word) : word.test(text),
       facts() {
         const facts = read();
         // The configuration of a project is made of the expressions of its scripts.

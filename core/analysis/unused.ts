@@ -37,6 +37,7 @@ function findsWay(code: Code, by: Summary): boolean {
   const seen = new Set([by]);
   for (const each of seen) {
     if (each.name === '' || seen.size > most || isEntered(code, each)) return true;
+    if (code.filesCalling(each).some(({ broken }) => broken)) return true;
     for (const caller of callersOfFunction(code, each)) seen.add(caller.by);
   }
   return false;

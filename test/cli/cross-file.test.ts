@@ -66,6 +66,8 @@ end
     await why('lib/shop/plan_cache.ex:4'),
     /^cache-cleared-on-one-node \(info\): .*\n {2}lib\/shop\/plans\.ex:3: The row is written here\.\nReached from /,
   );
+  write(cwd, { 'lib/shop/caches.ex': 'defmodule Shop.Caches do\n  def plans(, do: {Cachex, name: :plans\n' });
+  assert.match(await why('lib/shop/plan_cache.ex:4'), /silent\. .*\n {2}lib\/shop\/caches\.ex names the cache and does not parse/);
   write(cwd, { 'lib/shop/caches.ex': 'defmodule Shop.Caches do\n  def plans, do: {Cachex, name: :plans, expiration: 60_000}\nend\n' });
   assert.match(
     await why('lib/shop/plan_cache.ex:4'),
@@ -90,6 +92,26 @@ test('--why names the processes that run a line, and the calls that lead there',
     'Run by a process for each request, from Page.show/2.',
     '  lib/page.ex:2: calls Page.total',
     '  lib/page.ex:3: calls Stock.count',
+  ]);
+});
+
+test('--why tells on which nodes a line runs', async (t) => {
+  const server = (name: string, body: string) => `defmodule ${name} do\n  use GenServer\n  def handle_info(node, _), do: ${body}\nend\n`;
+  const cwd = directory(t, {
+    'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n',
+    'lib/app.ex': 'defmodule App do\n  def start(_, _), do: Supervisor.start_link([Each, {Highlander, One}], [])\nend\n',
+    'lib/each.ex': server('Each', 'Repo.transaction(fn -> Stock.count() end)'),
+    'lib/one.ex': server('One', ':erpc.call(node, Stock, :count, [], 100)'),
+    'lib/stock.ex': 'defmodule Stock do\n  def count, do: Shelf.size()\nend\n',
+  });
+  const { stdout } = await netsplit(['check', '--why', 'lib/stock.ex:2'], { cwd });
+  assert.deepEqual(stdout.trimEnd().split('\n').slice(1), [
+    'Run by Each.handle_info/2, a callback of GenServer.',
+    '  lib/app.ex:2: each node that runs this supervisor starts it',
+    '  lib/each.ex:3: calls Stock.count in a transaction',
+    'Run by One.handle_info/2, a callback of GenServer.',
+    '  lib/app.ex:2: one node of the cluster starts it',
+    '  lib/one.ex:3: calls Stock.count on another node',
   ]);
 });
 

@@ -64,7 +64,7 @@ interface Linted extends LintResult {
   readonly own: readonly LintFinding[];
 }
 
-type Lint = (text: string) => Linted;
+type Lint = (text: string, candidates?: readonly Rule[]) => Linted;
 
 const pathOf = ({ path = 'lib/example.ex' }: Example): string => path;
 const isElixir = (example: Example): boolean => /\.exs?$/.test(pathOf(example));
@@ -86,14 +86,14 @@ function linter(example: Example, rules: readonly Rule[], subject: Rule, extract
       return { ...result, failures: [...result.failures, ...said.failures], file: manifestFacts(path, text), own: ownOf(result) };
     };
   }
-  return (text) => {
+  return (text, candidates) => {
     const sources = others.with(new Map([[path, text]]));
     const source = sources.of(path, text);
     const file = source.facts();
     const project = example.project && projectOf(new Map(texts).set(path, text), sources);
     const result = lint(file, {
       rules,
-      candidates: speakingIn(project, source, prefilter(text)),
+      candidates: candidates ?? speakingIn(project, source, prefilter(text)),
       context: { rpcWrappers: [], ...(project && { project }) },
       levelOf,
       strict: true,
@@ -185,7 +185,7 @@ function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterab
     'inside comments': bad.replace(/^/gm, '# '),
   };
   for (const [where, text] of Object.entries(silent)) {
-    const reported = lint(text).own.map((finding) => placeOf(text, finding.range));
+    const reported = lint(text, [rule]).own.map((finding) => placeOf(text, finding.range));
     if (reported.length > 0) yield `\`bad\` ${where} is reported.${listed('Reported', reported)}`;
   }
 

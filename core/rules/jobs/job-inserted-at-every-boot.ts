@@ -1,3 +1,4 @@
+import type { Summary } from '../../analysis/summary';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, type ModuleDef } from '../../elixir/facts';
 import { type Call, type Expr, keywordPair } from '../../elixir/ir';
@@ -143,7 +144,7 @@ export default {
     for (const insert of callsTo(file, ['Oban.insert', 'Oban.insert!'])) {
       const worker = workerOf(file, insert, project);
       const callback = worker && !isUnique(worker.module) ? startCallbackOf(file, insert, context) : undefined;
-      if (!callback || worker?.isUnique || !runsOnEachNode(callback.module, project)) continue;
+      if (!callback || worker?.isUnique || !runsOnEachNode(callback, project)) continue;
       yield {
         range: insert.callee,
         message:
@@ -179,8 +180,8 @@ function workerOf(file: FileFacts, insert: Call, project: ProjectFacts): Work | 
 const isUnique = (worker: ModuleDef): boolean => worker.uses.some(({ options }) => keywordPair(options, 'unique') !== undefined);
 
 /** An application, a supervisor, or a process that is a child of one, and not of one that runs it on a single node. */
-function runsOnEachNode(module: ModuleDef, project: ProjectFacts): boolean {
-  if (module.behaviours.some((behaviour) => behaviour === 'Application' || behaviour === 'Supervisor')) return true;
-  const places = project.children.get(module.name) ?? [];
+function runsOnEachNode({ module, behaviour }: Summary, project: ProjectFacts): boolean {
+  if (behaviour === 'Application' || behaviour === 'Supervisor') return true;
+  const places = project.children.get(module) ?? [];
   return places.length > 0 && places.every((place) => !isOnOneNode(project, place));
 }

@@ -181,10 +181,7 @@ function newestWithoutLock({ code }: ProjectFacts): Place | undefined {
 function startOf(file: FileFacts, run: Call, context: Context): Related | undefined {
   const { project } = context;
   const callback = startCallbackOf(file, run, context);
-  if (callback) {
-    const home = project?.code.homeOf(callback.module.name);
-    return { message: 'This runs when an instance starts.', range: callback.nameRange, ...(home && { path: home.path }) };
-  }
+  if (callback) return { message: 'This runs when an instance starts.', path: callback.path, range: callback.places.name };
   const [child] = project?.children.get(moduleOf(file, run)?.name ?? '') ?? [];
   if (child) return { message: 'It is started with each instance.', ...child };
   const [command] = project?.migrations.atStart ?? [];

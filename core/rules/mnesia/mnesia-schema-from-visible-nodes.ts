@@ -4,7 +4,7 @@ import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf
 import type { Call } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tablesIn } from '../../project/usage/mnesia';
-import { runsAtStartup } from '../../project/usage/startup';
+import { startCallbackOf } from '../../project/usage/startup';
 
 export default {
   id: 'mnesia-schema-from-visible-nodes',
@@ -170,7 +170,7 @@ export default {
     for (const { created, copies } of tablesIn(file)) {
       if ([...made].some((create) => functionClauseOf(file, create) === functionClauseOf(file, created))) continue;
       const copy = copies.find(({ value }) => visibleNodesBehind(file, value));
-      if (copy && runsAtStartup(file, created, context))
+      if (copy && startCallbackOf(file, created, context))
         yield {
           range: copy.value.range,
           message: 'Only nodes that are visible at boot get a copy of this table. Take the nodes from the configuration.',
@@ -181,7 +181,7 @@ export default {
 
 function fromVisible(file: FileFacts, context: Context, call: Call, index: number, what: string): Finding | undefined {
   const nodes = call.args[index];
-  if (!nodes || !visibleNodesBehind(file, nodes) || !runsAtStartup(file, call, context)) return undefined;
+  if (!nodes || !visibleNodesBehind(file, nodes) || !startCallbackOf(file, call, context)) return undefined;
   return { range: nodes.range, message: `${what} Take the nodes from the configuration.` };
 }
 

@@ -195,7 +195,7 @@ function firstMessages(module: string, functions: readonly Summary[], context: C
       const call = file.calls.get(calls)?.find(({ range }) => range.start === places.steps[at]?.start);
       const time = calls.endsWith('_after') && call?.args[2] ? evaluate(file, call.args[2]) : undefined;
       const after = time?.kind === 'number' ? time.value : calls.endsWith('_after') ? undefined : 0;
-      const isOwn = call && startCallbackOf(file, call, context)?.module.name === module;
+      const isOwn = call && startCallbackOf(file, call, context)?.module === module;
       if (isOwn && after !== undefined && after <= moments) messages.set(message, after);
     }
   }
