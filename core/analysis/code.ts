@@ -66,13 +66,13 @@ export function codeOf(sources: Sources): Code {
 
   const reaches = outlined(sources);
 
-  /** The files in which a call of the function may stand, however it is written. `?` is any module. */
+  /** The files in which a call of the function may stand, however it is written. */
   function calling(module: string, name: string): readonly SourceFile[] {
     const [last, called] = [escaped(lastPart(module)), String.raw`${escaped(name)}(?![\w?!])`];
     const directly = new RegExp(String.raw`(?<!\w)${last}(?:\.|,\s*:)${called}`);
     const renamed = new RegExp(String.raw`${last},\s*as:|(?:import|to:|@\w+) (?:[\w.]*\.)?${last}(?![\w.])`);
     const macros = sources.where('macros', ({ text }) => hasMacro(text)).filter(({ text }) => text.includes(lastPart(module)));
-    const isEverywhere = module === '?' || macros.some(({ text }) => renamed.test(text) || text.includes('import unquote'));
+    const isEverywhere = macros.some(({ text }) => renamed.test(text) || text.includes('import unquote'));
     const own = homesOf(module);
     const word = new RegExp(String.raw`\b${called}`);
     return holding([isEverywhere ? name : lastPart(module), name, word]).filter((source) => {

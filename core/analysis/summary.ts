@@ -152,7 +152,8 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
     steps,
     names: [...names],
     ...(answer?.constant !== undefined && { answer }),
-    places: { name: def.nameRange, steps: ranges },
+    // Copies, so that no rule can rely on identity: the file may be parsed again.
+    places: { name: { ...def.nameRange }, steps: ranges.map(({ start, end }) => ({ start, end })) },
   };
 }
 

@@ -98,9 +98,9 @@ const rows = searchFor(/[Rr]epo/, (_, { calls }) => /(?:^|\.)\w*Repo\.insert(?:_
 
 /** The calls that insert a job, themselves or through a function of the project. */
 function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
-  const places = new Set(spotsIn(file, body).flatMap((spot) => (jobs(code, spot, 2) ? [placeOf(spot).range] : [])));
+  const places = new Set(spotsIn(file, body).flatMap((spot) => (jobs(code, spot, 2) ? [placeOf(spot).range.end] : [])));
   if (places.size === 0) return [];
-  const found = [...descendants(body)].filter((e): e is Call => e.kind === 'call' && places.has(e.callee));
+  const found = [...descendants(body)].filter((e): e is Call => e.kind === 'call' && places.has(e.callee.end));
   return found.filter((call) => !found.some((other) => other !== call && isWithin(other, call)));
 }
 

@@ -2,9 +2,10 @@
 
 import { type Code, codeAround, onceInCode } from '../../../analysis/code';
 import { callersOfFunction, findIn, searchFor, spotsIn } from '../../../analysis/linking';
+import { lastPart } from '../../../analysis/sources';
 import type { Step, Summary } from '../../../analysis/summary';
 import { namesLock } from '../../../analysis/words';
-import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 import { apart } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
@@ -25,10 +26,13 @@ const isLock = (name: string): boolean => name === 'trans' || name.includes('for
 export function isLocked(file: FileFacts, e: Expr, project: ProjectFacts | undefined): boolean {
   const clause = functionClauseOf(file, e);
   const code = codeAround(file, project);
-  return clause !== undefined && locked(code, clause, () => apart(() => holdsLock(code, file, clause.clause.body)));
+  return (
+    clause !== undefined &&
+    locked(code, `${file.path} ${clause.clause.range.start}`, () => apart(() => holdsLock(code, file, clause.clause.body)))
+  );
 }
 
-const locked = onceInCode<FunctionClause, boolean>();
+const locked = onceInCode<string, boolean>();
 
 function holdsLock(code: Code, file: FileFacts, body: Expr): boolean {
   const isHeldBy = (by: Summary, hops: number): boolean =>
@@ -42,7 +46,11 @@ const takesLock = ({ calls, args }: Step): boolean =>
 
 const locking = searchFor(/lock|mutex|for_update/i, (_, step) => takesLock(step));
 
-/** Whether anything in the project lets the second of two writers fail. */
-export const usesOptimisticLock = (file: FileFacts, project: ProjectFacts | undefined): boolean =>
-  ['Ecto.Changeset.optimistic_lock', '?.optimistic_lock'].some((name) => project?.code.mayCall(name)) ||
-  [...file.calls.keys()].some((name) => name.endsWith('.optimistic_lock'));
+/** Whether the second of two writers may fail: the file, or a module that it names, locks rows optimistically. */
+export function usesOptimisticLock(file: FileFacts, project: ProjectFacts | undefined): boolean {
+  const locking = codeAround(file, project).gather(['optimistic_lock'], lockingOptimistically);
+  return locking.some((name) => file.text.includes(lastPart(name)));
+}
+
+const lockingOptimistically = ({ calls, modules }: FileFacts): readonly string[] =>
+  [...calls.keys()].some((name) => name.endsWith('.optimistic_lock')) ? modules.map(({ name }) => name) : [];
