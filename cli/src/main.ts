@@ -83,7 +83,7 @@ const host: Host = {
 if (isMainThread && Number.parseInt(process.versions.node, 10) <= 24) {
   setFlagsFromString('--wasm-tiering-budget=200000000');
   // Left alone, V8 lets the heap grow to four times what is alive.
-  setFlagsFromString('--heap-growing-percent=30');
+  setFlagsFromString('--heap-growing-percent=20');
 }
 
 // A thread that parses runs this program again.

@@ -26,7 +26,7 @@ interface Outline {
   readonly renamed: readonly string[];
 }
 
-const definition = /\bdef(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
+const definition = /def(?<=(?:^|\n|;|\bdo:?)[ \t]{0,40}def)(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
 const sharing =
   /\b(?:import|use|to:) +[:A-Z][\w.]*|\balias [:\w.]+,\s*as: \w+|\n *@(?!doc|moduledoc|spec|type|impl|callback)\w+ +(?:"""[^"]*|.*)/g;
 const call =
@@ -44,7 +44,7 @@ function outlineOf(source: SourceFile): Outline {
   const known = outlines.get(source);
   if (known) return known;
   const pieces = new Map<string, Piece>();
-  const text = withoutProse(source.text);
+  const { text } = source;
   const starts = [...text.matchAll(definition)];
   for (const [at, { 1: name = '', index }] of starts.entries()) {
     const piece = pieces.get(name) ?? { source, texts: [] };
@@ -97,7 +97,7 @@ export function outlined(sources: Sources): MayReach {
 
   const callees = new Map<Piece, readonly Piece[]>();
   function calleesOf(piece: Piece): readonly Piece[] {
-    piece.calls ??= [...new Set(piece.texts.flatMap(callsIn))];
+    piece.calls ??= [...new Set(piece.texts.map(withoutProse).flatMap(callsIn))];
     const known =
       callees.get(piece) ??
       piece.calls.flatMap((written) => {
@@ -118,7 +118,7 @@ export function outlined(sources: Sources): MayReach {
     const answer =
       known.get(piece) ??
       (hops === 0
-        ? piece.texts.some((text) => word.test(text)) || word.test(outlineOf(piece.source).shared)
+        ? piece.texts.some((text) => word.test(text) && word.test(withoutProse(text))) || word.test(outlineOf(piece.source).shared)
         : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1)));
     known.set(piece, answer);
     return answer;

@@ -126,8 +126,8 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
   const names = new Set<string>();
   const ranges: Range[] = [];
   for (const [clause, { clause: code }] of def.clauses.entries()) {
-    const add = (step: Omit<Step, 'clause'>, range: Range): void => {
-      steps.push({ ...step, clause, within: module.name });
+    const add = ({ calls, arity, args, under }: Omit<Step, 'clause'>, range: Range): void => {
+      steps.push({ calls, arity, args, under, clause, within: module.name });
       ranges.push(range);
     };
     walk(file, code.body, [], add);
@@ -309,7 +309,7 @@ function templateOf(file: FileFacts, e: Expr): string | undefined {
   return value.parts.map((part) => (typeof part === 'string' ? part : shown(part))).join('');
 }
 
-const withSources = (file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term => ({ ...term, from: sourcesOf(file, e) });
+const withSources = (file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term => Object.assign(term, { from: sourcesOf(file, e) });
 
 function onlyNames(message: Expr): boolean {
   const parts = partsOf(message);

@@ -1,8 +1,9 @@
 /** What runs before the database has committed, and what others notice of it: caches that are cleared, messages that are sent. */
 
 import { type Binding, bindingOf } from '../../../analysis/bindings';
-import { codeAround } from '../../../analysis/code';
+import { type Code, codeAround } from '../../../analysis/code';
 import { findIn, libraryOf, placeOf, type Search, type Spot, searchFor } from '../../../analysis/linking';
+import { sourceOf } from '../../../analysis/sources';
 import type { Step } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
@@ -51,7 +52,7 @@ const tells = searchFor(
 );
 /** Writes to a row. */
 export const writes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing));
-const changes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, changing));
+const changes = searchFor(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changing));
 
 /** Writes that a transaction of this Repo holds back, and those of them that change a row which others may know. */
 const heldBy = onceByName((repo) => ({
@@ -88,13 +89,13 @@ export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
 
 export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts): boolean {
   if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, tells.word]))) return true;
-  return cacheWords.some(code.mentions) && reaches([clears.word]);
+  return cacheWords.some(code.mentions) && reaches([clears.word, transactionText.test(text) ? writes.word : changes.word]);
 }
 
 /** Caches that are cleared, and others that are told to look, while the database still shows the old row. */
 export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): readonly Early[] {
   const search = searchesIn(file, project);
-  const found = [...clearedBeforeWrite(file, search)];
+  const found = [...clearedBeforeWrite(file, codeAround(file, project), search)];
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
   for (const { body, steps, repo } of file.exprs.flatMap((e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
     const held = search.within(repo);
@@ -157,10 +158,11 @@ export function statementsIn(code: Expr): readonly Call[] {
   return code.kind === 'call' ? [code] : children(code).flatMap(statementsIn);
 }
 
-function clearedBeforeWrite(file: FileFacts, search: Searches): readonly Early[] {
+function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): readonly Early[] {
   return file.modules.flatMap((module) =>
     module.functions.flatMap((def) =>
       def.clauses.flatMap(({ clause }): Early[] => {
+        if (!code.mayReachFrom(sourceOf(file), def.name, changes.word, 1)) return [];
         const calls = statementsIn(clause.body);
         const clearing = calls.flatMap((at) => {
           const does = search.clears(at);
