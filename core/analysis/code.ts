@@ -35,6 +35,8 @@ export interface Code {
   filesWith(words: Words): readonly FileSummary[];
   /** What a function finds in each of these files, as plain data. It is kept with the file, so the function must be the same one each time. */
   gather<Item>(words: Words, find: Derive<readonly Item[]>): readonly Item[];
+  /** The same of the files that may define a module. */
+  gatherAt<Item>(module: string, find: Derive<readonly Item[]>): readonly Item[];
   /** The IR of these files, for what no summary tells. It is not kept: choose words that few files have. */
   factsWith(words: Words): readonly FileFacts[];
   factsAt(path: string): FileFacts | undefined;
@@ -140,6 +142,7 @@ export function codeOf(sources: Sources): Code {
     },
     mentions: (word) => holding([word]).length > 0,
     filesWith: (words) => holding(words).map(lastGoodSummary),
+    gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
     factsWith,
     factsAt: (path) => sources.at(path)?.facts(),

@@ -43,7 +43,7 @@ export const functions: Functions = [
   ['Horde.Registry', 'reads store', 'meta', { store: 0, key: 1 }],
   ['Horde.Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, leaves, atomic: 'one process that owns the value' }],
   ['Horde.Registry', 'writes store', 'update_value', { value: 2, leaves }],
-  ['Horde.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true }],
+  ['Horde.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true, remotePids: true }],
   ['Horde.Supervisor', 'starts child', 'start_child', { takesOver: true }],
   ['Horde.Singleton', 'starts singleton', 'start_link'],
   ['Horde.Cluster', 'lists nodes', 'members', { visible: 'with this node' }],

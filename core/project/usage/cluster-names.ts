@@ -1,9 +1,8 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
-import { bindingOf } from '../../analysis/bindings';
 import { containedIn } from '../../analysis/contents';
 import { originsOf } from '../../analysis/origins';
-import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
+import { definitionOf, resultsOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
 import {
   callsTo,
@@ -16,7 +15,7 @@ import {
   moduleOf,
   onceFor,
 } from '../../elixir/facts';
-import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
+import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere, libraryFunctionOf, modulesThat, registries } from '../../libraries/functions';
 import type { ProjectFacts } from '../project';
 import { answerWhenTaken, type TakenAnswer } from './already-started';
@@ -235,59 +234,6 @@ export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   if (mfa !== 'GenServer.whereis/1' || !target) return undefined;
   const name = clusterNameOf(file, target);
   return name && { call, registry: name.registry, name: name.term, absent: 'nil' };
-}
-
-function answersWithProcesses(call: Call): boolean {
-  const known = libraryFunctionOf(call);
-  return known?.does === 'finds processes' || known?.remotePids === true;
-}
-
-/** Functions that hand on what their first argument holds. */
-const handing = /^(?:Enum|Stream|List|Keyword|Map)\.|^Kernel\.(?:hd|elem|then|tap)$/;
-
-/**
- * The call that answers with processes of any node of the cluster, from which the value is taken; undefined where it is not known to be one.
- * With the project also a call of another file's function that does so.
- */
-export function clusterSourceOf(file: FileFacts, e: Expr, project?: ProjectFacts): Call | undefined {
-  const seen = new Set<number>();
-  const work: Expr[] = [e];
-  for (let at = work.pop(); at; at = work.pop()) {
-    if (seen.has(at.id)) continue;
-    seen.add(at.id);
-    if (at.kind === 'call') {
-      const name = `${at.module}.${at.name}`;
-      if (answersWithProcesses(at) || lookupOf(file, at) || asksForCallers(at)) return at;
-      const made = project && !calledFunction(file, at) ? madeElsewhere(at, project) : undefined;
-      if (made && clusterSourceOf(made.file, made.result)) return at;
-      if (handing.test(name)) {
-        // Only those of this node may be left.
-        if (at.args.some((arg) => asksForNode(arg))) return undefined;
-        if (at.args[0]) work.push(at.args[0]);
-      } else for (const { clause } of calledFunction(file, at)?.clauses ?? []) work.push(...resultsOf(clause.body));
-    } else if (at.kind === 'variable') {
-      const source = bindingOf(file, at)?.source;
-      if (source?.from === 'value' || source?.from === 'element') work.push(source.expr);
-    } else {
-      const results = resultsOf(at);
-      if (results.length > 1 || results[0] !== at) work.push(...results);
-    }
-  }
-  return undefined;
-}
-
-/** `Process.get(:"$callers")`: who started a task, also on another node. */
-function asksForCallers({ module, name, args: [key] }: Call): boolean {
-  return module === 'Process' && name === 'get' && key?.kind === 'atom' && key.value === '$callers';
-}
-
-/** Whether a function that is handed on asks on which node a process is. */
-function asksForNode(e: Expr): boolean {
-  return e.kind === 'fn' && [...descendants(e)].some((inside) => inside.kind === 'call' && isNodeOf(inside));
-}
-
-function isNodeOf(call: Call): boolean {
-  return call.name === 'node' && call.args.length === 1;
 }
 
 const asksNodeOf = onceFor((clause: FunctionClause, file) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0);

@@ -1,3 +1,5 @@
+import { codeAround } from '../../analysis/code';
+import { placeOf } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf, sameValue } from '../../analysis/values';
 import {
@@ -15,7 +17,8 @@ import type { Call, Capture, Expr, Field } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { clusterSourceOf, ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
+import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
+import { clusterSourceOf, handedIn } from './shared/found-processes';
 import { isSentProcess } from './shared/sent-processes';
 
 /** Functions that raise for a process of another node. */
@@ -224,15 +227,30 @@ export default {
           ArgumentError -> false
         end`,
     },
+    {
+      title: 'Found two modules away, and handed in',
+      project: {
+        'rel/vm.args.eex': '-name lobby@10.0.0.1\n',
+        'lib/names.ex': 'defmodule Names do\n  def find(id), do: {:ok, :global.whereis_name(id)}\nend',
+        'lib/rooms.ex': 'defmodule Rooms do\n  defdelegate find(id), to: Names\nend',
+      },
+      bad: `
+        defmodule Lobby do
+          def open?(id), do: with({:ok, pid} <- Rooms.find(id), do: up?(pid))
+          defp up?(pid), do: Process.alive?(pid)
+          #                  ^^^^^^^^^^^^^^
+        end`,
+    },
   ],
   triggers: { calls: [...raising, terminating] },
 
   *check(file, { project }) {
+    const code = codeAround(file, project);
     for (const call of callsTo(file, [...raising, terminating])) {
       const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
       if (!pid || isRescued(file, call) || tellsNodesApart(file, call)) continue;
       if (call.name === 'terminate_child' && !isLocalName(file, call.args[0])) continue;
-      const source = clusterSourceOf(file, pid, project);
+      const source = clusterSourceOf(code, file, pid);
       const evidence = source ? found(source) : evidenceFor(file, pid, project);
       if (!evidence) continue;
       yield {
@@ -245,7 +263,7 @@ export default {
     for (const capture of raising.flatMap((name) => file.captures.get(name) ?? [])) {
       const parent = parentOf(file, capture);
       const list = parent?.kind === 'call' && parent.module === 'Enum' ? parent.args[0] : undefined;
-      const source = list && list !== capture && !isRescued(file, capture) ? clusterSourceOf(file, list, project) : undefined;
+      const source = list && list !== capture && !isRescued(file, capture) ? clusterSourceOf(code, file, list) : undefined;
       if (source && !tellsNodesApart(file, capture))
         yield { range: capture.range, message: message(capture, capture.arity), ...weightOf(source), related: [found(source)] };
     }
@@ -273,6 +291,8 @@ const found = (source: Call): Related => ({ message: 'Processes of all nodes are
 function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): Related | undefined {
   const broadcast = broadcastOf(file, pid, project);
   if (broadcast) return broadcast;
+  const caller = project?.signs.length === 0 ? undefined : handedIn(codeAround(file, project), file, pid);
+  if (caller) return { message: 'It is given a process of any node here.', ...placeOf(caller) };
   const module = moduleOf(file, pid);
   const registration = module && ownRegistration(file, module);
   if (registration && isSentProcess(file, pid)) {
