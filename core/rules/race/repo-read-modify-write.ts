@@ -1,8 +1,12 @@
+import { codeAround } from '../../analysis/code';
 import { singleProcess } from '../../analysis/protection';
 import { isShared } from '../../analysis/stores';
 import type { Rule } from '../../lint/rule';
+import { handedSums } from './shared/handed-sums';
 import { isLocked, usesOptimisticLock } from './shared/repo';
-import { type FieldUpdate, fieldUpdates, isWorth } from './shared/row-updates';
+import { type FieldUpdate, fieldUpdates, isWorth, spendable } from './shared/row-updates';
+
+const field = String.raw`\w{0,30}(?:${spendable.join('|')})\w{0,30}`;
 
 export default {
   id: 'repo-read-modify-write',
@@ -125,12 +129,28 @@ export default {
           user |> Ecto.Changeset.change(name: name, slug: user.prefix <> name) |> Repo.update()
         end`,
     },
+    {
+      title: 'A request computes, and another module writes',
+      severity: 'warning',
+      project: {
+        'lib/users.ex': 'defmodule Users do\n  def save(user, attrs), do: Repo.update(User.changeset(user, attrs))\nend',
+      },
+      bad: `
+        defmodule OrderController do
+          def pay(conn, user), do: json(conn, Users.save(user, %{balance: user.balance - 5}))
+          #                                                               ^^^^^^^^^^^^^^^^
+        end`,
+    },
   ],
-  triggers: { words: ['Repo'], pattern: /\bupdate\b/ },
+  triggers: {
+    words: ['Repo'],
+    parts: spendable,
+    pattern: new RegExp(String.raw`(?:[Rr]epo|Multi)\.update\b|\.${field}(?: \|\| 0\))?\s[-+]\s|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${field}`),
+  },
 
   *check(file, { project }) {
     if (usesOptimisticLock(file, project)) return;
-    for (const [first, ...others] of byUpdate(fieldUpdates(file, project))) {
+    for (const [first, ...others] of byUpdate([...fieldUpdates(file, project), ...handedSums(codeAround(file, project), file)])) {
       const { update, field, value, read } = first;
       if (!isShared(file, update) || isLocked(file, update, project)) continue;
       yield {

@@ -1,6 +1,8 @@
 /** Ecto: what an update sets in which row, also where functions of the project make the changeset or do the update. */
 
 import { bindingOf } from '../../../analysis/bindings';
+import { does } from '../../../analysis/linking';
+import { rowsRead } from '../../../analysis/local-caches';
 import { allOrigins, originsOf } from '../../../analysis/origins';
 import { definitionOf, partOf, resultsOf, sameValue } from '../../../analysis/values';
 import { type FileFacts, type FunctionDef, onceFor } from '../../../elixir/facts';
@@ -47,7 +49,8 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
   return file.exprs.flatMap((update): readonly FieldUpdate[] => {
     if (update.kind !== 'call') return [];
     return [...updatesBy({ scope, e: update }, project, 0)].flatMap(({ row, fields }) => {
-      const read = row.scope === scope ? readOf(file, row.e) : undefined;
+      if (![...fields].some(([field, value]) => sumOf(field, value, row))) return [];
+      const read = row.scope === scope ? readOf(file, row.e, project) : undefined;
       if (row.scope !== scope || !(read || isHandedIn(file, row.e))) return [];
       return [...fields].flatMap(([field, value]) => {
         const sum = sumOf(field, value, row);
@@ -60,11 +63,13 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
 }
 
 /** The call that reads the row, where it is certain. */
-function readOf(file: FileFacts, row: Expr): Call | undefined {
+function readOf(file: FileFacts, row: Expr, project: ProjectFacts | undefined): Call | undefined {
   for (const origin of originsOf(file, row))
     if (origin.kind === 'call' && isRepo(origin.at) && /^(?:get|get_by|one|reload|fetch|fetch_by)!?$/.test(origin.at.name))
       return origin.at;
-  return undefined;
+  // `Accounts.get_user!(id)`
+  const made = definitionOf(file, row);
+  return project && made.kind === 'call' && does(project.code, { calls: `${made.module}.${made.name}` }, rowsRead, 1) ? made : undefined;
 }
 
 /** As it was read: whoever made the row would not add to what it holds. */
@@ -84,13 +89,15 @@ export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, p
   return undefined;
 }
 
+export const spendable = ['balance', 'credit', 'credits', 'money', 'stock', 'wallet', 'tokens'];
+
 /** Whether somebody can spend it, and would miss it: money, credits, stock. */
-export const isWorth = ({ field, isMoney }: Addition): boolean =>
-  isMoney || /(?:^|_)(?:balance|credits?|money|stock|wallet|tokens)(?:$|_)/.test(field);
+export const isWorth = ({ field, isMoney }: Addition): boolean => isMoney || field.split('_').some((word) => spendable.includes(word));
 
 /** `account.balance + amount`, `Decimal.add(account.balance, amount)`, as the new `balance` of that row. */
 function sumOf(field: string, value: Placed, row?: Placed): Expr | undefined {
   const { scope, e } = resolve(value);
+  if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.map((arg) => sumOf(field, { scope, e: arg }, row)).find(Boolean);
   const isSum = e.kind === 'binary' ? /^[-+*/]$/.test(e.operator) : e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
   const isOld = (part: Expr): boolean => {
     if (part.kind === 'field') return part.name === field && (!row || isSameRow(resolve({ scope, e: part.subject }), row));
