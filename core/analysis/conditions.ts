@@ -5,11 +5,12 @@ import type { Place } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { type Answer, callersOf, does, keyOf, placeOf, type Spot, stepAt } from './linking';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './local-caches';
+import { isAskedByNoRequest } from './request-state';
 import { isBeside } from './role';
 
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
-  | { readonly unless: 'no row is written with it'; readonly cache: string; readonly change: Spot }
+  | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: Spot }
   | { readonly unless: 'no listener reads rows'; readonly message: string }
   | { readonly unless: 'only scripts run it'; readonly call: Spot };
 
@@ -41,7 +42,7 @@ function keyOfCondition(condition: Condition): string {
   const { unless } = condition;
   if (unless === 'no listener reads rows') return `${unless} ${condition.message}`;
   if (unless === 'only scripts run it') return `${unless} ${keyOf(condition.call.by)}`;
-  if (unless !== 'no row is written with it') return `${unless} ${condition.cache}`;
+  if (!('change' in condition)) return `${unless} ${condition.cache}`;
   // Where in its function the cache is changed makes no difference.
   return `${unless} ${condition.cache} ${keyOf(condition.change.by)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
@@ -61,6 +62,8 @@ function answerTo(code: Code, condition: Condition): Answer {
       return isRenewedElsewhere(code, condition.cache);
     case 'no row is written with it':
       return changesAlone(code, condition.cache, condition.change);
+    case 'no other request asks for it':
+      return isAskedByNoRequest(code, condition.cache, condition.change);
     case 'no listener reads rows':
       return isHeardWithoutReading(code, condition.message);
     case 'only scripts run it':

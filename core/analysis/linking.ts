@@ -153,11 +153,11 @@ export interface Search {
  * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each function that
  * has such a call.
  */
-export function searchFor(word: RegExp, is: (code: Code, step: Step) => boolean): Search {
+export function searchFor(word: RegExp, is: (code: Code, step: Step, at: Spot) => boolean): Search {
   const inFunctions = onceInCode<string, Spot | undefined>();
   const search = (code: Code, at: Spot, hops = depth): Spot | undefined => {
     const call = stepAt(at);
-    if (is(code, call)) return at;
+    if (is(code, call, at)) return at;
     if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
     for (const callee of calleesOf(code, call)) {
       const sent = isServer(callee) ? messageOf(callee, call.args) : undefined;

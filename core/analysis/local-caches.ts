@@ -1,5 +1,5 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
-import { isLocalCache, libraryFunctions, usedCaches } from '../libraries/functions';
+import { isLocalCache, libraryFunctions, modulesThat, usedCaches, wordsFor } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import { type Code, onceInCode } from './code';
 import {
@@ -8,6 +8,7 @@ import {
   callersInModule,
   callersOf,
   does,
+  keyOf,
   libraryOf,
   type Spot,
   schemasIn,
@@ -18,25 +19,42 @@ import {
 import { lastPart } from './sources';
 import type { Step, Summary, Term } from './summary';
 
+const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
+
+/** What stands in each file that changes a cache. */
+export const cacheTriggers = {
+  words: [...cacheWords, 'GenServer', 'Agent'],
+  pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)`),
+};
+
 /** A call that does something to a cache. */
 interface Touch extends Spot {
   readonly does: Doing;
 }
 
 /** The cache that a call changes, where its name is written in the code: `Cachex :users`, `Shop.Cache`. */
-export function cacheChangedBy(code: Code, step: Step): string | undefined {
-  const library = libraryOf(code, step);
-  return library?.does === 'fills cache' || library?.does === 'clears cache' ? cacheOf(code, step) : undefined;
+export function cacheChangedBy(code: Code, spot: Spot): string | undefined {
+  const library = libraryOf(code, stepAt(spot));
+  return library?.does === 'fills cache' || library?.does === 'clears cache' ? cacheOf(code, spot) : undefined;
 }
 
-function cacheOf(code: Code, step: Step): string | undefined {
+function cacheOf(code: Code, spot: Spot): string | undefined {
+  const step = stepAt(spot);
   const library = libraryOf(code, step);
   if (!library || !/cache$/.test(library.does)) return undefined;
   const module = step.calls.slice(0, step.calls.lastIndexOf('.'));
   if (library.store === undefined) return module;
   const given = step.args[library.store];
   const name = library.does === 'starts cache' ? (given?.options?.name ?? given?.constant) : given?.constant;
-  return name === undefined ? undefined : `${module} ${name}`;
+  if (name !== undefined) return `${module} ${name}`;
+  return module === ':ets' && spot.by.behaviour === 'GenServer' ? onlyTableOf(code, spot.by.module) : undefined;
+}
+
+/** The table that a server has in its state, where it makes only one. */
+function onlyTableOf(code: Code, module: string): string | undefined {
+  const [made, other] = code.functionsNamed(`${module}.init`).flatMap(({ steps }) => steps.filter(({ calls }) => calls === ':ets.new'));
+  const name = other ? undefined : made?.args[0]?.constant;
+  return name && `:ets ${name}`;
 }
 
 interface Cache {
@@ -48,37 +66,65 @@ interface Cache {
   readonly schemas: ReadonlySet<string>;
   /** The functions that look into it, themselves or through another one. */
   readonly readers: ReadonlySet<Summary>;
+  /** Those of any module that look into it, and read the rows that are put there. */
+  readonly loaders: ReadonlySet<Summary>;
+  readonly holdsRows: boolean;
   /** Filled where a search in it found nothing: what is taken out comes back from the database. */
   readonly refills: boolean;
 }
 
 const caches = onceInCode<string, Cache>();
 
-const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => findCache(code, name));
+export const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => findCache(code, name));
 
-const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.slice(name.indexOf(' ') + 1))]);
+const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.split(' ')[1] ?? name)]);
 
 function findCache(code: Code, name: string): Cache {
   const spots = filesNaming(code, name).flatMap(({ functions }) => functions.flatMap((by) => by.steps.map((_, at): Spot => ({ by, at }))));
   const touches = spots.flatMap((spot): Touch[] => {
-    const library = cacheOf(code, stepAt(spot)) === name ? libraryOf(code, stepAt(spot)) : undefined;
+    const library = cacheOf(code, spot) === name ? libraryOf(code, stepAt(spot)) : undefined;
     return library ? [{ ...spot, does: library.does }] : [];
   });
   const constant = name.slice(name.indexOf(' ') + 1);
+  // A time that each use renews lets nothing expire that is in use.
+  const slides = spots.some(
+    (spot) => stepAt(spot).calls === ':ets.update_element' && stepAt(spot).args[0]?.constant === constant && keepsTime(code, spot),
+  );
   const expiring =
     spots.find(
       (spot) =>
         stepAt(spot).args.some((arg) => arg.constant === constant || arg.options?.name === constant) &&
         (hasLimit(spot) || isChildSpec(code, spot, name)),
-    ) ?? touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || keepsTime(touch)));
-  const around = (what: Doing) => new Set(touches.filter((touch) => touch.does === what).flatMap((touch) => nearCallers(code, touch)));
-  const filling = around('fills cache');
-  const readers = around('reads cache');
-  const refills = touches.some(fillsByItself) || [...readers].some((reader) => filling.has(reader));
-  const schemas = new Set(
-    touches.filter((touch) => touch.does === 'fills cache').flatMap((touch) => [...schemasIn(code, touch.by, rowsRead)]),
-  );
-  return { touches, expiring, readers, refills, schemas };
+    ) ?? touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
+  const fills = touches.filter((touch) => touch.does === 'fills cache');
+  const reads = touches.filter((touch) => touch.does === 'reads cache');
+  const readers = new Set(reads.flatMap((touch) => nearCallers(code, touch)));
+  // What is computed from its own entry counts something, and has at most its key from the rows of a caller.
+  const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
+  const rows = fills
+    .flatMap((fill) => sourcesOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], counts ? 0 : 3))
+    .filter(({ calls }) => does(code, { calls }, rowsRead, 2));
+  const loading = new Set(rows.map(({ by }) => by));
+  const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ by }) => (loading.has(by) ? by : [])) : []);
+  const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((by) => readers.has(by)));
+  const schemas = new Set([...fills, ...rows].flatMap(({ by }) => [...schemasIn(code, by, rowsRead)]));
+  return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, schemas };
+}
+
+export const clauseOf = (spot: Spot): string => `${keyOf(spot.by)} ${stepAt(spot).clause}`;
+
+/** The calls, and those that lead to them, the nearest first: one for each clause. */
+export function waysTo(code: Code, spots: readonly Spot[], hops = 6, without?: ReadonlySet<string>): readonly Spot[] {
+  const ways = new Map<string, Spot>();
+  for (let left = hops, next = spots; left >= 0; left--) {
+    next = next.flatMap((spot) => {
+      const key = clauseOf(spot);
+      if (ways.has(key) || without?.has(key)) return [];
+      ways.set(key, spot);
+      return left > 0 && ways.size <= maxFunctions ? callersOf(code, spot) : [];
+    });
+  }
+  return [...ways.values()];
 }
 
 /** `cache_spec(:users, 5)`: a function that names the library without using the cache, and may make an expiry of its other arguments. */
@@ -111,16 +157,23 @@ const hasLimit = (spot: Spot): boolean =>
     ),
   );
 
-const keepsTime = (spot: Spot): boolean =>
-  stepAt(spot).args.some(({ from }) => from.some((source) => libraryFunctions.get(String(source))?.does.endsWith(' clock')));
+const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.get(calls)?.does.endsWith(' clock') === true;
+
+function keepsTime(code: Code, spot: Spot): boolean {
+  const { module, names, steps } = spot.by;
+  if (names.includes('ConCache.Item') || steps.some(({ calls }) => calls === 'Cachex.expire')) return true;
+  const sources = stepAt(spot).args.flatMap((term) => sourcesOf(code, spot, term, 1).filter(({ by }) => by.module === module));
+  // `defp now, do: System.monotonic_time()`
+  return sources.some((each) => isClock(each) || calleesOf(code, each).some((by) => by.module === module && by.steps.some(isClock)));
+}
 
 /** Whether the cache that a call changes is known, and keeps its entries for long. */
 export function keepsEntries(code: Code, change: Spot): boolean {
-  const name = cacheOf(code, stepAt(change));
+  const name = cacheOf(code, change);
   if (name === undefined || cacheNamed(code, name).expiring) return false;
   // What its module fills without naming it is taken for the same cache.
-  const fills = (step: Step): boolean => libraryOf(code, step)?.does === 'fills cache' && cacheOf(code, step) === undefined;
-  return !code.functionsOf(change.by.module).some((by) => by.steps.some((step, at) => fills(step) && hasLimit({ by, at })));
+  const fills = (spot: Spot): boolean => libraryOf(code, stepAt(spot))?.does === 'fills cache' && cacheOf(code, spot) === undefined;
+  return !code.functionsOf(change.by.module).some((by) => by.steps.some((_, at) => fills({ by, at }) && hasLimit({ by, at })));
 }
 
 /** Whether entries go by themselves, or other nodes see them at once. */
@@ -134,36 +187,30 @@ export function expires(code: Code, name: string): Answer {
 
 /** Whether nothing of the database is kept in it. */
 export function holdsNoRows(code: Code, name: string): Answer {
-  const holds = changes(cacheNamed(code, name)).some((touch) => {
-    const value = libraryOf(code, stepAt(touch))?.value;
-    const term = value === undefined ? undefined : stepAt(touch).args[value];
-    return term !== undefined && isRow(code, touch, term, 2);
-  });
-  return holds ? { holds: false } : { holds: true, because: 'Nothing that the database answered is put into it.' };
+  return cacheNamed(code, name).holdsRows
+    ? { holds: false }
+    : { holds: true, because: 'Nothing that the database answered is put into it.' };
 }
 
 export const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
 
-/** Whether a value is made of what the database answered. */
-function isRow(code: Code, spot: Spot, { from }: Term, hops: number): boolean {
-  return from.some((source) => {
-    if (typeof source === 'string') return does(code, { calls: source }, rowsRead, 2);
-    return (
-      hops > 0 &&
-      callersOf(code, spot).some((caller) => {
-        const given = stepAt(caller).args[source];
-        return given !== undefined && isRow(code, caller, given, hops - 1);
-      })
-    );
+/** The calls of whose answers a value is made, and where they stand: also in the functions that hand it in, or send it. */
+export function sourcesOf(code: Code, spot: Spot, term: Term | undefined, hops = 3): readonly { calls: string; by: Summary }[] {
+  return (term?.from ?? []).flatMap((source) => {
+    if (typeof source === 'string') return [{ calls: source, by: spot.by }];
+    return (hops > 0 ? callersOf(code, spot) : []).flatMap((caller) => {
+      const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
+      return sourcesOf(code, caller, stepAt(caller).args[isSent ? source + 1 : source], hops - 1);
+    });
   });
 }
 
 /** Whether other nodes change it as well: on a message that each of them takes, by a remote call, or again and again. */
-export function isRenewedElsewhere(code: Code, name: string): Answer {
+export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch[]): Answer {
   const unread = filesNaming(code, name).find(({ broken }) => broken);
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
   const cache = cacheNamed(code, name);
-  for (const touch of changes(cache)) {
+  for (const touch of by ?? changes(cache)) {
     const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, touch.does, cache, new Set());
     if (at) return { holds: true, because: 'Other nodes renew it here.', at };
   }
@@ -243,17 +290,18 @@ function writesIn(code: Code, by: Summary): readonly Write[] {
 
 /** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
 export function changesAlone(code: Code, name: string, change: Spot): Answer {
-  const { touches, readers, refills, schemas } = cacheNamed(code, name);
+  const { touches, readers, loaders, refills, schemas } = cacheNamed(code, name);
   const fills = touches.some((touch) => touch.by === change.by && touch.at === change.at && touch.does === 'fills cache');
   const seen = new Set<Summary>();
   let spots: readonly Spot[] = [change];
   for (let hops = 0; hops < 3; hops++) {
     // What fills the cache after a search in it keeps what it has just read.
-    if (fills) spots = spots.filter(({ by }) => !readers.has(by));
+    if (fills) spots = spots.filter(({ by }) => !readers.has(by) && !loaders.has(by));
     for (const spot of spots) {
       const at = writes(code, spot.by, () => writesIn(code, spot.by)).find((write) => {
         // An entry that is new is on no other node; where they search in vain they look into the database.
         if (write.at === spot.at || (fills && refills && write.onlyInserts)) return false;
+        if (stepAt(write).clause !== stepAt(spot).clause) return false;
         return write.schemas.some((schema) => schemas.has(schema));
       });
       if (at) return { holds: false, shows: 'The row is written here.', at };

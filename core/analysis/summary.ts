@@ -5,9 +5,10 @@ import { type Call, children, type Expr, keywordValue, pairsOf, stringValue } fr
 import { callbacks } from '../elixir/kernel';
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Range } from '../text/positions';
-import { bindingOf } from './bindings';
+import { bindingOf, boundTo } from './bindings';
 import { evaluate } from './evaluation/evaluate';
 import type { Value } from './evaluation/value';
+import { stateNamed } from './process-state';
 import { sourceOf } from './sources';
 import { definitionOf, inputsOf, resultsOf } from './values';
 
@@ -82,6 +83,9 @@ export interface Term {
   readonly first?: number;
   /** The parameters and the answers of functions that it is made of. */
   readonly from: readonly (number | string)[];
+  /** The function of another module whose answer it is, and the module of a struct that is written out. */
+  readonly answerOf?: string;
+  readonly struct?: string;
   /** Of a keyword list. */
   readonly options?: Options;
   /** It names something by its id and says nothing else about it: `{:changed, user.id}`. */
@@ -151,7 +155,7 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
     heads: def.clauses.map(({ clause }) => clause.patterns.map(headOf)),
     steps,
     names: [...names],
-    ...(answer?.constant !== undefined && { answer }),
+    ...(answer && (answer.constant ?? answer.template) !== undefined && { answer }),
     // Copies, so that no rule can rely on identity: the file may be parsed again.
     places: { name: { ...def.nameRange }, steps: ranges.map(({ start, end }) => ({ start, end })) },
   };
@@ -212,7 +216,7 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       return;
     case 'call': {
       const name = nameOf(e);
-      const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send)/.test(e.name);
+      const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);
       const inside = isPlain ? under : [...under, name];
       for (const arg of e.args) {
@@ -221,6 +225,11 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
         else walk(file, arg, under, add);
       }
       for (const block of e.blocks ?? []) walk(file, block, inside, add);
+      const state = e.module === 'Map' ? stateNamed(file, e.args[0]) : undefined;
+      if (state !== undefined) {
+        const args = [{ constant: state, from: [] }, ...e.args.slice(1).map((arg) => termOf(file, arg))];
+        add({ calls: `GenServer.State.${e.name}`, arity: args.length, args, under }, e.callee);
+      }
       if (isPlain) return;
       add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under }, e.callee);
       const given = functionGiven(e);
@@ -281,8 +290,12 @@ function termOf(file: FileFacts, e: Expr): Term {
       .flatMap((result) => (result.kind === 'tuple' ? result.items.slice(-1) : []));
     return withSources(file, e, { options: Object.assign({}, ...last.map((options) => optionsOf(file, options))) });
   }
+  const made = e.kind === 'variable' ? (boundTo(file, e) ?? e) : e;
+  if (made.kind === 'map' && made.struct?.kind === 'alias') return withSources(file, e, { struct: made.struct.name });
+  if (made.kind === 'call' && !made.local && made.module && !plain.has(made.module))
+    return withSources(file, e, { answerOf: nameOf(made) });
   const parameter = parameterOf(file, e);
-  const template = parameter === undefined ? templateOf(file, e) : undefined;
+  const template = parameter === undefined ? templateOf(file, made) : undefined;
   return withSources(file, e, { ...(parameter !== undefined && { parameter }), ...(template !== undefined && { template }) });
 }
 
@@ -338,6 +351,7 @@ function constantOf(file: FileFacts, e: Expr, hops = 2): string | undefined {
     case 'attribute':
     case 'variable':
     case 'call': {
+      if (e.kind === 'call' && e.name === 'inspect' && e.args[0]?.kind === 'alias') return e.args[0].name;
       const definition = hops > 0 ? definitionOf(file, e) : e;
       return definition === e ? undefined : constantOf(file, definition, hops - 1);
     }
@@ -366,7 +380,7 @@ function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
   const found = new Set<number | string>();
   const parts = new Set([e]);
   for (const each of parts) {
-    if (each.kind === 'call' && each.module !== undefined && (!plain.has(each.module) || each.name === 'utc_now'))
+    if (each.kind === 'call' && each.module !== undefined && (!plain.has(each.module) || each.name === 'utc_now' || each.name === 'random'))
       found.add(`${each.module}.${each.name}`);
     const source = each.kind === 'variable' ? bindingOf(file, each)?.source : undefined;
     if (source?.from === 'parameter') found.add(source.index);

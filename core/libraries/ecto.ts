@@ -9,6 +9,8 @@ export const functions: Functions = [
   ['Ecto.Repo', 'changes rows', 'update insert_or_update update_all', { leaves: 'is written to the database' }],
   ['Ecto.Repo', 'changes rows', 'delete delete_all'],
   ['Ecto.Repo', 'transaction', 'transaction transact'],
+  ['UUID', 'draws at random', 'uuid4'],
+  ['Ecto.UUID', 'draws at random', 'generate'],
   ['Ecto.Multi', 'inserts rows', 'insert insert_all'],
   ['Ecto.Multi', 'changes rows', 'update delete insert_or_update update_all delete_all'],
   ['Ecto.Multi', 'transaction', 'run merge'],

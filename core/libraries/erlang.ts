@@ -23,6 +23,9 @@ export function meshConnections(n: number): number {
 }
 
 export const functions: Functions = [
+  [':crypto', 'draws at random', 'strong_rand_bytes'],
+  [':rand', 'draws at random', 'uniform'],
+  ['Enum', 'draws at random', 'random'],
   ['Kernel', 'sends', 'send'],
   ['Process', 'sends', 'send'],
   ['Process', 'repeats', 'send_after'],

@@ -6,9 +6,11 @@ const atomic = '`Registry.update_value/3` or one process that owns the value';
 
 export const functions: Functions = [
   [':ets', 'starts cache', 'new', { store: 0 }],
-  [':ets', 'reads cache', 'lookup lookup_element member select match match_object', { store: 0 }],
+  [':ets', 'reads cache', 'lookup lookup_element member', { store: 0, key: 1 }],
+  [':ets', 'reads cache', 'select match match_object', { store: 0 }],
   [':ets', 'fills cache', 'insert insert_new', { store: 0, value: 1 }],
-  [':ets', 'clears cache', 'delete delete_all_objects match_delete select_delete take delete_object', { store: 0 }],
+  [':ets', 'clears cache', 'delete delete_all_objects match_delete select_delete delete_object', { store: 0 }],
+  [':ets', 'clears cache', 'take', { store: 0, key: 1 }],
   [':persistent_term', 'reads cache', 'get', { store: 0, key: 0 }],
   [':persistent_term', 'fills cache', 'put', { store: 0, key: 0, value: 1, settled: true, atomic: 'one process that owns the value' }],
   [':persistent_term', 'clears cache', 'erase', { store: 0 }],
@@ -17,6 +19,11 @@ export const functions: Functions = [
   ['Registry', 'writes store', 'put_meta', { store: 0, key: 1, value: 2, atomic }],
   [':dets', 'writes store', 'insert insert_new', { value: 1, leaves: 'is written to disk' }],
   ['File', 'writes store', 'write', { value: 1, leaves: 'is written to a file' }],
+  // No module: what summaries call `Map` where it is given the state of a GenServer or an Agent.
+  ['GenServer.State', 'reads cache', 'get fetch has_key?', { store: 0, key: 1 }],
+  ['GenServer.State', 'fills cache', 'put put_new', { store: 0, value: 2 }],
+  ['GenServer.State', 'clears cache', 'delete drop', { store: 0 }],
+  ['GenServer.State', 'clears cache', 'pop', { store: 0, key: 1 }],
 ];
 
 export const parts: readonly PartKind[] = [

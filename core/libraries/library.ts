@@ -59,6 +59,7 @@ export type Doing =
   /** Runs the child that it is given on one node of the cluster. */
   | 'starts singleton'
   | 'starts child'
+  | 'draws at random'
   | 'sends'
   | 'repeats'
   | 'another process'

@@ -1,7 +1,12 @@
+import { libraryOf, placeOf } from '../../analysis/linking';
+import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
+import { isDrawn } from '../../analysis/request-state';
+import { summaryOf } from '../../analysis/summary';
 import { definitionOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
+import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 
 const clustered =
@@ -9,7 +14,7 @@ const clustered =
 
 export default {
   id: 'session-on-one-node',
-  summary: 'Who is signed in is known to one node only, and the next request may reach another.',
+  summary: 'A session or a login code is known to one node only, and the next request may reach another.',
   category: 'availability',
   severity: 'warning',
   rationale: `
@@ -19,6 +24,9 @@ export default {
     - \`Plug.Session\` with \`store: :ets\`: use \`store: :cookie\`, or a store that all nodes reach.
     - Pow: set \`cache_store_backend:\` to its Mnesia cache, or to one that uses Redis or the database.
     - Samly: \`config :samly, Samly.State, store: Samly.State.Session\` keeps the assertion in the session.
+
+    The same holds for what the project keeps in a table, a cache, an Agent or a GenServer, where another request looks for it and cannot make it again: a code or
+    token that was drawn at random, or what a plug decides by. That is a warning for codes and tokens with several replicas, and else information.
 
     Reported where the project shows signs of a cluster, or is deployed in several replicas. No defect where the load balancer sends each user to the same node, but for the deployments. Then turn the rule off with a comment that says so.
 
@@ -97,11 +105,40 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A code that the next request brings back',
+      path: 'lib/shop/codes.ex',
+      project: {
+        'mix.exs': clustered,
+        'fly.toml': '[http_service]\nmin_machines_running = 2\n',
+        'lib/shop_web/login_controller.ex': `
+          defmodule ShopWeb.LoginController do
+            def create(conn, %{"phone" => phone}), do: json(conn, Shop.Codes.put(phone, Enum.random(1000..9999)))
+            def verify(conn, %{"phone" => phone, "code" => code}), do: json(conn, Shop.Codes.take(phone) == code)
+          end`,
+      },
+      bad: `
+        defmodule Shop.Codes do
+          def put(phone, code), do: Agent.update(__MODULE__, &Map.put(&1, phone, code))
+          #                                                   ^^^^^^^
+          def take(phone), do: Agent.get_and_update(__MODULE__, &Map.pop(&1, phone))
+        end`,
+      good: `
+        defmodule Shop.Codes do
+          def put(phone, code), do: Redix.command!(:redis, ["SET", phone, code, "EX", 300])
+          def take(phone), do: Redix.command!(:redis, ["GETDEL", phone])
+        end`,
+    },
   ],
-  triggers: { words: ['Session', 'Samly'], pattern: /\bplug\b.*Plug\.Session|Samly\.Provider/ },
+  triggers: {
+    words: ['Session', 'Samly', ...cacheTriggers.words],
+    pattern: new RegExp(String.raw`\bplug\b.*Plug\.Session|Samly\.Provider|${cacheTriggers.pattern.source}`),
+    when: (_, project): boolean => hasSeveralNodes(project),
+  },
 
   *check(file, { project }) {
     if (!project || !hasSeveralNodes(project)) return;
+    yield* leftByRequests(file, project);
     for (const e of file.exprs) {
       const advice = e.kind === 'call' && e.name === 'plug' ? adviceFor(file, e, project) : undefined;
       if (advice !== undefined) yield inMemory(e, advice);
@@ -114,6 +151,26 @@ export default {
 } satisfies Rule;
 
 const hasSeveralNodes = ({ signs, replicas }: ProjectFacts): boolean => signs.length > 0 || replicas.some(({ count }) => count > 1);
+
+/** Stores that the project has written itself. */
+function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
+  const { code } = project;
+  for (const by of summaryOf(file).functions) {
+    for (const [at, step] of by.steps.entries()) {
+      const change = { by, at };
+      const cache = libraryOf(code, step)?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
+      if (cache === undefined) continue;
+      yield {
+        range: placeOf(change).range,
+        about: cache,
+        ...(!(runsSeveral(project) && isDrawn(code, change)) && { severity: 'info' as const }),
+        message:
+          'Only this node has the entry, and the request that looks for it may reach another. Keep it in the database, or a store that all nodes share.',
+        unless: [{ unless: 'no other request asks for it', cache, change }],
+      };
+    }
+  }
+}
 
 function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: ProjectFacts): string | undefined {
   const options = given && definitionOf(file, given);

@@ -1,6 +1,5 @@
-import { cacheChangedBy } from '../../analysis/local-caches';
+import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
 import { summaryOf } from '../../analysis/summary';
-import { modulesThat, wordsFor } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
 const mix = `defmodule Shop.MixProject do
@@ -46,7 +45,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   rationale: `
-    Cachex, ConCache, ETS, \`:persistent_term\` and the local adapter of Nebulex keep their entries on one node. The node that writes a row clears its own copy;
+    Cachex, ConCache, ETS, an Agent, a GenServer, \`:persistent_term\` and the local adapter of Nebulex keep their entries on one node. The node that writes a row clears its own copy;
     every other node answers with the old one until its entry expires, if it ever does. Users see a change come and go with each request, a ban that holds on one node in three, a
     password that is still refused.
 
@@ -233,14 +232,26 @@ export default {
           #                   ^^^^^^^^^^^^^
         end`,
     },
+    {
+      title: 'A map in an Agent',
+      path: 'lib/shop/plan_cache.ex',
+      project: { 'mix.exs': mix, 'lib/shop/plan.ex': plan, 'lib/shop/plans.ex': plans },
+      bad: `
+        defmodule Shop.PlanCache do
+          def load(id), do: put(id, Shop.Plans.get(id))
+          def put(id, plan), do: Agent.update(__MODULE__, &Map.put(&1, id, plan))
+          def forget(id), do: Agent.update(__MODULE__, &Map.delete(&1, id))
+          #                                             ^^^^^^^^^^
+        end`,
+    },
   ],
-  triggers: { words: [...wordsFor(modulesThat('clears cache')), 'Cache'] },
+  triggers: { ...cacheTriggers, when: (_, { code }) => code.mentions('Repo') },
 
   *check(file, { project }) {
     if (!project) return;
     for (const by of summaryOf(file).functions) {
-      for (const [at, step] of by.steps.entries()) {
-        const cache = cacheChangedBy(project.code, step);
+      for (const at of by.steps.keys()) {
+        const cache = cacheChangedBy(project.code, { by, at });
         const range = by.places.steps[at];
         if (cache === undefined || !range) continue;
         yield {

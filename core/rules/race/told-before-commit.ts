@@ -54,6 +54,7 @@ export default {
     In an application it counts only where a clause of \`handle_info/2\` takes the message and reads rows. Each transaction is reported once.
 
     A warning where the cache keeps its entries for an hour or more, or where the transaction goes on writing after the broadcast. Else it is information.
+    In a transaction a table, an Agent or a GenServer counts too, where a miss fills it with rows that never expire.
 
     The same holds for the response of a controller: a client that goes on at once does not find what it has just made.
 
@@ -262,6 +263,16 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^
             Repo.delete(post)
           end
+        end`,
+    },
+    {
+      title: 'A table that is filled on a miss',
+      bad: `
+        defmodule Shop.Plans do
+          def load(id), do: :ets.member(:plans, id) or :ets.insert(:plans, {id, Repo.get(Plan, id)})
+          def save(multi, plan), do: multi |> Ecto.Multi.update(:plan, plan) |> Ecto.Multi.run(:cache, &forget/2)
+          defp forget(_, %{plan: plan}), do: {:ok, :ets.delete(:plans, plan.id)}
+          #                                        ^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
     },
   ],

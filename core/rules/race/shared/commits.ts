@@ -2,12 +2,13 @@
 
 import { type Binding, bindingOf } from '../../../analysis/bindings';
 import { type Code, codeAround } from '../../../analysis/code';
-import { findIn, libraryOf, placeOf, type Search, type Spot, searchFor } from '../../../analysis/linking';
+import { findIn, libraryOf, placeOf, type Search, type Spot, searchFor, stepAt } from '../../../analysis/linking';
+import { cacheChangedBy, cacheNamed } from '../../../analysis/local-caches';
 import { sourceOf } from '../../../analysis/sources';
 import type { Step } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis/values';
-import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
-import { type Call, children, type Expr } from '../../../elixir/ir';
+import { type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { type Call, type Capture, children, type Expr } from '../../../elixir/ir';
 import { broadcastWords, doesAny, libraryModuleOf, modulesThat, type Named, splitName, wordsFor } from '../../../libraries/functions';
 import type { Unparsed } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -39,13 +40,28 @@ export interface Early {
 /** The first call of a kind that runs when an expression of the file does. */
 type Find = (e: Expr, hops?: number) => Spot | undefined;
 
-/** Tables of OTP hold much that is no copy of a row. */
-const cacheWords = wordsFor(modulesThat('clears cache').filter((module) => !module.startsWith(':')));
+/** Tables and processes of OTP hold much that is no copy of a row. */
+const ofOtp = /^:|^GenServer/;
+const cacheWords = wordsFor(modulesThat('clears cache').filter((module) => !ofOtp.test(module)));
 
 const clears = searchFor(new RegExp([...cacheWords, 'Cache'].join('|')), (code, step) => {
   const library = libraryOf(code, step);
-  return library?.does === 'clears cache' && !step.calls.startsWith(':');
+  return library?.does === 'clears cache' && !ofOtp.test(step.calls);
 });
+const clearsOwn = searchFor(
+  /:ets\.\w*(?:delete|take)|:persistent_term\.erase|\bAgent\.\w*update|\bdef handle_(?:call|cast)\b/,
+  (code, step, at) => {
+    const name = libraryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
+    const cache = name === undefined ? undefined : cacheNamed(code, name);
+    // Who looks into it drops what has expired.
+    return (
+      cache !== undefined &&
+      !cache.expiring &&
+      cache.loaders.size > 0 &&
+      !cache.touches.some((touch) => touch.does === 'reads cache' && touch.by === at.by && stepAt(touch).clause === step.clause)
+    );
+  },
+);
 const tells = searchFor(
   broadcastWords,
   (code, step) => libraryOf(code, step)?.does === 'tells all nodes' && step.args.at(-1)?.onlyNames === true,
@@ -89,19 +105,21 @@ export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
 
 export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts): boolean {
   if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, tells.word]))) return true;
+  if (transactionText.test(text) && reaches([transactionText, clearsOwn.word])) return true;
   return cacheWords.some(code.mentions) && reaches([clears.word, transactionText.test(text) ? writes.word : changes.word]);
 }
 
 /** Caches that are cleared, and others that are told to look, while the database still shows the old row. */
 export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): readonly Early[] {
   const search = searchesIn(file, project);
-  const found = [...clearedBeforeWrite(file, codeAround(file, project), search)];
+  const code = codeAround(file, project);
+  const found = [...clearedBeforeWrite(file, code, search)];
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
-  for (const { body, steps, repo } of file.exprs.flatMap((e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
+  for (const { body, steps, repo } of transactionsIn(file)) {
     const held = search.within(repo);
     for (const at of statementsIn(body)) {
       if (isAnswer(at) && held.writes(body)) found.push({ kind: 'answered in transaction', body, at });
-      const does = search.clears(at);
+      const does = search.clears(at) ?? findIn(clearsOwn, code, file, at);
       const told = does ? undefined : search.tells(at);
       if (!does && !told) continue;
       // A row that is new was in no cache.
@@ -131,11 +149,22 @@ export interface Transaction {
   readonly repo: string;
 }
 
+/** Those of a file; a function that several of them are given by its name, `&forget/2`, counts once. */
+function transactionsIn(file: FileFacts): Iterable<Transaction> {
+  const bodyOf = (fun: Capture): Expr | undefined => {
+    const module = moduleOf(file, fun);
+    return module && module.name === fun.module ? findFunction(module, fun.name, fun.arity)?.clauses.at(-1)?.clause.body : undefined;
+  };
+  return new Map(
+    file.exprs.flatMap((e) => (e.kind === 'call' ? transactionOf(file, e, bodyOf) : [])).map((each) => [each.body, each]),
+  ).values();
+}
+
 /** What a transaction runs: of `Repo.transaction(fn -> … end)` and of `Ecto.Multi.run(multi, :name, fn repo, changes -> … end)`. */
-export function transactionOf(file: FileFacts, call: Call): readonly Transaction[] {
+export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Capture) => Expr | undefined): readonly Transaction[] {
   const isStep = call.module === 'Ecto.Multi' && call.name === 'run';
   const fun = isStep ? call.args[2] : isTransaction(call) ? call.args[0] : undefined;
-  const body = fun?.kind === 'fn' ? fun.clauses[0]?.body : undefined;
+  const body = fun?.kind === 'fn' ? fun.clauses[0]?.body : fun?.kind === 'capture' ? bodyOf?.(fun) : undefined;
   if (!body) return [];
   if (!isStep) return [{ body, steps: [], repo: call.module ?? '' }];
   let last = call;
