@@ -124,6 +124,20 @@ export default {
           def handle_info({:paid, _order}, id), do: {:stop, :normal, id}
         end`,
     },
+    {
+      title: 'A struct, on a topic that another module makes',
+      project: {
+        'lib/topics.ex': 'defmodule Topics do\n  def room(id), do: "room:#{id}"\nend',
+        'lib/rooms.ex': 'defmodule Rooms do\n  def close(id), do: Phoenix.PubSub.broadcast(Bus, Topics.room(id), %Closed{})\nend',
+      },
+      bad: `
+        defmodule Lobby do
+          use GenServer
+          def init(id), do: {Phoenix.PubSub.subscribe(Bus, Topics.room(id)), id}
+          def handle_info(%Opened{}, id), do: {:noreply, id}
+          #   ^^^^^^^^^^^
+        end`,
+    },
   ],
   triggers: { words: ['handle_info'] },
 

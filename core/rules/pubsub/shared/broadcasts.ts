@@ -12,6 +12,7 @@ import {
   searchFor,
   stepAt,
 } from '../../../analysis/linking';
+import { lastPart } from '../../../analysis/sources';
 import type { Summary, Term } from '../../../analysis/summary';
 import type { Clause, Expr } from '../../../elixir/ir';
 import { apart, step } from '../../../elixir/step-budget';
@@ -19,7 +20,7 @@ import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/func
 import type { LibraryFunction } from '../../../libraries/library';
 
 /** What is sent: `{:changed, user}` as `:changed/2`, a lone atom as `:changed/0`, and of `Endpoint.broadcast` the event. */
-export type Message = { readonly tag: string; readonly size: number } | { readonly event: string };
+export type Message = { readonly tag: string; readonly size: number } | { readonly event: string } | { readonly struct: string };
 
 export interface Broadcast {
   readonly topic: string;
@@ -38,7 +39,10 @@ const depth = 3;
 
 const unknown: Term = { from: [] };
 
-function topicOf({ constant, template }: Term): string | undefined {
+function topicOf(code: Code, term: Term): string | undefined {
+  const [maker, other] = term.answerOf === undefined ? [] : code.functionsNamed(term.answerOf);
+  // What a function of several arguments makes may be any number of topics: `Topics.of(:user, id)`.
+  const { constant, template } = (maker && !other && maker.arity < 2 && maker.answer) || term;
   const topic = template?.replace(/\{\w+\}/g, '*');
   return constant ?? (topic === '*' ? undefined : topic);
 }
@@ -65,7 +69,7 @@ export function* subscriptionsOf(code: Code, by: Summary, args?: readonly Term[]
     const library = libraryOf(code, each);
     const given_ = args ? each.args.map((arg) => given(arg, args)) : each.args;
     if (library) {
-      const topic = library.does === 'listens' ? topicOf(given_[library.topic ?? -1] ?? unknown) : undefined;
+      const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknown) : undefined;
       if (topic !== undefined) yield { topic, at: { by, at } };
     } else if (hops > 0 && subscribes(code, { by, at }, hops)) {
       // A callback that calls its own clauses subscribes to nothing more.
@@ -114,10 +118,11 @@ function* broadcastsAt(code: Code, at: Spot, topic: Term, message: Term, isEvent
     if (!isClauseFor(at.by, stepAt(at).clause, args)) continue;
     yield* broadcastsAt(code, caller, given(topic, args), given(message, args), isEvent, hops - 1);
   }
-  const to = topicOf(topic);
+  const to = topicOf(code, topic);
   const what = isEvent ? eventOf(message) : messageOf(message);
   if (callers.length > 0 || to === undefined || !what) return;
-  if (!topic.template?.includes('{id}') || !isOfNewRow(code, at)) yield { topic: to, message: what, at };
+  const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
+  if (!hasId || !isOfNewRow(code, at)) yield { topic: to, message: what, at };
 }
 
 /** Whether it depends on what the function is given. */
@@ -134,8 +139,9 @@ function isOfNewRow(code: Code, at: Spot, hops = 2): boolean {
 
 const eventOf = ({ constant }: Term): Message | undefined => (constant === undefined ? undefined : { event: constant });
 
-function messageOf({ constant, size = 0 }: Term): Message | undefined {
-  return constant?.startsWith(':') ? { tag: constant.slice(1), size } : undefined;
+function messageOf({ constant, struct, size = 0 }: Term): Message | undefined {
+  if (struct !== undefined) return struct.startsWith('Phoenix.') ? undefined : { struct };
+  return constant !== undefined && (size > 0 ? /^[:A-Z]/ : /^:/).test(constant) ? { tag: constant, size } : undefined;
 }
 
 /** Whether a clause may take the message as its first argument: only a certain no is false. */
@@ -148,12 +154,14 @@ function matches(pattern: Expr, message: Message): boolean {
     case 'match':
       return matches(pattern.pattern, message) && matches(pattern.value, message);
     case 'atom':
-      return 'tag' in message && message.size === 0 && pattern.value === message.tag;
+      return 'tag' in message && message.size === 0 && `:${pattern.value}` === message.tag;
     case 'tuple': {
       const [tag] = pattern.items;
-      return 'tag' in message && message.size === pattern.items.length && (tag?.kind !== 'atom' || tag.value === message.tag);
+      return 'tag' in message && message.size === pattern.items.length && (tag?.kind !== 'atom' || `:${tag.value}` === message.tag);
     }
     case 'map':
+      // An alias may come from a `use`.
+      if ('struct' in message) return pattern.struct?.kind !== 'alias' || lastPart(pattern.struct.name) === lastPart(message.struct);
       return (
         'event' in message &&
         pattern.pairs.every(({ key, value }) => {
@@ -173,5 +181,6 @@ function matches(pattern: Expr, message: Message): boolean {
 
 export const shown = (message: Message): string => {
   if ('event' in message) return `\`"${message.event}"\``;
-  return message.size === 0 ? `\`:${message.tag}\`` : `\`{:${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}\``;
+  if ('struct' in message) return `\`%${lastPart(message.struct)}{}\``;
+  return message.size === 0 ? `\`${message.tag}\`` : `\`{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}\``;
 };
