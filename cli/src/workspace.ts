@@ -39,7 +39,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
       files,
       folders: () => [opened, ...others],
       rules,
-      extract: (file, text) => timings.measure('parse', () => extract(file, text)),
+      extract: (...source) => timings.measure('parse', () => extract(...source)),
       ...(configuration !== undefined && { configuration }),
     }),
   });

@@ -5,6 +5,7 @@ import type { Place } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { type Answer, callersOf, does, keyOf, placeOf, type Spot, stepAt } from './linking';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './local-caches';
+import { isRunByOneServer } from './processes';
 import { isAskedByNoRequest } from './request-state';
 import { isBeside } from './role';
 
@@ -12,7 +13,7 @@ export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: Spot }
   | { readonly unless: 'no listener reads rows'; readonly message: string }
-  | { readonly unless: 'only scripts run it'; readonly call: Spot };
+  | { readonly unless: 'only scripts run it' | 'one server runs it'; readonly call: Spot };
 
 /** How the project settles a condition. */
 export interface Settled {
@@ -41,7 +42,7 @@ export function settle(code: Code, condition: Condition): Settled {
 function keyOfCondition(condition: Condition): string {
   const { unless } = condition;
   if (unless === 'no listener reads rows') return `${unless} ${condition.message}`;
-  if (unless === 'only scripts run it') return `${unless} ${keyOf(condition.call.by)}`;
+  if ('call' in condition) return `${unless} ${keyOf(condition.call.by)} ${condition.call.at}`;
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
   // Where in its function the cache is changed makes no difference.
   return `${unless} ${condition.cache} ${keyOf(condition.change.by)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
@@ -66,6 +67,8 @@ function answerTo(code: Code, condition: Condition): Answer {
       return isAskedByNoRequest(code, condition.cache, condition.change);
     case 'no listener reads rows':
       return isHeardWithoutReading(code, condition.message);
+    case 'one server runs it':
+      return isRunByOneServer(code, condition.call);
     case 'only scripts run it':
       return isRunByScripts(code, condition.call);
   }

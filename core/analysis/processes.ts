@@ -1,13 +1,13 @@
 /** Which processes run a call: the callbacks that lead to it, through the whole project. */
 
 import type { FileFacts } from '../elixir/facts';
-import type { Call, Capture } from '../elixir/ir';
+import type { Call, Capture, Expr } from '../elixir/ir';
 import { processBehaviours } from '../elixir/kernel';
 import { apart } from '../elixir/step-budget';
 import { libraries } from '../libraries/index';
 import type { Place } from '../text/positions';
-import { type Code, onceInCode } from './code';
-import { callersOfFunction, runsElsewhere, type Spot, spotOf, stepAt } from './linking';
+import { type Code, codeAround, onceInCode } from './code';
+import { type Answer, callersOfFunction, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
 import type { Summary } from './summary';
 
 /** Where a process enters the code of the project on its way to a call. */
@@ -66,6 +66,30 @@ export const lifetimeOf = ({ kind, by }: Entry): string | undefined =>
 /** Whether it is seen that several processes run the call at once. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
   entriesOf(code, spotOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || entry.by.behaviour === 'Broadway');
+
+/** The callbacks of its own module that run an expression; none where any other code can get there. */
+export function ownCallbacksOf(file: FileFacts, e: Expr): readonly Summary[] {
+  const start = summaryAround(file, e);
+  const entries = start ? entriesOfFunction(codeAround(file, undefined), start) : [];
+  const isOwn = ({ kind, by, through }: Entry): boolean =>
+    kind === 'callback' &&
+    by.callback !== undefined &&
+    [start, ...through.map((call) => call.by)].every((each) => each === by || each?.isPrivate);
+  return entries.every(isOwn) ? entries.map(({ by }) => by) : [];
+}
+
+/** Whether every way to a call begins in one server with a fixed name: a node has one of it, and that does one thing at a time. */
+export function isRunByOneServer(code: Code, call: Spot): Answer {
+  const entries = entriesOf(code, call);
+  const module = entries[0]?.by.module ?? '';
+  if (!entries.every(({ kind, by }) => kind === 'callback' && by.module === module && processBehaviours.has(by.behaviour ?? '')))
+    return { holds: false };
+  for (const by of code.functionsOf(module)) {
+    const at = by.steps.findIndex(({ calls, args }) => calls.endsWith('.start_link') && args.at(-1)?.options?.name === module);
+    if (at >= 0) return { holds: true, because: `Only ${module} gets here, and a node has one process of this name.`, at: { by, at } };
+  }
+  return { holds: false };
+}
 
 export interface Waiter extends Place {
   /** `process`: a callback runs the call, and all that is in the mailbox waits too. `request`: one of HTTP. */

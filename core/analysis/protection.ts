@@ -4,7 +4,8 @@ import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, isProcess, modu
 import type { Call, Expr } from '../elixir/ir';
 import { functionsThat, libraryFunctionOf } from '../libraries/functions';
 import { type Origin, originsOf } from './origins';
-import { callbacksReaching, definitionOf } from './values';
+import { ownCallbacksOf } from './processes';
+import { definitionOf } from './values';
 import { namesLock } from './words';
 
 export interface Protection {
@@ -103,6 +104,5 @@ export function singleProcess(file: FileFacts, e: Expr): Protection | undefined 
   const clause = functionClauseOf(file, e);
   const module = moduleOf(file, e);
   if (!clause || !module || !isProcess(module)) return undefined;
-  const reaching = callbacksReaching(file, clause.def);
-  return reaching && reaching.size > 0 ? { kind: 'process', by: undefined } : undefined;
+  return ownCallbacksOf(file, e).length > 0 ? { kind: 'process', by: undefined } : undefined;
 }

@@ -1,16 +1,6 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
-import {
-  ancestorsOf,
-  callsTo,
-  type FileFacts,
-  type FunctionDef,
-  findFunction,
-  functionClauseOf,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-} from '../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, type ModuleDef, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, type Clause, children, type Expr } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { type Binding, bindingOf, type Path, type Step } from './bindings';
@@ -316,20 +306,4 @@ export function* branchesAround(file: FileFacts, e: Expr): Generator<{ readonly 
     if (isBranch(ancestor, below)) yield { branch: ancestor, within: below };
     below = ancestor;
   }
-}
-
-/** Names of the callbacks from which a function is reached within its module; `undefined` when it can be called from elsewhere. */
-export function callbacksReaching(file: FileFacts, def: FunctionDef, seen = new Set<FunctionDef>()): ReadonlySet<string> | undefined {
-  if (def.callback !== undefined) return new Set([def.callback]);
-  if (seen.has(def)) return new Set();
-  seen.add(def);
-  if (!everyCallSeen(file, def)) return undefined;
-  const names = new Set<string>();
-  for (const call of callersOf(file, def)) {
-    const caller = functionClauseOf(file, call)?.def;
-    const reaching = caller && callbacksReaching(file, caller, seen);
-    if (!reaching) return undefined;
-    for (const name of reaching) names.add(name);
-  }
-  return names;
 }

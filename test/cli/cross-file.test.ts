@@ -96,10 +96,11 @@ test('--why names the processes that run a line, and the calls that lead there',
 });
 
 test('--why tells on which nodes a line runs', async (t) => {
-  const server = (name: string, body: string) => `defmodule ${name} do\n  use GenServer\n  def handle_info(node, _), do: ${body}\nend\n`;
+  const server = (name: string, body: string) => `defmodule ${name} do\n  use Server\n  def handle_info(node, _), do: ${body}\nend\n`;
   const cwd = directory(t, {
     'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n',
     'lib/app.ex': 'defmodule App do\n  def start(_, _), do: Supervisor.start_link([Each, {Highlander, One}], [])\nend\n',
+    'lib/server.ex': 'defmodule Server do\n  defmacro __using__(_) do\n    quote do\n      use GenServer\n    end\n  end\nend\n',
     'lib/each.ex': server('Each', 'Repo.transaction(fn -> Stock.count() end)'),
     'lib/one.ex': server('One', ':erpc.call(node, Stock, :count, [], 100)'),
     'lib/stock.ex': 'defmodule Stock do\n  def count, do: Shelf.size()\nend\n',
@@ -126,4 +127,28 @@ test('a configuration that is checked alone, as before a commit, has the finding
   const whole = await check();
   assert.match(whole, /^config\/config\.exs:2:\d+: info\[oban-orphans-not-rescued\]/);
   assert.equal(await check('config/config.exs'), whole);
+});
+
+test('a table that only one server writes has no race, until a request writes it too', async (t) => {
+  const cwd = directory(t, {
+    'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n',
+    'lib/hits.ex': `defmodule Hits do
+  def new, do: :ets.new(:hits, [:named_table, :public])
+  def add(key) do
+    [{^key, count}] = :ets.lookup(:hits, key)
+    :ets.insert(:hits, {key, count + 1})
+  end
+end
+`,
+    'lib/counter.ex': `defmodule Counter do
+  use GenServer
+  def start_link(_), do: GenServer.start_link(__MODULE__, [], name: __MODULE__)
+  def handle_cast(key, _), do: {:noreply, Hits.add(key)}
+end
+`,
+  });
+  const why = async () => (await netsplit(['check', '--why', 'lib/hits.ex:5'], { cwd })).stdout;
+  assert.match(await why(), /^ets-read-modify-write: silent\..*\n {2}lib\/counter\.ex:3: Only Counter gets here/);
+  write(cwd, { 'lib/page.ex': 'defmodule Page do\n  def show(conn, key), do: text(conn, Hits.add(key))\nend\n' });
+  assert.match(await why(), /^ets-read-modify-write \(info\)/);
 });

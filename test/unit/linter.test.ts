@@ -221,14 +221,14 @@ test('a file with a suppression is parsed, as the suppression may be unused', ()
 test('the prefilter of a text with all words of a trigger lets its rule through', () => {
   const rules = [callRule('a-rule', 'A.B.f'), callRule('b-rule', ':ra.g!'), triggered('c-rule', { words: ['c?'] })];
   const prefilter = createPrefilter(rules);
-  const word = fc.constantFrom('A', 'B', 'f', 'ra', 'g!', 'c?', 'x1', '_');
+  const word = fc.constantFrom('A', 'B', 'f', ':ra', 'g!', 'c?', 'x1', '_');
   const gap = fc.constantFrom(' ', '.', '\n', '(', ':', '🦄');
   fc.assert(
     fc.property(fc.array(fc.tuple(word, gap)), (pairs) => {
       const words = new Set<string>(pairs.map(([one]) => one));
       const expected = [
         ['A', 'B', 'f'].every((one) => words.has(one)) && 'a-rule',
-        words.has('ra') && words.has('g!') && 'b-rule',
+        words.has(':ra') && words.has('g!') && 'b-rule',
         words.has('c?') && 'c-rule',
       ];
       assert.deepEqual(

@@ -57,7 +57,7 @@ test('only the parser and the lowering know the tree', () => {
   const tree = /^core\/elixir\/(?:node|parser|read|lower|lowering\/.+)$/;
   const rest = sources('core').filter((file) => !tree.test(file.replace('.ts', '')));
   const isLoader = (file: string, imported: string) =>
-    file === 'core/elixir/extract.ts' && /^core\/elixir\/(?:parser|lower)$/.test(imported);
+    file === 'core/elixir/extract.ts' && /^core\/elixir\/(?:parser|read|lower)$/.test(imported);
   assert.deepEqual(
     forbidden(rest, (imported, file) => imported !== 'web-tree-sitter' && (!tree.test(imported) || isLoader(file, imported))),
     [],

@@ -10,6 +10,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { type ConditionalInsert, conditionalInserts, harmOf } from './shared/ets-conditional-inserts';
+import { unlessOneWriter } from './shared/writers';
 
 const harms = {
   'started twice': 'both start what follows',
@@ -175,7 +176,7 @@ export default {
   ],
   triggers: { calls: [':ets.insert/2'] },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const found of conditionalInserts(file)) {
       const { asked, insert, table, key } = found;
       const harm = harmOf(file, found);
@@ -195,6 +196,7 @@ export default {
         message: `Two processes can both find this row absent: ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ', or `:ets.update_counter/4` alone' : ' and look at its answer'}.`,
         related: [{ message: 'The row is looked for here.', range: asked.range }],
         ...(fix && { fix }),
+        ...unlessOneWriter(file, insert, project),
       };
     }
   },

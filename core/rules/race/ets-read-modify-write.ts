@@ -7,6 +7,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
 import type { TextEdit } from '../../text/positions';
+import { unlessOneWriter } from './shared/writers';
 
 export default {
   id: 'ets-read-modify-write',
@@ -126,7 +127,7 @@ export default {
   ],
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
-  *check(file) {
+  *check(file, { project }) {
     const reported = new Set<number>();
     const updates = lostUpdates(file, etsApi(file));
     for (const update of updates) {
@@ -139,6 +140,7 @@ export default {
         message: `Two processes can look this row up before either inserts it, and one update is lost. ${additionOf(definitionOf(file, write.value)) ? 'Use `:ets.update_counter/4`, or let' : 'Let'} one process write.`,
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
         ...(fix && { fix }),
+        ...unlessOneWriter(file, write.call, project),
       };
     }
   },

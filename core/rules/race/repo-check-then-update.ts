@@ -1,10 +1,11 @@
 import { type Code, codeAround } from '../../analysis/code';
 import { clientOr } from '../../analysis/effects';
 import { libraryOf, placeOf, searchFor, spotsIn, stepAt } from '../../analysis/linking';
+import { singleProcess } from '../../analysis/protection';
 import { isShared } from '../../analysis/stores';
 import type { Step } from '../../analysis/summary';
-import { callbacksReaching, dependenciesOf, precedes } from '../../analysis/values';
-import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, isProcess } from '../../elixir/facts';
+import { dependenciesOf, precedes } from '../../analysis/values';
+import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -141,7 +142,7 @@ export default {
     for (const transition of transitionsIn(file, project)) {
       const { update, field, test, read } = transition;
       const clause = functionClauseOf(file, update);
-      if (!clause || !isShared(file, update) || isRunByOne(file, clause.def) || isLocked(file, update, project)) continue;
+      if (!clause || !isShared(file, update) || singleProcess(file, update) || isLocked(file, update, project)) continue;
       const all = noticed.get(clause) ?? noticedIn(file, clause, project);
       noticed.set(clause, all);
       const twice = doneTwice(file, transition, all, project);
@@ -161,12 +162,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Whether only callbacks of one process get there, or a job: it has its rows for itself. */
-const isRunByOne = (file: FileFacts, def: FunctionDef): boolean => {
-  const callbacks = [...(callbacksReaching(file, def) ?? [])];
-  return callbacks.length > 0 && (isProcess(def.module) || callbacks.every((callback) => callback === 'Oban.Worker.perform'));
-};
 
 interface Twice {
   readonly what: string;

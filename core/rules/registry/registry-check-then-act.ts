@@ -1,6 +1,6 @@
 import { notFoundBranches, startsIn } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
-import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups } from '../../project/usage/cluster-names';
@@ -212,9 +212,13 @@ export default {
   },
 } satisfies Rule;
 
+const lookupsIn = onceFor((part: FunctionClause | FileFacts, file) =>
+  callsTo(file, [...lookups, onThisNode], 'ids' in part ? part : undefined),
+);
+
 /** The last look before a start is the one that counts. */
 const lookupBefore = (file: FileFacts, start: Call): Call | undefined =>
-  callsTo(file, [...lookups, onThisNode], functionClauseOf(file, start))
+  lookupsIn(functionClauseOf(file, start) ?? file, file)
     .filter(({ range }) => range.end <= start.range.start)
     .at(-1);
 

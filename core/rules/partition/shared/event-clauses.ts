@@ -2,7 +2,7 @@
 
 import { mayHaveHiddenClauses } from '../../../analysis/messages';
 import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from '../../../analysis/node-events';
-import { callbacksReaching } from '../../../analysis/values';
+import { ownCallbacksOf } from '../../../analysis/processes';
 import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import type { Call, Clause, Expr } from '../../../elixir/ir';
 import { descendants } from '../../../elixir/ir';
@@ -49,9 +49,7 @@ function mayHaveOtherClauses(module: ModuleDef): boolean {
 
 /** Whether the call is made by the process of the module, and not by one that calls its functions or that it starts. */
 function isOfProcess(file: FileFacts, call: Call): boolean {
-  const def = functionClauseOf(file, call)?.def;
-  const reaching = def && callbacksReaching(file, def);
-  if (!reaching || reaching.size === 0) return false;
+  if (ownCallbacksOf(file, call).length === 0) return false;
   return ![...ancestorsOf(file, call)].some((e) => e.kind === 'fn');
 }
 

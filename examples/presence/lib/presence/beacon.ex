@@ -17,7 +17,7 @@ defmodule Presence.Beacon do
   @impl true
   def handle_info({:udp, _socket, _ip, _port, datagram}, state) do
     {:near, user_id, device} = :erlang.binary_to_term(datagram)
-    if Nearby.first?(device), do: Sessions.notify(user_id, [device], :welcome)
+    Task.start(fn -> Nearby.first?(device) && Sessions.notify(user_id, [device], :welcome) end)
     {:noreply, state}
   end
 end
