@@ -7,8 +7,8 @@ import type { PackedTree } from '../../core/elixir/read';
 export interface Threads {
   /** The text will be asked for. */
   announce(text: string): void;
-  /** Undefined where no thread has got to it: then none will. */
-  treeOf(text: string): PackedTree | undefined;
+  /** `parse` is used where no thread has got to it. The tree is kept: it is small, and the IR is not. */
+  treeOf(text: string, parse: (text: string) => PackedTree): PackedTree;
   /** Frees all trees. */
   forget(): void;
 }
@@ -33,26 +33,34 @@ export function createThreads(program: string, jobs: number | undefined): Thread
   const most = (jobs ?? Math.min(availableParallelism(), 2)) - 1;
   const ports: MessagePort[] = [];
   const announced = new Map<string, Job>();
-  const trees = new Map<number, PackedTree>();
+  const received = new Map<number, PackedTree>();
+  const trees = new Map<string, PackedTree>();
   let [count, size] = [0, 0];
+
+  function resultOf({ id, state }: Job): PackedTree | undefined {
+    if (Atomics.compareExchange(state, 0, waiting, done) === taken) Atomics.wait(state, 0, taken, patience);
+    const port = ports[id % most] as MessagePort;
+    for (let sent = receiveMessageOnPort(port); sent; sent = receiveMessageOnPort(port)) received.set(sent.message.id, sent.message.tree);
+    return received.get(id);
+  }
+
   return {
     announce(text) {
       size += text.length;
-      if (most === 0 || announced.has(text) || (jobs === undefined && size < worthwhile)) return;
+      if (most === 0 || announced.has(text) || trees.has(text) || (jobs === undefined && size < worthwhile)) return;
       const job = { id: count++, text, state: new Int32Array(new SharedArrayBuffer(4)) };
       announced.set(text, job);
       (ports[job.id % most] ??= start(program)).postMessage(job);
     },
-    treeOf(text) {
+    treeOf(text, parse) {
       const job = announced.get(text);
-      if (!job) return undefined;
-      if (Atomics.compareExchange(job.state, 0, waiting, done) === taken) Atomics.wait(job.state, 0, taken, patience);
-      const port = ports[job.id % most] as MessagePort;
-      for (let sent = receiveMessageOnPort(port); sent; sent = receiveMessageOnPort(port)) trees.set(sent.message.id, sent.message.tree);
-      return trees.get(job.id);
+      const tree = trees.get(text) ?? (job && resultOf(job)) ?? parse(text);
+      trees.set(text, tree);
+      return tree;
     },
     forget() {
       announced.clear();
+      received.clear();
       trees.clear();
     },
   };

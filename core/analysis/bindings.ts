@@ -1,6 +1,6 @@
 /** Which binding a use of a variable refers to. Elixir's bindings do not leave their branch, so each use has at most one. */
 
-import { ancestorsOf, type FileFacts, type FunctionClause } from '../elixir/facts';
+import type { FileFacts, FunctionClause } from '../elixir/facts';
 import { type Call, type Clause, children, type Expr, type Fn, type Variable } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 
@@ -64,7 +64,9 @@ export function usesOf(file: FileFacts, binding: Binding): readonly Variable[] {
 
 function bindingsAround(file: FileFacts, e: Expr): Bindings {
   let top = e;
-  for (const ancestor of ancestorsOf(file, e)) top = ancestor;
+  const { parents, byId } = file;
+  step();
+  for (let id = parents[e.id] ?? -1; id >= 0; id = parents[id] ?? -1) top = byId[id] as Expr;
   let perFile = known.get(file);
   if (!perFile) known.set(file, (perFile = new Map()));
   let bindings = perFile.get(top.id);

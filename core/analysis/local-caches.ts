@@ -1,4 +1,5 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
+import { apart } from '../elixir/step-budget';
 import { isLocalCache, libraryFunctions, modulesThat, usedCaches, wordsFor } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import { type Code, onceInCode } from './code';
@@ -62,6 +63,10 @@ interface Cache {
   readonly touches: readonly Touch[];
   /** A call that gives it a time after which entries go: itself, or through a function that is given its name. */
   readonly expiring: Spot | undefined;
+}
+
+/** What a cache has of the database. To tell, the callers of all who fill it are read. */
+interface Contents extends Cache {
   /** Those whose rows are read where it is filled. */
   readonly schemas: ReadonlySet<string>;
   /** The functions that look into it, themselves or through another one. */
@@ -75,7 +80,7 @@ interface Cache {
 
 const caches = onceInCode<string, Cache>();
 
-export const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => findCache(code, name));
+const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => apart(() => findCache(code, name)));
 
 const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.split(' ')[1] ?? name)]);
 
@@ -96,6 +101,15 @@ function findCache(code: Code, name: string): Cache {
         stepAt(spot).args.some((arg) => arg.constant === constant || arg.options?.name === constant) &&
         (hasLimit(spot) || isChildSpec(code, spot, name)),
     ) ?? touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
+  return { touches, expiring };
+}
+
+const contents = onceInCode<string, Contents>();
+
+export const contentsOf = (code: Code, name: string): Contents =>
+  contents(code, name, () => apart(() => findContents(code, cacheNamed(code, name))));
+
+function findContents(code: Code, { touches, expiring }: Cache): Contents {
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const reads = touches.filter((touch) => touch.does === 'reads cache');
   const readers = new Set(reads.flatMap((touch) => nearCallers(code, touch)));
@@ -187,7 +201,7 @@ export function expires(code: Code, name: string): Answer {
 
 /** Whether nothing of the database is kept in it. */
 export function holdsNoRows(code: Code, name: string): Answer {
-  return cacheNamed(code, name).holdsRows
+  return contentsOf(code, name).holdsRows
     ? { holds: false }
     : { holds: true, because: 'Nothing that the database answered is put into it.' };
 }
@@ -209,7 +223,7 @@ export function sourcesOf(code: Code, spot: Spot, term: Term | undefined, hops =
 export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch[]): Answer {
   const unread = filesNaming(code, name).find(({ broken }) => broken);
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
-  const cache = cacheNamed(code, name);
+  const cache = contentsOf(code, name);
   for (const touch of by ?? changes(cache)) {
     const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, touch.does, cache, new Set());
     if (at) return { holds: true, because: 'Other nodes renew it here.', at };
@@ -222,7 +236,7 @@ const maxFunctions = 50;
 
 const remote: ReadonlySet<Doing> = new Set(['runs on other nodes']);
 
-function heardFrom(code: Code, spot: Spot, what: Doing, cache: Cache, seen: Set<Summary>): Spot | undefined {
+function heardFrom(code: Code, spot: Spot, what: Doing, cache: Contents, seen: Set<Summary>): Spot | undefined {
   const { by } = spot;
   const { under, clause } = stepAt(spot);
   if (under.some((name) => does(code, { calls: name }, remote))) return spot;
@@ -290,7 +304,7 @@ function writesIn(code: Code, by: Summary): readonly Write[] {
 
 /** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
 export function changesAlone(code: Code, name: string, change: Spot): Answer {
-  const { touches, readers, loaders, refills, schemas } = cacheNamed(code, name);
+  const { touches, readers, loaders, refills, schemas } = contentsOf(code, name);
   const fills = touches.some((touch) => touch.by === change.by && touch.at === change.at && touch.does === 'fills cache');
   const seen = new Set<Summary>();
   let spots: readonly Spot[] = [change];

@@ -2,7 +2,7 @@
 import type { Doing } from '../libraries/library';
 import type { Code } from './code';
 import { type Answer, callersOf, does, libraryOf, type Spot, stepAt } from './linking';
-import { cacheNamed, clauseOf, isRenewedElsewhere, sourcesOf, waysTo } from './local-caches';
+import { clauseOf, contentsOf, isRenewedElsewhere, sourcesOf, waysTo } from './local-caches';
 import { lifetimeOf } from './processes';
 
 const elsewhere: ReadonlySet<Doing> = new Set(['reads rows', 'reads store', 'runs on other nodes', 'asks another system']);
@@ -13,9 +13,9 @@ const stem = (template = '') => template.replace(/[{*].*/, '');
 /** Whether no request depends on what another one has put there: one that looks for a key, and has no way to make the entry itself. */
 export function isAskedByNoRequest(code: Code, name: string, fill: Spot): Answer {
   if (fill.by.steps.some(({ calls }) => calls === 'Process.monitor')) return { holds: true, because: 'It is about a process.' };
-  const { touches, refills } = cacheNamed(code, name);
   const isOfUser = ({ by }: Spot): boolean => by.name !== 'call' && lifetimeOf({ kind: 'callback', by, through: [] }) !== undefined;
   if (!waysTo(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request puts it there.' };
+  const { touches, refills } = contentsOf(code, name);
   const drawn = isDrawn(code, fill);
   // What is not drawn counts where a plug decides by it: a ban, an idempotency key.
   const depends = ({ by }: Spot): boolean => by.behaviour === 'Plug' && (drawn || (by.name === 'call' && !refills));

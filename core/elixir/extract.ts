@@ -11,10 +11,10 @@ import { step } from './step-budget';
 /** Extracts the facts of a file. Never throws: broken source yields fewer facts. */
 export type Extract = (path: string, text: string, expanding?: Expanding) => FileFacts;
 
-/** Loads the grammar, once per process or worker. `parsed` has the trees that were made elsewhere. */
-export async function createExtractor(parsed?: (text: string) => PackedTree | undefined): Promise<Extract> {
+/** Loads the grammar, once per process or worker. `treeOf` may know a tree that was made elsewhere. */
+export async function createExtractor(treeOf = (text: string, parse: (text: string) => PackedTree) => parse(text)): Promise<Extract> {
   const { pack } = await loadParser();
-  return (path, text, expanding) => extract(parsed?.(text) ?? pack(text), path, text, expanding);
+  return (path, text, expanding) => extract(treeOf(text, pack), path, text, expanding);
 }
 
 function extract(tree: PackedTree, path: string, text: string, expanding?: Expanding): FileFacts {

@@ -29,7 +29,7 @@ export type Read = (tree: Tree) => PackedTree;
 
 /** A tree that can be handed to another thread. */
 export interface PackedTree {
-  /** Children before their parent, four numbers each: index in `nodeKinds`, start, end, number of children. */
+  /** Children before their parent, three numbers each: the number of children with the index in `nodeKinds` as its last byte, start, end. */
   readonly nodes: Int32Array<ArrayBuffer>;
   readonly broken: boolean;
 }
@@ -62,7 +62,7 @@ export function createReader(walker: Walker, language: Language): Read {
   } = walker;
   const kinds = kindsByType(language);
   const isToken = nodeKinds.map((kind) => tokens.has(kind));
-  let nodes = new Int32Array(1 << 16);
+  let nodes = new Int32Array(3 << 14);
   let length = 0;
 
   function add(kind: number, start: number, end: number, kids: number): void {
@@ -71,10 +71,9 @@ export function createReader(walker: Walker, language: Language): Read {
       nodes = new Int32Array(2 * length);
       nodes.set(full);
     }
-    nodes[length++] = kind;
+    nodes[length++] = (kids << 8) | kind;
     nodes[length++] = start;
     nodes[length++] = end;
-    nodes[length++] = kids;
   }
 
   return (tree) => {
@@ -119,9 +118,9 @@ export function unpack({ nodes, broken }: PackedTree): SyntaxTree {
   /** The first `count` of them wait for their parents. */
   const pending: SyntaxNode[] = [];
   let count = 0;
-  for (let at = 0; at < nodes.length; at += 4) {
-    const kind = nodeKinds[nodes[at] as number] as NodeKind;
-    const first = count - (nodes[at + 3] as number);
+  for (let at = 0; at < nodes.length; at += 3) {
+    const kind = nodeKinds[(nodes[at] as number) & 0xff] as NodeKind;
+    const first = count - ((nodes[at] as number) >> 8);
     const node = {
       kind,
       start: nodes[at + 1] as number,

@@ -3,7 +3,7 @@
 import { type Binding, bindingOf } from '../../../analysis/bindings';
 import { type Code, codeAround } from '../../../analysis/code';
 import { findIn, libraryOf, placeOf, type Search, type Spot, searchFor, stepAt } from '../../../analysis/linking';
-import { cacheChangedBy, cacheNamed } from '../../../analysis/local-caches';
+import { cacheChangedBy, contentsOf } from '../../../analysis/local-caches';
 import { sourceOf } from '../../../analysis/sources';
 import type { Step } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis/values';
@@ -52,7 +52,7 @@ const clearsOwn = searchFor(
   /:ets\.\w*(?:delete|take)|:persistent_term\.erase|\bAgent\.\w*update|\bdef handle_(?:call|cast)\b/,
   (code, step, at) => {
     const name = libraryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
-    const cache = name === undefined ? undefined : cacheNamed(code, name);
+    const cache = name === undefined ? undefined : contentsOf(code, name);
     // Who looks into it drops what has expired.
     return (
       cache !== undefined &&
