@@ -9,6 +9,7 @@ import * as erlang from './erlang';
 import * as ets from './ets';
 import * as exAws from './ex-aws';
 import * as flyRpc from './fly-rpc';
+import * as genRpc from './gen-rpc';
 import * as global from './global';
 import * as highlander from './highlander';
 import * as horde from './horde';
@@ -49,6 +50,7 @@ export const libraries: readonly LibraryFile[] = [
   ets,
   exAws,
   flyRpc,
+  genRpc,
   global,
   highlander,
   horde,

@@ -84,6 +84,14 @@ export default {
         end`,
     },
     {
+      title: 'The same with gen_rpc',
+      bad: `
+        def leader(node) do
+          if :gen_rpc.call(node, Leader, :elected?, []), do: node
+          #  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+    },
+    {
       title: 'The reason bound as if it were the value',
       bad: `
         def stop(node) do

@@ -1,0 +1,60 @@
+/** Remote calls over connections of their own. Read from the source of EMQX's fork, version 3.6.0. */
+import { functionsOf, type Hover } from './hover';
+import type { Functions } from './library';
+import type { PartKind } from './part';
+
+export const clusterPackages = ['gen_rpc'];
+
+export const functions: Functions = [
+  // Unlike that of `:rpc`, a call to another node has a timeout by default.
+  [':gen_rpc', 'runs on other nodes', 'call', { node: 0, runs: 1, waits: true, badrpc: true, remotePids: true }],
+  [':gen_rpc', 'runs on other nodes', 'cast ordered_cast async_call', { node: 0, runs: 1 }],
+  // `multicall/4` is endless only where it begins with the nodes, which a row cannot say.
+  [':gen_rpc', 'runs on other nodes', 'multicall', { runs: 1, waits: true, endless: [3] }],
+  [':gen_rpc', 'runs on other nodes', 'eval_everywhere', { runs: 1 }],
+  [':gen_rpc', 'runs on other nodes', 'abcast sbcast'],
+  [':gen_rpc', 'needs a cluster', 'yield', { waits: true, badrpc: true, remotePids: true }],
+  [':gen_rpc', 'needs a cluster', 'nb_yield nodes'],
+];
+
+const heal = 'The next call connects again. Nothing is retried, and a call that failed may have been executed.';
+
+export const hovers: readonly Hover[] = [
+  {
+    functions: [':gen_rpc.call'],
+    split:
+      'A call to the other side waits for its timeout (15 s by default) or until the connection fails. Then it returns `{:badrpc, reason}` or `{:badtcp, reason}`.',
+    heal,
+    rules: ['rpc-badrpc-unhandled', 'rpc-in-loop'],
+  },
+  {
+    functions: [':gen_rpc.multicall'],
+    split:
+      'Nodes on the other side are listed in the second element, once the connection fails or after the timeout, which counts for each node in turn.',
+    heal: `${heal} Without a list of nodes, those whose connection was closed are left out.`,
+    rules: ['rpc-infinite-timeout'],
+  },
+  {
+    functions: functionsOf(':gen_rpc', 'cast ordered_cast eval_everywhere abcast'),
+    split: 'Messages to the other side are silently lost when the connection fails.',
+    heal: 'Nothing is sent again. If the message must arrive, request a reply.',
+    rules: [],
+    reference: 'https://github.com/emqx/gen_rpc#api',
+  },
+];
+
+export const parts: readonly PartKind[] = [
+  {
+    id: 'gen-rpc',
+    heading: 'Calls with gen_rpc',
+    purpose: 'messages',
+    partition: {
+      majority: 'Calls to the other side fail when they time out or their own connection fails. Casts are lost.',
+      minority: 'The same.',
+      heal,
+    },
+    glance: ['Calls to the other side fail', 'Calls to the other side fail', 'The next call connects again'],
+    needs: ['Callers that handle `{:badtcp, reason}` as well as `{:badrpc, reason}`.'],
+    calls: functionsOf(':gen_rpc', 'call cast ordered_cast async_call multicall eval_everywhere abcast sbcast'),
+  },
+];
