@@ -72,7 +72,7 @@ export function codeOf(sources: Sources): Code {
   function calling(module: string, name: string): readonly SourceFile[] {
     const [last, called] = [escaped(lastPart(module)), String.raw`${escaped(name)}(?![\w?!])`];
     const directly = new RegExp(String.raw`(?<!\w)${last}(?:\.|,\s*:)${called}`);
-    const renamed = new RegExp(String.raw`${last},\s*as:|(?:import|to:|@\w+) (?:[\w.]*\.)?${last}(?![\w.])`);
+    const renamed = new RegExp(String.raw`${last},(?: warn: \w+,)?\s*as:|(?:import|to:|@\w+)[ (]+(?:[\w.]*\.)?${last}(?![\w.])`);
     const macros = sources.where('macros', ({ text }) => hasMacro(text)).filter(({ text }) => text.includes(lastPart(module)));
     const isEverywhere = macros.some(({ text }) => renamed.test(text) || text.includes('import unquote'));
     const own = homesOf(module);

@@ -28,12 +28,13 @@ interface Outline {
 
 const definition = /def(?<=(?:^|\n|;|\bdo:?)[ \t]{0,40}def)(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
 const sharing =
-  /\b(?:import|use|to:) +[:A-Z][\w.]*|\balias [:\w.]+,\s*as: \w+|\n *@(?!doc|moduledoc|spec|type|impl|callback)\w+ +(?:"""[^"]*|.*)/g;
+  /\b(?:import|use|to:)[ (]+[:A-Z_][\w.]*|\b(?:alias|require)[ (][:\w.]+,(?: warn: \w+,)?\s*as: \w+|\n[ \t]*@(?!(?:(?:module|type)?doc|spec|typep?|impl|callback)\b)\w+ +(?:"""[^"]*|.*)/g;
 const call =
   /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/])|(?<= {2}|= |do: |-> )[a-z_]\w*[?!]?(?= [\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
 const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
 
-const prose = /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
+const prose =
+  /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""(?<!# ?@\w{3,9} (?:~[sS])?""")\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
 
 /** Without documentation, templates and lines of comment, in which no call stands. What is addressed to Netsplit stays. */
 export const withoutProse = (text: string): string => text.replace(prose, '');

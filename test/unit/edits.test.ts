@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
+import { codeOf } from '../../core/analysis/code';
 import { noSources, type Sources } from '../../core/analysis/sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
@@ -128,6 +129,24 @@ test('a file that nobody asks for is not parsed, and an edit parses no other fil
   clearedAt(edited(sources, { 'lib/items.ex': changing('forget(item.id)')['lib/items.ex'] }));
   assert.deepEqual([...parsed], ['lib/items.ex']);
 });
+
+for (const [directive, call] of [
+  ['defdelegate drop(id), to: __MODULE__.Kept', 'drop'],
+  ['import __MODULE__.Kept', 'drop'],
+  ['import(Shop.Items.Kept)', 'drop'],
+  ['require Shop.Items.Kept, as: Other', 'Other.drop'],
+  ['alias(Shop.Items.Kept, as: Other)', 'Other.drop'],
+  ['alias Shop.Items.Kept, warn: false, as: Other', 'Other.drop'],
+  ['@implementation Shop.Items.Kept', '@implementation.drop'],
+  ['# @doc """', 'Shop.Items.Kept.drop'],
+]) {
+  test(`a call is followed, down and up, after ${directive}`, () => {
+    const kept = 'defmodule Shop.Items.Kept do\n  def drop(id), do: Cachex.del(:items, id)\nend';
+    const sources = fresh({ ...changing(`${call}(item.id)`, directive), 'lib/kept.ex': kept });
+    assert.deepEqual(clearedAt(sources), ['lib/kept.ex Cachex.del']);
+    assert.equal(codeOf(sources).filesCalling({ module: 'Shop.Items.Kept', name: 'drop', isPrivate: false }).length, 2);
+  });
+}
 
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
