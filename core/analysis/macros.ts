@@ -24,18 +24,24 @@ export const hasMacro = (text: string): boolean => text.includes('defmacro __usi
 export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): Macros {
   let texts = given;
 
-  /** `around`: the macros that use this one. One that uses itself does not compile. */
-  function expand(module: string, which: string | undefined, user: string, around: readonly string[]): FileFacts | undefined {
-    const within = [...around, `${module} ${which}`];
-    if (around.includes(`${module} ${which}`) || around.length >= deepest) return undefined;
+  /** `depth`: how many macros stand between the user and this one. */
+  function expand(module: string, which: string | undefined, user: string, depth: number): FileFacts | undefined {
+    if (depth >= deepest) return undefined;
     for (const path of [...texts.keys()].sort()) {
       const text = texts.get(path) ?? '';
       if (!text.includes(`defmodule ${module} do`)) continue;
       const quotes = quotesOf(extract(path, text), module, which);
-      const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtIn(expand(...use, user, within), use, user) });
+      const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
       return { ...file, modules: file.modules.filter(({ range }) => quotes.has(range.start)) };
     }
     return undefined;
+  }
+
+  const byDepth = new Map<string, Brought | undefined>();
+  function broughtAt(use: Use, depth: number): Brought | undefined {
+    const key = [depth, ...use].join(' ');
+    if (!byDepth.has(key)) byDepth.set(key, broughtIn(expand(...use, anyUser, depth), use));
+    return byDepth.get(key);
   }
 
   const known = new Map<string, { readonly use: Use; readonly brought: Brought | undefined }>();
@@ -43,12 +49,12 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   const macros: Macros = {
     broughtBy(...use) {
       const key = use.join(' ');
-      if (!known.has(key)) known.set(key, { use, brought: broughtIn(expand(...use, anyUser, []), use, anyUser) });
+      if (!known.has(key)) known.set(key, { use, brought: broughtAt(use, 0) });
       return known.get(key)?.brought;
     },
     expansionOf(module, which, user, derive) {
       const key = `${module} ${which} ${user}`;
-      const file = expansions.has(key) ? undefined : expand(module, which, user, []);
+      const file = expansions.has(key) ? undefined : expand(module, which, user, 0);
       if (file) expansions.set(key, derive(file));
       return expansions.get(key) as ReturnType<typeof derive> | undefined;
     },
@@ -60,6 +66,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
       if ([...known.values()].some(({ use, brought }) => JSON.stringify(brought) !== JSON.stringify(other.broughtBy(...use)))) return other;
       texts = next;
       expansions.clear();
+      byDepth.clear();
       return macros;
     },
   };
@@ -71,11 +78,11 @@ const anyUser = '__MODULE__';
 /** Macros that use one another are followed this far. */
 const deepest = 3;
 
-function broughtIn(file: FileFacts | undefined, [module, which]: Use, user: string): Brought | undefined {
+function broughtIn(file: FileFacts | undefined, [module, which]: Use): Brought | undefined {
   if (!file) return undefined;
-  const all = <Item>(of: (quoted: ModuleDef) => readonly Item[]) => file.modules.flatMap(of);
+  const all = <Item>(of: (quoted: ModuleDef) => readonly Item[]) => [...new Set(file.modules.flatMap(of))];
   return {
-    aliases: all(({ aliases }) => aliases).filter(([, full]) => !full.startsWith(user)),
+    aliases: all(({ aliases }) => aliases).filter(([, full]) => !full.startsWith(anyUser)),
     imports: all(({ imports }) => imports),
     behaviours: all(({ behaviours }) => behaviours),
     functions: all(({ functions, inherited }) => [...functions.map(({ name }) => ({ name, module, which })), ...inherited]),

@@ -148,6 +148,22 @@ for (const [directive, call] of [
   });
 }
 
+const macro = (name: string, quoted: string): string =>
+  `defmodule ${name} do\n defmacro __using__(_) do\n quote do\n${quoted}\n end\n end\nend`;
+
+test('a macro is read once, however often other macros use it', () => {
+  let read = 0;
+  const counting = noSources((...given) => {
+    read++;
+    return extract(...given);
+  });
+  const texts = { 'a.ex': macro('A', 'use B\n'.repeat(20)), 'b.ex': macro('B', 'use C\n'.repeat(20)), 'c.ex': macro('C', 'import D') };
+  const sources = edited(counting, texts);
+  assert.deepEqual(sources.macros.broughtBy('A', undefined)?.imports, ['D']);
+  assert.ok(read <= 6, `${read} times`);
+  assert.deepEqual(edited(sources, { 'c.ex': macro('C', 'import E') }).macros.broughtBy('A', undefined)?.imports, ['E']);
+});
+
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
