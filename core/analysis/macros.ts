@@ -31,6 +31,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
       const text = texts.get(path) ?? '';
       if (!text.includes(`defmodule ${module} do`)) continue;
       const quotes = quotesOf(extract(path, text), module, which);
+      if (quotes.size === 0) continue;
       const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
       return { ...file, modules: file.modules.filter(({ range }) => quotes.has(range.start)) };
     }

@@ -164,6 +164,11 @@ test('a macro is read once, however often other macros use it', () => {
   assert.deepEqual(edited(sources, { 'c.ex': macro('C', 'import E') }).macros.broughtBy('A', undefined)?.imports, ['E']);
 });
 
+test('a macro is found though the documentation of another one shows its module', () => {
+  const base = `# defmodule Shop.Context do\n${macro('Shop.Base', '')}`;
+  assert.deepEqual(clearedAt(fresh({ ...changing('forget(item.id)'), 'lib/base.ex': base })), ['lib/prices.ex Cachex.del']);
+});
+
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
