@@ -125,7 +125,7 @@ export function codeOf(sources: Sources): Code {
     isNamedElsewhere(module) {
       const last = lastPart(module);
       const own = new Set(homesOf(module));
-      const named = new RegExp(String.raw`^(?!\s*#|\s*defmodule\b).*\b${last}\b`, 'm');
+      const named = new RegExp(String.raw`^(?![ \t]*(?:#|defmodule\b)).*\b${escaped(last)}\b`, 'm');
       const hasOthers = ({ text }: SourceFile): boolean => text.split('defmodule ').length > 2;
       return holding([last]).some((source) => (!own.has(source) || hasOthers(source)) && named.test(source.text));
     },

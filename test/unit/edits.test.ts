@@ -169,6 +169,14 @@ test('a macro is found though the documentation of another one shows its module'
   assert.deepEqual(clearedAt(fresh({ ...changing('forget(item.id)'), 'lib/base.ex': base })), ['lib/prices.ex Cachex.del']);
 });
 
+test('a module of any name is looked for, among any number of empty lines', () => {
+  const code = codeOf(fresh({ 'lib/a.ex': `${'\n'.repeat(150_000)}# Stock` }));
+  const start = performance.now();
+  assert.equal(code.isNamedElsewhere('Stock'), false);
+  assert.ok(performance.now() - start < 3000);
+  assert.equal(code.isNamedElsewhere(':a(b'), false);
+});
+
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
