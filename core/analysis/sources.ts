@@ -68,7 +68,8 @@ export function noSources(extract: Extract): Sources {
       homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
       return homes.get(last) ?? [];
     };
-    const filesOf = (modules: readonly Defined[]) => modules.map(({ path }) => files.get(path) as SourceFile);
+    const filesOf = (modules: readonly Defined[]) => [...new Set(modules.map(({ path }) => files.get(path) as SourceFile))];
+    const byEnding = new Map<string, readonly SourceFile[]>();
     /** A text that is not the file's is often asked about again at once. */
     let tried: SourceFile | undefined;
     return {
@@ -88,7 +89,11 @@ export function noSources(extract: Extract): Sources {
         return passed;
       },
       homesOf: (module) => filesOf(ending(lastPart(module)).filter(({ written }) => module === written || module.endsWith(`.${written}`))),
-      homesEndingIn: (last) => filesOf(ending(last)),
+      homesEndingIn(last) {
+        const found = byEnding.get(last) ?? filesOf(ending(last));
+        byEnding.set(last, found);
+        return found;
+      },
       with(changes) {
         const nextMacros = macros.with(changes);
         const renewed = nextMacros === macros ? [] : [...files].map(([path, { text }]) => [path, text] as const);

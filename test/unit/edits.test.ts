@@ -177,6 +177,12 @@ test('a module of any name is looked for, among any number of empty lines', () =
   assert.equal(code.isNamedElsewhere(':a(b'), false);
 });
 
+test('a file is one home, however many of its modules end alike', () => {
+  const sources = fresh({ 'lib/a.ex': ['A', 'B'].map((name) => `defmodule ${name} do\n defmodule State do\n end\nend\n`).join('') });
+  assert.equal(sources.homesOf('A.State').length, 1);
+  assert.equal(sources.homesEndingIn('State').length, 1);
+});
+
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
