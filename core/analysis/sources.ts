@@ -42,6 +42,9 @@ export interface Sources {
 /** Characters of the files whose IR is kept because they were asked for last. The IR is some thirty times as large. */
 const keptText = 600_000;
 
+/** Edits after which a test that nobody made again is forgotten: each name that is typed makes one, and it holds the files of its time. */
+const keptEdits = 100;
+
 const origins = new WeakMap<FileFacts, SourceFile>();
 
 /** The file that the facts are of. */
@@ -100,6 +103,7 @@ export function noSources(extract: Extract): Sources {
         const next = new Map(files);
         let kept = homes;
         clock++;
+        for (const [key, { at }] of tested) if (at < clock - keptEdits) tested.delete(key);
         for (const [path, text] of new Map([...renewed, ...changes])) {
           const good = lastGoodOf(files.get(path));
           if (text === undefined) next.delete(path);

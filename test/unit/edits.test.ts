@@ -183,6 +183,13 @@ test('a file is one home, however many of its modules end alike', () => {
   assert.equal(sources.homesEndingIn('State').length, 1);
 });
 
+test('a search that nobody repeats is not kept for ever, with the files that it found', () => {
+  let sources = fresh(shop);
+  sources.where('half a name', () => true);
+  for (let edit = 0; edit < 200; edit++) sources = edited(sources, { 'lib/typed.ex': `${edit}` });
+  assert.equal(sources.where('half a name', () => false).length, 0);
+});
+
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
