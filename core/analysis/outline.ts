@@ -111,6 +111,13 @@ export function outlined(sources: Sources): MayReach {
     return known;
   }
 
+  const sharedWords = new Map<Outline, Map<RegExp, boolean>>();
+  function shares(outline: Outline, word: RegExp): boolean {
+    const known = sharedWords.get(outline) ?? new Map<RegExp, boolean>();
+    if (!known.has(word)) sharedWords.set(outline, known.set(word, word.test(outline.shared)));
+    return known.get(word) === true;
+  }
+
   /** By word and hops. */
   const answers = new Map<RegExp, Map<Piece, boolean>[]>();
   function reaches(piece: Piece, word: RegExp, hops: number): boolean {
@@ -119,7 +126,7 @@ export function outlined(sources: Sources): MayReach {
     const answer =
       known.get(piece) ??
       (hops === 0
-        ? piece.texts.some((text) => word.test(text) && word.test(withoutProse(text))) || word.test(outlineOf(piece.source).shared)
+        ? piece.texts.some((text) => word.test(text) && word.test(withoutProse(text))) || shares(outlineOf(piece.source), word)
         : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1)));
     known.set(piece, answer);
     return answer;

@@ -190,6 +190,14 @@ test('a search that nobody repeats is not kept for ever, with the files that it 
   assert.equal(sources.where('half a name', () => false).length, 0);
 });
 
+test('the attributes of a file are searched once, not for each function', (t) => {
+  const code = codeOf(fresh({ 'lib/a.ex': 'defmodule A do\n @limit 1\n def f, do: g()\n def g, do: 1\nend' }));
+  const word = /Repo/;
+  const { mock } = t.mock.method(word, 'test');
+  assert.equal(code.mayReach('A.f', word, 1), false);
+  assert.equal(mock.calls.filter(({ arguments: [text] }) => text.includes('@limit')).length, 1);
+});
+
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
