@@ -34,24 +34,24 @@ async function measureIn(editor: Editor, project: string): Promise<string> {
   const [, first] = await timed(() => editor.diagnostics(uri));
 
   const { parse } = await loadParser();
-  const keystrokes: number[] = [];
-  const parses: number[] = [];
-  const place = {
-    line: text.slice(0, text.indexOf('\n', text.indexOf(' do\n', text.length / 2)) + 1).split('\n').length - 1,
-    character: 0,
+  const heads = text.split('\n').flatMap((line, at) => (/^ *defp? .* do\r?$/.test(line) ? at : []));
+  const place = { line: median(heads) + 1, character: 0 };
+  const typing = async (what: string, typed: (round: number) => string): Promise<string> => {
+    const keystrokes: number[] = [];
+    const parses: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      await editor.change(uri, typed(round), { start: place, end: place });
+      keystrokes.push((await timed(() => editor.pull(uri)))[1]);
+      parses.push((await timed(async () => parse(editor.textOf(uri)).delete()))[1]);
+    }
+    const [keystroke, parsing] = [median(keystrokes), median(parses)];
+    return `${what}: ${keystroke.toFixed(0)} ms, ${(keystroke / parsing).toFixed(2)} times a parse (${parsing.toFixed(0)} ms)`;
   };
-  for (let round = 0; round < rounds; round++) {
-    await editor.change(uri, `    x${round} = ${round}\n`, { start: place, end: place });
-    keystrokes.push((await timed(() => editor.pull(uri)))[1]);
-    parses.push((await timed(async () => parse(editor.textOf(uri)).delete()))[1]);
-  }
-  const [keystroke, parsing] = [median(keystrokes), median(parses)];
   return [
     `${sources.length + 1} files; the edited one has ${text.split('\n').length} lines`,
-    `first answer        ${first.toFixed(0).padStart(6)} ms`,
-    `after a keystroke   ${keystroke.toFixed(1).padStart(6)} ms`,
-    `parsing the file    ${parsing.toFixed(1).padStart(6)} ms`,
-    `a keystroke takes ${(keystroke / parsing).toFixed(2)} times a parse`,
+    `first answer: ${first.toFixed(0)} ms`,
+    await typing('a keystroke', (round) => `    x${round} = ${round}\n`),
+    await typing('a keystroke that leaves a syntax error', (round) => (round === 0 ? '(\n' : 'x')),
   ].join('\n');
 }
 

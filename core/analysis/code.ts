@@ -3,7 +3,7 @@
 import { type FileFacts, groupBy } from '../elixir/facts';
 import type { Place } from '../text/positions';
 import { lastGoodSummary } from './last-good';
-import { hasMacro, type Macros } from './macros';
+import type { Macros } from './macros';
 import { defines, type MayReach, outlined } from './outline';
 import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from './sources';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
@@ -60,10 +60,8 @@ interface Module {
 
 export function codeOf(sources: Sources): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
-  const holding = ([first, ...others]: Words): readonly SourceFile[] =>
-    sources
-      .where(`has ${first}`, (source) => runs(source) && source.has(first))
-      .filter((source) => others.every((word) => source.has(word)));
+  const holding = (words: Words): readonly SourceFile[] =>
+    sources.where(`has ${words.join('\n')}`, (source) => runs(source) && words.every(source.has));
   const factsWith: Code['factsWith'] = (words) => holding(words).map((source) => source.facts());
 
   const reaches = outlined(sources);
@@ -73,14 +71,14 @@ export function codeOf(sources: Sources): Code {
     const [last, called] = [escaped(lastPart(module)), String.raw`${escaped(name)}(?![\w?!])`];
     const directly = new RegExp(String.raw`(?<!\w)${last}(?:\.|,\s*:)${called}`);
     const renamed = new RegExp(String.raw`${last},(?: warn: \w+,)?\s*as:|(?:import|to:|@\w+)[ (]+(?:[\w.]*\.)?${last}(?![\w.])`);
-    const macros = sources.where('macros', ({ text }) => hasMacro(text)).filter(({ text }) => text.includes(lastPart(module)));
-    const isEverywhere = macros.some(({ text }) => renamed.test(text) || text.includes('import unquote'));
-    const own = homesOf(module);
+    const parts = partsOf(module);
+    const isNamedIn = (source: SourceFile): boolean => parts.every(source.has);
+    const macros = holding(['defmacro __using__', ...parts]);
+    const isEverywhere = macros.some((source) => source.has(renamed) || source.has('import unquote'));
     const word = new RegExp(String.raw`\b${called}`);
-    return holding([isEverywhere ? name : lastPart(module), name, word]).filter((source) => {
-      if (isEverywhere || own.includes(source)) return true;
-      const isNamed = macros.length > 0 || partsOf(module).every((part) => source.has(part));
-      return isNamed && (source.has(directly) || source.has(renamed));
+    return sources.where(`calls ${module}.${name} ${macros.length > 0} ${isEverywhere}`, (source) => {
+      if (!runs(source) || !source.has(name) || !(macros.length > 0 || isNamedIn(source))) return false;
+      return source.has(directly) || ((isEverywhere || homesOf(module).includes(source) || source.has(renamed)) && source.has(word));
     });
   }
   const callingFacts = (name: string): readonly FileFacts[] =>
@@ -115,8 +113,9 @@ export function codeOf(sources: Sources): Code {
     mayReachFrom: reaches,
     meaningsOf(name, within) {
       const { byName, module } = find(within) ?? {};
-      const homes = byName?.has(name) ? [within] : module?.imports.filter((each) => homesOf(each).some((home) => defines(home, name)));
-      return homes?.map((home) => `${home}.${name}`) ?? [];
+      if (byName?.has(name)) return [`${within}.${name}`];
+      const imports = module?.imports.filter(({ only }) => only?.some((each) => each.startsWith(`${name}/`)) ?? true) ?? [];
+      return imports.flatMap((from) => (homesOf(from.module).some((home) => defines(home, name)) ? `${from.module}.${name}` : []));
     },
     filesCalling: ({ module, name, isPrivate }) => [
       ...(isPrivate ? homesOf(module) : calling(module, name)).map(lastGoodSummary),
@@ -195,7 +194,7 @@ function namesIn(file: FileFacts): ReadonlySet<string> {
   for (const module of file.modules) {
     found.add(module.name);
     for (const { module: used } of module.uses) found.add(used.replace(/^:/, ''));
-    for (const name of [...module.behaviours, ...module.imports]) found.add(name.replace(/^:/, ''));
+    for (const name of [...module.behaviours, ...module.imports.map((from) => from.module)]) found.add(name.replace(/^:/, ''));
   }
   if (file.broken) scan(file.text);
   return found;

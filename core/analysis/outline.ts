@@ -21,6 +21,11 @@ interface Outline {
   readonly pieces: ReadonlyMap<string, Piece>;
   /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
   readonly shared: string;
+  /** The modules in these, by their last parts. */
+  readonly sharedNames: readonly string[];
+  readonly sharedWords: Map<RegExp, boolean>;
+  /** Every part of a module's name in the file. */
+  readonly parts: ReadonlySet<string>;
   readonly isMacro: boolean;
   /** The names that it gives with `as:`. */
   readonly renamed: readonly string[];
@@ -53,7 +58,15 @@ function outlineOf(source: SourceFile): Outline {
     pieces.set(name, piece);
   }
   const shared = text.match(sharing)?.join('\n') ?? '';
-  const outline = { pieces, shared, renamed: shared.match(/(?<=as: )\w+/g) ?? [], isMacro: hasMacro(source.text) };
+  const outline = {
+    pieces,
+    shared,
+    sharedNames: namesIn(shared),
+    sharedWords: new Map(),
+    parts: new Set(text.match(/\b[A-Z]\w*/g)),
+    renamed: shared.match(/(?<=as: )\w+/g) ?? [],
+    isMacro: hasMacro(source.text),
+  };
   outlines.set(source, outline);
   return outline;
 }
@@ -71,6 +84,12 @@ function callsIn(text: string): readonly string[] {
 /** The last parts of the modules that a text names. */
 const namesIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
 
+function holds(piece: Piece, word: RegExp): boolean {
+  const { shared, sharedWords } = outlineOf(piece.source);
+  if (!sharedWords.has(word)) sharedWords.set(word, word.test(shared));
+  return sharedWords.get(word) || piece.texts.some((text) => word.test(text) && word.test(withoutProse(text)));
+}
+
 export function outlined(sources: Sources): MayReach {
   const around = new Map<SourceFile, readonly Outline[]>();
   /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
@@ -80,7 +99,8 @@ export function outlined(sources: Sources): MayReach {
     const found = new Set([source]);
     for (const each of found) {
       if (each !== source && !outlineOf(each).isMacro) continue;
-      for (const name of namesIn(outlineOf(each).shared)) for (const home of sources.homesEndingIn(name)) found.add(home);
+      for (const name of outlineOf(each).sharedNames)
+        for (const home of sources.homesEndingIn(name, (part) => outlineOf(each).parts.has(part))) found.add(home);
     }
     const all = [...found].map(outlineOf);
     around.set(source, all);
@@ -96,6 +116,19 @@ export function outlined(sources: Sources): MayReach {
     return pieces;
   }
 
+  const homes = new Map<SourceFile, Map<string, readonly SourceFile[]>>();
+  /** The files that `Users` may mean in this one. */
+  function homesFor(source: SourceFile, last: string): readonly SourceFile[] {
+    const known = homes.get(source) ?? new Map<string, readonly SourceFile[]>();
+    if (!known.has(last)) {
+      const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);
+      const isHere = last === '__MODULE__' || naming.some(({ renamed }) => renamed.includes(last));
+      known.set(last, isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some(({ parts }) => parts.has(part))));
+      homes.set(source, known);
+    }
+    return known.get(last) ?? [];
+  }
+
   const callees = new Map<Piece, readonly Piece[]>();
   function calleesOf(piece: Piece): readonly Piece[] {
     piece.calls ??= [...new Set(piece.texts.map(withoutProse).flatMap(callsIn))];
@@ -103,19 +136,11 @@ export function outlined(sources: Sources): MayReach {
       callees.get(piece) ??
       piece.calls.flatMap((written) => {
         const dot = written.indexOf('.');
-        const [module, name] = [written.slice(0, dot), written.slice(dot + 1)];
-        const isHere = dot < 0 || module === '__MODULE__' || outlinesAround(piece.source).some(({ renamed }) => renamed.includes(module));
-        return (isHere ? [piece.source] : sources.homesEndingIn(module)).flatMap((home) => piecesOf(home, name));
+        const homes = dot < 0 ? [piece.source] : homesFor(piece.source, written.slice(0, dot));
+        return homes.flatMap((home) => piecesOf(home, written.slice(dot + 1)));
       });
     callees.set(piece, known);
     return known;
-  }
-
-  const sharedWords = new Map<Outline, Map<RegExp, boolean>>();
-  function shares(outline: Outline, word: RegExp): boolean {
-    const known = sharedWords.get(outline) ?? new Map<RegExp, boolean>();
-    if (!known.has(word)) sharedWords.set(outline, known.set(word, word.test(outline.shared)));
-    return known.get(word) === true;
   }
 
   /** By word and hops. */
@@ -125,9 +150,7 @@ export function outlined(sources: Sources): MayReach {
     const known = ((answers.get(word) as Map<Piece, boolean>[])[hops] ??= new Map());
     const answer =
       known.get(piece) ??
-      (hops === 0
-        ? piece.texts.some((text) => word.test(text) && word.test(withoutProse(text))) || shares(outlineOf(piece.source), word)
-        : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1)));
+      (hops === 0 ? holds(piece, word) : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1)));
     known.set(piece, answer);
     return answer;
   }

@@ -34,7 +34,8 @@ export interface Sources {
   where(key: string, test: (source: SourceFile) => boolean): readonly SourceFile[];
   /** The files that may define a module. */
   homesOf(module: string): readonly SourceFile[];
-  homesEndingIn(last: string): readonly SourceFile[];
+  /** The same of all modules with this last part of which each part is named. */
+  homesEndingIn(last: string, isNamed: (part: string) => boolean): readonly SourceFile[];
   /** The same project with other texts; undefined: the file is gone. */
   with(changes: ReadonlyMap<string, string | undefined>): Sources;
 }
@@ -72,7 +73,7 @@ export function noSources(extract: Extract): Sources {
       return homes.get(last) ?? [];
     };
     const filesOf = (modules: readonly Defined[]) => [...new Set(modules.map(({ path }) => files.get(path) as SourceFile))];
-    const byEnding = new Map<string, readonly SourceFile[]>();
+    const byModule = new Map<string, readonly SourceFile[]>();
     /** A text that is not the file's is often asked about again at once. */
     let tried: SourceFile | undefined;
     return {
@@ -91,12 +92,13 @@ export function noSources(extract: Extract): Sources {
         tested.set(key, { at: now, passed });
         return passed;
       },
-      homesOf: (module) => filesOf(ending(lastPart(module)).filter(({ written }) => module === written || module.endsWith(`.${written}`))),
-      homesEndingIn(last) {
-        const found = byEnding.get(last) ?? filesOf(ending(last));
-        byEnding.set(last, found);
+      homesOf(module) {
+        const fits = ({ written }: Defined): boolean => module === written || module.endsWith(`.${written}`);
+        const found = byModule.get(module) ?? filesOf(ending(lastPart(module)).filter(fits));
+        byModule.set(module, found);
         return found;
       },
+      homesEndingIn: (last, isNamed) => filesOf(ending(last).filter(({ parts }) => parts.every(isNamed))),
       with(changes) {
         const nextMacros = macros.with(changes);
         const renewed = nextMacros === macros ? [] : [...files].map(([path, { text }]) => [path, text] as const);
@@ -106,8 +108,10 @@ export function noSources(extract: Extract): Sources {
         for (const [key, { at }] of tested) if (at < clock - keptEdits) tested.delete(key);
         for (const [path, text] of new Map([...renewed, ...changes])) {
           const good = lastGoodOf(files.get(path));
+          // Opened anew, it does not hold all the texts before it.
+          const earlier = good && (good.earlier || nextMacros !== macros) ? open(path, good.text, nextMacros) : good;
           if (text === undefined) next.delete(path);
-          else next.set(path, open(path, text, nextMacros, good && open(path, good.text, nextMacros)));
+          else next.set(path, open(path, text, nextMacros, earlier));
           if (tested.size > 0 || files.size > 0) changedAt.set(path, clock);
           if (kept && JSON.stringify(definedIn(files.get(path))) !== JSON.stringify(definedIn(next.get(path)))) kept = undefined;
         }
@@ -180,6 +184,7 @@ type Homes = ReadonlyMap<string, readonly Defined[]>;
 
 interface Defined {
   readonly written: string;
+  readonly parts: readonly string[];
   readonly path: string;
 }
 
@@ -187,7 +192,7 @@ interface Defined {
 function definedIn(source: SourceFile | undefined): readonly Defined[] {
   if (!source) return [];
   const definitions = source.text.matchAll(/def(?:module|protocol)[\s(]{1,20}(?:(?:__MODULE__|Elixir)\.)?(:?[\w.]{1,300})/g);
-  return [...definitions].map(([, written = '']) => ({ written, path: source.path }));
+  return [...definitions].map(([, written = '']) => ({ written, parts: written.split('.').slice(0, -1), path: source.path }));
 }
 
 const byPath = (a: SourceFile, b: SourceFile): number => (a.path < b.path ? -1 : 1);

@@ -23,7 +23,7 @@ export interface FileSummary {
 export interface ModuleSummary {
   readonly name: string;
   readonly behaviours: readonly string[];
-  readonly imports: readonly string[];
+  readonly imports: ModuleDef['imports'];
   readonly inherited: ModuleDef['inherited'];
   /** Its fields are rows of a database. */
   readonly schema: boolean;

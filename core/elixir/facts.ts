@@ -54,8 +54,7 @@ export interface ModuleDef extends Part {
   readonly struct?: ReadonlyMap<string, Expr | undefined>;
   /** An Ecto schema or another module whose fields are rows of a database. */
   readonly schema: boolean;
-  /** `import`ed modules. */
-  readonly imports: readonly string[];
+  readonly imports: Brought['imports'];
   /** The aliases that its own body makes. */
   readonly aliases: Brought['aliases'];
   /** The functions that macros of the project define in it. */

@@ -22,7 +22,8 @@ export interface Scope {
 /** What `use` of a module of the project adds to a module. */
 export interface Brought {
   readonly aliases: readonly (readonly [short: string, full: string])[];
-  readonly imports: readonly string[];
+  /** `only` as `name/arity`. */
+  readonly imports: readonly { readonly module: string; readonly only?: readonly string[] }[];
   readonly behaviours: readonly string[];
   /** Each with the `use` that defines it. */
   readonly functions: readonly { readonly name: string; readonly module: string; readonly which: string | undefined }[];

@@ -85,6 +85,16 @@ test('calls are followed through the aliases, imports and functions that a `use`
   assert.deepEqual(clearedAt(fresh(changing('expire(item.id)', 'def expire(_), do: :ok'))), []);
 });
 
+test('an import brings only the functions that it lists', () => {
+  const importing = (only: string) =>
+    fresh({
+      ...changing('forget(item.id)'),
+      'lib/context.ex': shop['lib/context.ex'].replace('import Shop.Prices', `$&, only: [${only}: 1]`),
+    });
+  assert.equal(clearedAt(importing('forget')).length, 1);
+  assert.deepEqual(clearedAt(importing('round')), []);
+});
+
 test('callbacks are known through macros that use macros, and through the one that an atom chooses', () => {
   const sources = fresh({
     'lib/base.ex': 'defmodule Base do\n defmacro __using__(_) do\n quote do\n use GenServer\n use Base\n end\n end\nend',
@@ -180,7 +190,7 @@ test('a module of any name is looked for, among any number of empty lines', () =
 test('a file is one home, however many of its modules end alike', () => {
   const sources = fresh({ 'lib/a.ex': ['A', 'B'].map((name) => `defmodule ${name} do\n defmodule State do\n end\nend\n`).join('') });
   assert.equal(sources.homesOf('A.State').length, 1);
-  assert.equal(sources.homesEndingIn('State').length, 1);
+  assert.equal(sources.homesEndingIn('State', () => true).length, 1);
 });
 
 test('a search that nobody repeats is not kept for ever, with the files that it found', () => {

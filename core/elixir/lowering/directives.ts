@@ -31,7 +31,6 @@ export function importDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scop
   const [target, options] = argsNode.kids;
   const module = target ? moduleName(ir.value(target, scope)) : undefined;
   if (module === undefined) return undefined;
-  ir.module?.imports.push(module);
   const only = options?.kind === 'keywords' ? options.kids.find((p) => ir.source(p).startsWith('only:')) : undefined;
   const listed = only ? ir.value(only.kids[1] ?? only, scope) : undefined;
   if (listed?.kind === 'list') {
@@ -39,7 +38,11 @@ export function importDirective(ir: IrBuilder, argsNode: SyntaxNode, scope: Scop
       p.kind === 'pair' && p.key.kind === 'atom' && p.value.kind === 'integer' ? [`${p.key.value}/${p.value.value}`] : [],
     );
     addImport(scope, module, new Set(names));
-  } else addImport(scope, module);
+    ir.module?.imports.push({ module, only: names });
+  } else {
+    addImport(scope, module);
+    ir.module?.imports.push({ module });
+  }
   return undefined;
 }
 

@@ -26,7 +26,7 @@ export interface OpenModule extends Mutable<Omit<ModuleDef, 'uses' | 'behaviours
   readonly behaviours: string[];
   readonly attributes: Map<string, Expr[]>;
   readonly functions: OpenFunction[];
-  readonly imports: string[];
+  readonly imports: ModuleDef['imports'][number][];
   readonly body: Expr[];
 }
 
