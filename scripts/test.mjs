@@ -71,7 +71,7 @@ async function run(some, concurrency) {
   const limits = [`--test-timeout=${10 * 60_000}`, `--test-concurrency=${concurrency}`];
   // V8's helper threads can keep a process from ending that has passed all its tests: https://github.com/nodejs/node/issues/54918.
   const flags = ['--single-threaded'];
-  // See cli/src/main.ts: most of these processes end before an optimised parser is worth its price.
+  // As in cli/src/main.ts, but more so: most of these processes end before an optimised parser is worth its price.
   if (Number.parseInt(process.versions.node, 10) <= 24) flags.push('--wasm-tiering-budget=2000000000');
   const totals = 'out/test/totals.txt';
   const reporters = ['spec', 'stdout', './scripts/totals.mjs', totals].map(

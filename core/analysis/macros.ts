@@ -29,7 +29,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
     if (depth >= deepest) return undefined;
     for (const path of [...texts.keys()].sort()) {
       const text = texts.get(path) ?? '';
-      if (!text.includes(`defmodule ${module} do`)) continue;
+      if (!text.includes(`defmodule ${module} do`) || (which !== undefined && text.split('quote do').length > mostQuotes)) continue;
       const quotes = quotesOf(extract(path, text), module, which);
       if (quotes.size === 0) continue;
       const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
@@ -75,6 +75,9 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
 }
 
 const anyUser = '__MODULE__';
+
+/** The file is read once for each `quote` that an atom chooses. */
+const mostQuotes = 100;
 
 /** Macros that use one another are followed this far. */
 const deepest = 3;

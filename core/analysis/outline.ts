@@ -155,5 +155,6 @@ export function outlined(sources: Sources): MayReach {
     return answer;
   }
 
-  return (source, name, word, hops) => piecesOf(source, name).some((piece) => reaches(piece, word, hops));
+  // The outline knows only names in ASCII.
+  return (source, name, word, hops) => /[^\w?!]/.test(name) || piecesOf(source, name).some((piece) => reaches(piece, word, hops));
 }
