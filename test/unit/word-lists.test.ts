@@ -162,7 +162,7 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'blockscout/blockscout',
         rule: 'global-lock-shared-requester',
-        says: 'error',
+        says: 'warning',
         code: 'def drain(kind), do: :global.trans({:queues, Queues.queue_name(kind)}, fn -> Queues.take(kind) end)',
       },
     ],
@@ -184,7 +184,7 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'livebook-dev/livebook',
         rule: 'clock-monotonic-shared',
-        says: 'error',
+        says: 'warning',
         code: 'def pin(id), do: storage().insert(:pins, id, rank: System.monotonic_time())',
       },
     ],

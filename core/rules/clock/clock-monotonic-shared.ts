@@ -91,6 +91,8 @@ export default {
         const elsewhere = value.range.start < sink.call.range.start || value.range.end > sink.call.range.end;
         yield {
           range: value.range,
+          // Only its name says that such a receiver is a store.
+          ...(sink.call.module === undefined && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `This monotonic time ${sink.what}, where it means nothing: every run of a node counts from another origin. ${advice}`,
           related: [

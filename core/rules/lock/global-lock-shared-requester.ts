@@ -1,4 +1,5 @@
 import { bindingOf, usesOf } from '../../analysis/bindings';
+import { allOrigins, originsOf } from '../../analysis/origins';
 import { hasRealRequester } from '../../analysis/protection';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
@@ -132,6 +133,8 @@ export default {
         message:
           'Every caller comes as the same requester, so that this lock lets all of them in at once. ' +
           'Let the requester, the second element of the lock id, be `self()`.',
+        // Of what is no constant, only the name says that callers share it.
+        ...(!allOrigins(originsOf(file, requester), ({ kind }) => kind === 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester of this id is the same for every caller.', range: requester.range }] }),
         ...(fix && { fix }),
       };
