@@ -4,7 +4,7 @@ import { type FileFacts, parentOf, textOf } from '../elixir/facts';
 import type { Binary, Expr } from '../elixir/ir';
 import { type Origin, originsOf } from './origins';
 import { actualTotal, isWhole, namesQuorum, needsOnly, oppositeAtEquality, type QuorumComparison, quorumComparisonsIn } from './quorum';
-import { definitionOf } from './values';
+import { definitionOf, sameValue } from './values';
 import { countsNodesWithoutSelf, visibleNodesOf } from './visible-nodes';
 import { functionWords, wordsOf } from './words';
 
@@ -20,7 +20,17 @@ export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): 
   const around = functionWords(file, expr);
   if ([counted, totalled, wordsOf(...through), around].some((words) => has(words, deciding))) return true;
   if (has(totalled, limiting) || has(wordsOf(...through), limiting) || picksOne(file, comparison)) return false;
-  return has(counted, voting) && has(totalled, voting);
+  return has(counted, voting) && has(totalled, voting) && !choosesLabel(file, comparison);
+}
+
+/** A `cond` that only grades the count: half is one of several bounds, and each gives an atom. */
+function choosesLabel(file: FileFacts, { expr, count }: QuorumComparison): boolean {
+  const clause = parentOf(file, expr);
+  const scale = clause && parentOf(file, clause);
+  if (scale?.kind !== 'cond' || !scale.clauses.every(({ body }) => body.kind === 'atom')) return false;
+  return scale.clauses.some(
+    ({ patterns: [step] }) => step?.kind === 'binary' && sameValue(file, step.left, count) && !sameValue(file, step.right, expr.right),
+  );
 }
 
 /** `if a > b, do: a, else: b`: the larger or the smaller of the two, not a decision. */

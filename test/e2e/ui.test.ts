@@ -17,8 +17,8 @@ const settings: Settings = {
 
 /** Two findings with safe fixes. */
 const votes = `defmodule Inventory.Votes do
-  def won?(votes, members), do: length(votes) >= div(length(members), 2)
-  def stored?(acks, replicas), do: length(acks) >= div(length(replicas), 2)
+  def check(server), do: {:ok, _all} = :ra.members(server)
+  def cast(server), do: {:ok, _count} = :ra.process_command(server, :vote)
 end
 `;
 
@@ -172,8 +172,8 @@ step('saving applies all safe fixes', async () => {
   await workbench.page.keyboard.press('End');
   await workbench.page.keyboard.type(' # Checked.');
   await workbench.page.keyboard.press('Control+s');
-  await workbench.line('div(length(replicas), 2) + 1').waitFor();
-  const expected = votes.replace('Votes do', 'Votes do # Checked.').replaceAll(', 2)', ', 2) + 1');
+  await workbench.line('_count, _leader').waitFor();
+  const expected = votes.replace('Votes do', 'Votes do # Checked.').replaceAll('} =', ', _leader} =');
   await written(votesFile, expected);
 });
 

@@ -140,7 +140,7 @@ test('Neovim, configured as the documentation says, shows findings, explains the
       XDG_STATE_HOME: home,
       XDG_CACHE_HOME: home,
       NO_COLOR: '1',
-      FIX: 'Require one more than half',
+      FIX: 'Require one more than half (review)',
       SEEN: output,
     },
   });

@@ -33,7 +33,7 @@ const disableFile = `Disable ${quorum} for this file`;
 
 test('all findings of a rule are fixed at once', async (t) => {
   const document = await opened(t, election);
-  assert.equal(await applied(document, wonByHalf, `Fix all 2 ${quorum} findings in this file`), mended);
+  assert.equal(await applied(document, wonByHalf, `Fix all 2 ${quorum} findings in this file (review)`), mended);
 });
 
 test('the menu says which fix has to be reviewed', async (t) => {
@@ -119,7 +119,7 @@ test('only what is asked for is offered', async (t) => {
   const everything = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   const fixed = async (diagnostics: CodeActionContext['diagnostics']) =>
     (await editor.codeActions(uri, everything, { only: ['quickfix'], diagnostics }))
-      .filter(({ isPreferred }) => isPreferred)
+      .filter(({ title }) => /^(?:Require|Measure) /.test(title))
       .flatMap((action) => action.diagnostics ?? [])
       .map(({ code }) => code);
   assert.deepEqual(await fixed([]), [quorum, quorum, elapsed]);

@@ -62,7 +62,7 @@ for (const [name, text] of [
     await editor.open(uri, text);
     const places = placesIn(text, await editor.diagnostics(uri));
     assert.equal(places.at(-1), writtenByHalf);
-    const [fixAll] = await editor.codeActions(uri, rangeOf(text, 'defmodule'), { only: ['source.fixAll.netsplit'] });
+    const fixAll = (await editor.codeActions(uri, rangeOf(text, writtenByHalf))).find(({ title }) => title.startsWith('Fix all'));
     await editor.apply(fixAll ?? assert.fail('nothing to fix'));
     assert.deepEqual(await editor.diagnostics(uri), []);
     assert.equal(editor.textOf(uri), text.replace(writtenByHalf, `${writtenByHalf} + 1`).replace('members), 2)', 'members), 2) + 1'));

@@ -37,7 +37,7 @@ for (const transport of [stdio, worker]) {
     const page = 'file:///extension/docs/rules/quorum-half-is-not-majority.md';
     const [reason, links, ...more] = hover.value.split('\n\n');
     assert.match(reason ?? '', /^Two majorities always share a member[^\n]*\.$/);
-    assert.equal(links, `Fix: Require one more than half · [Explain quorum-half-is-not-majority](${page})`);
+    assert.equal(links, `Fix: Require one more than half (review) · [Explain quorum-half-is-not-majority](${page})`);
     assert.deepEqual(more, []);
 
     await editor.change(uri, editor.textOf(uri).replace('div(cluster_size, 2)', 'div(cluster_size, 2) + 1'));

@@ -153,7 +153,7 @@ test('an untitled document has everything that a file has', async (t) => {
   await editor.open(uri, election);
   assert.equal((await editor.diagnostics(uri)).length, 2);
   assert.ok(await editor.hover(uri, rangeOf(election, wonByHalf).start));
-  const [fixAll] = await editor.codeActions(uri, top, { only: ['source.fixAll.netsplit'] });
+  const [, fixAll] = await editor.codeActions(uri, rangeOf(election, wonByHalf));
   await editor.apply(fixAll ?? assert.fail('nothing to fix'));
   assert.equal(editor.textOf(uri), mended);
   assert.deepEqual(await editor.diagnostics(uri), []);

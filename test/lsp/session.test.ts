@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { type CodeAction, DiagnosticSeverity, type Hover, type MarkupContent } from 'vscode-languageserver/node';
 import { rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
-import { election, quorum as rule } from './texts';
+import { election, mended, quorum as rule, timing } from './texts';
 import { nodeIpc, socket, stdio, worker } from './transports';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string };
@@ -58,13 +58,12 @@ for (const transport of [stdio, nodeIpc, socket, worker]) {
     assert.deepEqual(
       actions.map(({ title, kind, isPreferred }) => [title, kind, isPreferred ?? false]),
       [
-        [actions[0]?.title, 'quickfix', true],
-        [`Fix all 2 ${rule} findings in this file`, 'quickfix', false],
+        ['Require one more than half (review)', 'quickfix', false],
+        [`Fix all 2 ${rule} findings in this file (review)`, 'quickfix', false],
         [`Disable ${rule} for this line`, 'quickfix', false],
         [`Disable ${rule} for this file`, 'quickfix', false],
         [`Explain ${rule}`, 'quickfix', false],
         ['Show what happens in a partition', 'quickfix', false],
-        ['Netsplit: Apply all safe fixes', 'source.fixAll.netsplit', false],
       ],
     );
     assert.deepEqual(actions[0]?.diagnostics, [first]);
@@ -81,9 +80,16 @@ for (const transport of [stdio, nodeIpc, socket, worker]) {
     assert.equal(more.length, 0);
     assert.equal(textAt(editor.textOf(uri), left?.range ?? assert.fail()), 'length(acks) >= div(length(replicas), 2)');
 
+    // A safe fix is preferred, and applied with all others; a quorum is left to a person.
+    const before = editor.textOf(uri);
+    await editor.change(uri, before + timing);
+    const [safe] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), '- started'));
+    assert.equal(safe?.isPreferred, true);
     const [fixAll, ...others] = await editor.codeActions(uri, rangeOf(editor.textOf(uri), 'defmodule'), { only: ['source.fixAll'] });
     assert.equal(others.length, 0);
     await editor.apply(fixAll ?? assert.fail('there is no action that fixes all'));
+    assert.equal(editor.textOf(uri), before + timing.replaceAll('os_time', 'monotonic_time'));
+    await editor.change(uri, mended);
     assert.deepEqual(await editor.diagnostics(uri), []);
 
     // The project tells which OTP it runs on, and there the finding weighs more.

@@ -1,6 +1,6 @@
 /** Elixir that is wrong in known ways. */
 
-/** Two findings with safe fixes. */
+/** Two findings with fixes that need a review. */
 export const election = `defmodule Shop.Election do
   def won?(votes, members) do
     length(votes) >= div(length(members), 2)

@@ -20,7 +20,7 @@ export default {
   summary: 'Monotonic time is used as a date.',
   category: 'time',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     Monotonic time counts from an arbitrary point, differs from node to node and starts anew with the VM; it is usually a large negative
     number. As a date it lies in another century, and dashboards and exporters that read \`system_time\` from an event show nothing or

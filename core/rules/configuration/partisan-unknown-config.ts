@@ -242,7 +242,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   yield {
     range,
     message: `\`${entry.value.kind === 'atom' ? ':' : ''}${name}\` is no manager of Partisan, which fails at start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
-    ...(meant !== undefined && { fix: { title: `Use \`:${meant}\``, edits: [replace(range, `:${meant}`)] } }),
+    ...(meant !== undefined && { fix: { title: `Use \`:${meant}\``, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
   };
 }
 

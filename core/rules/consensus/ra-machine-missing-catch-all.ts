@@ -10,7 +10,7 @@ export default {
   summary: 'The `apply/3` of a `:ra` machine has no clause for unknown commands.',
   category: 'availability',
   severity: 'info',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     A command that no clause matches crashes the member, is still in the log after the restart, and crashes it again, on every member, until the
     supervisors give up: tried on a three-node cluster, one unknown command took all three down for good. It needs no attacker, only an old node

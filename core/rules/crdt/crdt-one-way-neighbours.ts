@@ -10,7 +10,7 @@ export default {
   summary: 'Of two delta CRDTs only one has the other as its neighbour.',
   category: 'consistency',
   severity: 'warning',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     \`DeltaCrdt.set_neighbours(a, [b])\` makes \`a\` send its changes to \`b\`, and nothing more: what is written to \`b\` never reaches \`a\`. It looks
     as if it worked, because the first write that one tries, to \`a\`, arrives.

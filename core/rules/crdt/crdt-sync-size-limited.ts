@@ -10,7 +10,7 @@ export default {
   summary: 'Replicas of a delta CRDT delete each other’s entries when more than `max_sync_size` of them differ.',
   category: 'consistency',
   severity: 'warning',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     When two replicas differ in more than \`max_sync_size\` keys (200 unless you say otherwise), \`delta_crdt\` sends that many values, but tells the
     neighbour that it has seen all of them. A value that was seen and is not there counts as removed, so **both** replicas delete it. With 1,000 entries

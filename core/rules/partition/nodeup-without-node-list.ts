@@ -22,7 +22,6 @@ export default {
   summary: 'A process keeps the nodes that join, and never asks which ones are there already.',
   category: 'availability',
   severity: 'warning',
-  fixable: 'unsafe',
   rationale: `
     \`:net_kernel.monitor_nodes/1\` only tells of what changes from now on. A process that begins with an empty list and adds a node for each
     \`{:nodeup, node}\` knows nobody who was connected before it subscribed. That goes well while it starts before the cluster forms; after a crash and a
@@ -32,7 +31,8 @@ export default {
     are connected. Silent where \`init/1\` hands over to \`handle_continue/2\` or to functions that are not known, and for modules that \`use\` something
     unknown.
 
-    The fix begins with \`Node.list/0\`, after the subscription, so that no node is missed in between. A node may then be told twice.`,
+    Begin with \`Node.list/0\`, after the subscription, so that no node is missed in between. A node may then be told twice.
+    There is no fix: the process may keep only some of the nodes, or do more for each one that joins.`,
   references: ['https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1'],
   examples: [
     {
@@ -145,15 +145,11 @@ export default {
       const kept = keptBy(file, module);
       const start = kept && init.clauses[0] ? startOf(file, init.clauses[0], kept.field) : undefined;
       if (!kept || !start) continue;
-      const instead = start.kind === 'list' ? 'Node.list()' : 'MapSet.new(Node.list())';
       yield {
         range: start.range,
         message:
-          'Nodes that were connected before this process subscribed are missing, above all after it restarts. Begin with `Node.list/0`.',
+          'This starts empty, and no `:nodeup` comes for nodes that are already connected: after a restart they are missing. Add those of `Node.list/0`.',
         related: [{ message: 'Only nodes that join later are added.', range: kept.at.range }],
-        ...(kept.isBare && {
-          fix: { title: 'Begin with the nodes that are connected', edits: [{ range: start.range, newText: instead }] },
-        }),
       };
     }
   },
@@ -167,8 +163,6 @@ function asksForNodes(file: FileFacts, module: ModuleDef): boolean {
 interface Kept {
   readonly at: Expr;
   readonly field?: string;
-  /** Nothing is kept beside the name of the node. */
-  readonly isBare: boolean;
 }
 
 /** The clause for `:nodeup` that puts the node into the state, and the field; none where the state is the collection itself. */
@@ -179,17 +173,12 @@ function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
     const owner = binding && functionClauseOf(file, clause.body)?.def;
     if (!binding || owner?.name !== 'handle_info') continue;
     const isNode = (e: Expr): boolean => usesOf(file, binding).some((use) => dependsOn(file, e, use));
-    const isBare = (e: Expr): boolean => {
-      const added = e.kind === 'list' ? e.items : e.kind === 'call' ? e.args.slice(1) : [];
-      return added.length === 1 && usesOf(file, binding).some((use) => use === added[0]);
-    };
     for (const result of resultsOf(clause.body)) {
       const [tag, state] = result.kind === 'tuple' ? result.items : [];
       if (tag?.kind !== 'atom' || tag.value !== 'noreply' || !state) continue;
-      if (state.kind === 'list' || (state.kind === 'call' && isAdding(state)))
-        return isNode(state) ? { at: state, isBare: isBare(state) } : undefined;
+      if (state.kind === 'list' || (state.kind === 'call' && isAdding(state))) return isNode(state) ? { at: state } : undefined;
       const pair = state.kind === 'map' && state.base ? state.pairs.find(({ value }) => isNode(value) && isCollection(value)) : undefined;
-      if (pair?.key.kind === 'atom') return { at: pair, field: pair.key.value, isBare: isBare(pair.value) };
+      if (pair?.key.kind === 'atom') return { at: pair, field: pair.key.value };
     }
   }
   return undefined;

@@ -11,7 +11,7 @@ export default {
   summary: 'A callback that runs on every node broadcasts to every node, so that each event arrives once per node.',
   category: 'correctness',
   severity: 'info',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     \`handle_diff/2\` of \`Phoenix.Tracker\` and \`handle_metas/4\` of \`Phoenix.Presence\` are called on *every* node for each change. A broadcast
     there goes to every node as well: with five nodes each subscriber gets each join five times, and n nodes exchange n² messages. On one

@@ -15,7 +15,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     \`Node.list/0\` names the *other* nodes: compared with a majority it is one too low. Three nodes of which one is down see one other each, one is
     less than two, and the healthy two stop although they are a majority. Used as the size of the cluster it makes replication factors, ring sizes
@@ -24,7 +24,9 @@ export default {
     Silent where this node is counted (\`length(Node.list()) + 1\`, \`[node() | Node.list()]\`, \`Node.list([:this, :visible])\`), where the
     others are meant (\`== []\`, compared with \`cluster_size - 1\` or with \`div(n, 2)\`, which is how many others a majority needs).
 
-    The fix counts this node where the count is compared and used for nothing else.`,
+    A field of a map that the file never reads is information.
+
+    The fix counts this node where the count is compared and used for nothing else. It is unsafe, like every change of a quorum.`,
   references: ['https://hexdocs.pm/elixir/Node.html#list/0'],
   examples: [
     {
@@ -137,6 +139,13 @@ export default {
           end
         end`,
     },
+    {
+      title: 'Only reported',
+      severity: 'info',
+      bad: `
+        def status, do: %{total_nodes: length(Node.list())}
+        #                              ^^^^^^^^^^^^^^^^^^^`,
+    },
   ],
   triggers: { calls: ['Node.list', ':erlang.nodes'] },
 
@@ -153,8 +162,11 @@ export default {
     }
     for (const { value, uses } of namedValuesIn(file, (name) => clusterSize.test(name))) {
       if (!countsNodesWithoutSelf(file, value) || uses().some((use) => isAddedTo(file, use))) continue;
+      const pair = parentOf(file, value);
+      const isOnlyReported = pair?.kind === 'pair' && parentOf(file, pair)?.kind === 'map' && uses().length === 0;
       yield {
         range: value.range,
+        ...(isOnlyReported && { severity: 'info' }),
         message: '`Node.list/0` leaves this node out: the cluster is one larger. Count `[node() | Node.list()]`.',
       };
     }

@@ -95,6 +95,19 @@ export default {
           def copies, do: min(3, div(length(Node.list()), 2) + 1)
         end`,
     },
+    {
+      title: 'Half is one step on a scale of labels',
+      good: `
+        def health(connected) do
+          total_nodes = length(Node.list()) + 1
+
+          cond do
+            connected >= total_nodes * 0.8 -> :healthy
+            connected >= total_nodes * 0.5 -> :degraded
+            true -> :unhealthy
+          end
+        end`,
+    },
   ],
   triggers: { calls: nodeLists },
 

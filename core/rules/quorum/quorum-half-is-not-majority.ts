@@ -15,6 +15,7 @@ import {
   quorumParts,
   shortName,
 } from '../../analysis/quorum';
+import { resultsOf } from '../../analysis/values';
 import { wordsOf } from '../../analysis/words';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -26,7 +27,7 @@ export default {
   summary: 'Quorum that half of the members reach.',
   category: 'consistency',
   severity: 'error',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     Two majorities always share a member; two halves need not. Where \`div(n, 2)\` members are enough, a cluster of four that splits two
     and two has a quorum on both sides: two leaders are elected, both accept writes, and when the network heals one side's
@@ -37,7 +38,9 @@ export default {
 
     Silent where half is right: a count of the others only (the node itself is one more), a count of those that failed or refused (half
     of them is enough to block), a function that also asks for more than half, and so decides a tie by itself, and halves that have nothing to
-    do with members.`,
+    do with members. Silent too where reaching half ends in an error: then neither side of a tie acts.
+
+    The fix is unsafe, like every change of a quorum: see first what depends on the answer.`,
   references: ['https://raft.github.io/raft.pdf', 'https://github.com/apache/geode/pull/7126'],
   examples: [
     {
@@ -214,6 +217,17 @@ export default {
           defp early(votes, quorum_size), do: if(length(votes) >= div(quorum_size, 2), do: :try_accept, else: :wait)
         end`,
     },
+    {
+      title: 'Half is refused: only a minority may reset',
+      good: `
+        def reset(kept_nodes, members) do
+          if length(kept_nodes) * 2 >= length(members), do: {:error, :no_minority}, else: wipe(members)
+        end
+
+        def reset!(kept_nodes, members) do
+          if length(kept_nodes) * 2 < length(members), do: wipe(members), else: raise("no minority")
+        end`,
+    },
   ],
   triggers: { parts: quorumParts, pattern: halfPattern },
 
@@ -224,7 +238,7 @@ export default {
       const { expr, total, bound, through } = comparison;
       if (expr.operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
       if (countsOthers(file, comparison) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
-      if (isTime(comparison) || isQuorum(total)) continue;
+      if (isTime(comparison) || isQuorum(total) || halfIsRefused(file, comparison)) continue;
       const fix = tellsCasesApart(file, comparison, context) ? undefined : fixOf(file, comparison);
       yield {
         range: expr.range,
@@ -252,6 +266,18 @@ const isTime = ({ count }: QuorumComparison): boolean =>
 
 /** Half of those who have to agree anyway: `div(quorum_size(n), 2)` decides about an early step, not in their place. */
 const isQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOf(total).has(word));
+
+/** Whether reaching half only ends in an error. To ask for more would let both sides of a tie through. */
+function halfIsRefused(file: FileFacts, { expr, refuses }: QuorumComparison): boolean {
+  const parent = parentOf(file, expr);
+  if (parent?.kind === 'if' && parent.condition === expr) return fails(refuses ? parent.alternative : parent.consequent);
+  return parent?.kind === 'clause' && !refuses && fails(parent.body);
+}
+
+function fails(branch: Expr | undefined): boolean {
+  const ends = branch ? resultsOf(branch).map((end) => (end.kind === 'tuple' ? end.items[0] : end)) : [undefined];
+  return ends.every((end) => (end?.kind === 'atom' && end.value === 'error') || (end?.kind === 'call' && end.name === 'raise'));
+}
 
 /** Whether somebody may need the answer for exactly half: he asks something else of the votes as well, or chooses among several cases. */
 function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { project }: Context): boolean {

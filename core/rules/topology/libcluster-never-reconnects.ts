@@ -14,7 +14,7 @@ export default {
   summary: 'A libcluster strategy connects once at boot, and never again after a netsplit.',
   category: 'partition-tolerance',
   severity: 'warning',
-  fixable: 'safe',
+  fixable: 'unsafe',
   rationale: `
     \`Cluster.Strategy.Epmd\` and \`Cluster.Strategy.ErlangHosts\` connect when they start. They only try again where \`timeout:\` is a number of
     milliseconds; its default is \`:infinity\`. So when the network splits and heals, both sides stay apart until someone restarts a node, and

@@ -2,9 +2,23 @@ import assert from 'node:assert/strict';
 import { setup, suite, teardown, test } from 'mocha';
 import { ConfigurationTarget, commands, Position, type TextDocument, WorkspaceEdit, workspace } from 'vscode';
 import { actionsAt, closeAll, open, remove, take, until, untilFindings } from './editor';
-import { fix, mended, quorum, votes, votesFindings } from './texts';
+import { fix, quorum, votes, votesFindings } from './texts';
 
 const file = 'lib/votes.ex';
+
+/** A finding with a safe fix, to stand below the others. */
+const members = `defmodule Shop.Members do
+  def check(server), do: {:ok, _all} = :ra.members(server)
+end
+`;
+const mended = votes + members.replace('_all', '_all, _leader');
+
+async function addMembers({ uri }: TextDocument): Promise<void> {
+  const edit = new WorkspaceEdit();
+  edit.insert(uri, new Position(4, 0), members);
+  assert.ok(await workspace.applyEdit(edit));
+  await untilFindings(uri, [...votesFindings, '6 ra-result-shape']);
+}
 
 suite('Fixes', () => {
   let document: TextDocument;
@@ -26,10 +40,11 @@ suite('Fixes', () => {
   });
 
   test('a safe fix is the preferred one', async () => {
-    const actions = await actionsAt(document, 2);
+    await addMembers(document);
+    const actions = [...(await actionsAt(document, 2)), ...(await actionsAt(document, 6))];
     assert.deepEqual(
       actions.filter(({ isPreferred }) => isPreferred).map(({ title }) => title),
-      [fix],
+      ['Match the leader too'],
     );
   });
 
@@ -42,16 +57,18 @@ suite('Fixes', () => {
   });
 
   test('a command applies all safe fixes', async () => {
+    await addMembers(document);
     await commands.executeCommand('netsplit.fixAll');
     await until(
       () => document.getText(),
       (text) => text === mended,
       'the mended text',
     );
-    await untilFindings(document.uri, []);
+    await untilFindings(document.uri, votesFindings);
   });
 
   test('saving applies all safe fixes where the settings ask for it', async () => {
+    await addMembers(document);
     const settings = workspace.getConfiguration('editor', document);
     await settings.update('codeActionsOnSave', { 'source.fixAll.netsplit': 'explicit' }, ConfigurationTarget.Workspace);
     try {
@@ -61,7 +78,7 @@ suite('Fixes', () => {
       assert.ok(await document.save());
       assert.equal(document.getText(), `# Votes.\n${mended}`);
       assert.equal(document.isDirty, false);
-      await untilFindings(document.uri, []);
+      await untilFindings(document.uri, [`3 ${quorum}`, `4 ${quorum}`]);
     } finally {
       await settings.update('codeActionsOnSave', undefined, ConfigurationTarget.Workspace);
     }

@@ -1,6 +1,6 @@
 /** Elixir with known mistakes. */
 
-/** Two findings with safe fixes. */
+/** Two findings with fixes that need a review. */
 export const votes = `defmodule Shop.Votes do
   def won?(votes, members), do: length(votes) >= div(length(members), 2)
   def stored?(acks, replicas), do: length(acks) >= div(length(replicas), 2)
@@ -8,7 +8,7 @@ end
 `;
 
 export const quorum = 'quorum-half-is-not-majority';
-export const fix = 'Require one more than half';
+export const fix = 'Require one more than half (review)';
 export const votesFindings = [`2 ${quorum}`, `3 ${quorum}`];
 
 /** The text without its mistakes. */
