@@ -82,7 +82,9 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
       const set = match[1] === undefined ? environments : bitOf(match[1]) & environments;
       if (set !== 0) targets.push({ path, environments: set, ...(match[1] !== undefined && { name: match[1] }) });
     }
-    return targets.sort((a, b) => orderOf(a.name) - orderOf(b.name));
+    // Beside `prod.exs`, nothing shows that `production_checks.exs` is ever the environment.
+    const hasProd = targets.some(({ name }) => name === 'prod');
+    return targets.filter(({ name = '' }) => !hasProd || !/[_-]/.test(name)).sort((a, b) => orderOf(a.name) - orderOf(b.name));
   };
 
   const once = (path: string, environments: Environments): void => {

@@ -3,6 +3,9 @@ import type { Rule } from '../../lint/rule';
 import { hasCrontab } from '../../project/oban';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 
+const mix =
+  'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n';
+
 export default {
   id: 'oban-notifier-behind-pooler',
   summary: 'Oban’s nodes talk through Postgres notifications, which a connection pooler does not deliver.',
@@ -29,8 +32,7 @@ export default {
       title: 'Two leaders, each with the crontab',
       path: 'config/config.exs',
       project: {
-        'mix.exs':
-          'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n',
+        'mix.exs': mix,
         'config/runtime.exs': 'import Config\n\nconfig :shop, Shop.Repo, url: System.fetch_env!("DATABASE_URL"), prepare: :unnamed\n',
       },
       bad: `
@@ -70,8 +72,7 @@ export default {
       title: 'A repository of its own, which connects directly',
       path: 'config/config.exs',
       project: {
-        'mix.exs':
-          'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n',
+        'mix.exs': mix,
       },
       good: `
         import Config
@@ -80,12 +81,38 @@ export default {
         config :shop, Shop.DirectRepo, pool_size: 2
         config :shop, Oban, repo: Shop.DirectRepo, queues: [default: 10]`,
     },
+    {
+      title: 'A file that nothing imports',
+      path: 'config/config.exs',
+      project: {
+        'mix.exs': mix,
+        'config/prod.exs': 'import Config\n',
+        'config/production_checks.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\n',
+      },
+      good: `
+        import Config
+
+        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]
+        import_config "#{config_env()}.exs"`,
+    },
+    {
+      title: 'Development has no pooler',
+      path: 'config/dev.exs',
+      project: {
+        'mix.exs': mix,
+        'config/prod.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\nconfig :shop, Oban, queues: [default: 10]\n',
+      },
+      good: `
+        import Config
+
+        config :shop, Oban, repo: Shop.Repo`,
+    },
   ],
   triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
   *check(file, { project }) {
     if (!project?.dependencies.has('oban')) return;
-    for (const entry of project.config) {
+    for (const entry of project.config.filter(inProduction)) {
       if (entry.path !== file.path || entry.keys.length !== 2 || entry.keys[1] !== 'repo' || entry.value.kind !== 'alias') continue;
       const settings = project.config.filter((other) => other.app === entry.app && other.keys[0] === entry.keys[0] && inProduction(other));
       const pooled = poolerOf(project, entry.value);
@@ -95,8 +122,8 @@ export default {
         range: entry.value.range,
         ...(!twice && { severity: 'info' }),
         message: twice
-          ? 'Behind a pooler a node does not hear that another one leads: both insert every cron job. Set `notifier: Oban.Notifiers.PG`.'
-          : 'Behind a pooler other nodes do not hear that a job is cancelled or a queue paused. Set `notifier: Oban.Notifiers.PG`.',
+          ? '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: two nodes can lead and insert each cron job twice. Set `notifier: Oban.Notifiers.PG`.'
+          : '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: other nodes miss cancelled jobs and paused queues. Set `notifier: Oban.Notifiers.PG`.',
         related: [{ message: 'This repository is set up for a pooler.', path: pooled.path, range: pooled.range }],
       };
     }
