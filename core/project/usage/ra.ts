@@ -38,7 +38,7 @@ function startedMachines(file: FileFacts): readonly string[] {
 }
 
 /** Everything that runs on each replica when a command is applied: calls in the clauses of `apply/3` and in the functions of the module that they call. */
-export function appliedCalls(file: FileFacts, machine: ModuleDef): readonly Call[] {
+function appliedCalls(file: FileFacts, machine: ModuleDef): readonly Call[] {
   const found: Call[] = [];
   const seen = new Set<FunctionClause>();
   const pending: FunctionClause[] = [...(findFunction(machine, 'apply', 3)?.clauses ?? [])];
@@ -53,6 +53,23 @@ export function appliedCalls(file: FileFacts, machine: ModuleDef): readonly Call
     }
   }
   return found.sort((a, b) => a.range.start - b.range.start || a.id - b.id);
+}
+
+/** The same calls by what is wrong with them, so that one cause is told once. */
+export function appliedCallsBy<Cause>(
+  file: FileFacts,
+  machine: ModuleDef,
+  causeOf: (call: Call) => Cause | undefined,
+): Map<Cause, [Call, ...Call[]]> {
+  const groups = new Map<Cause, [Call, ...Call[]]>();
+  for (const call of appliedCalls(file, machine)) {
+    const cause = causeOf(call);
+    if (cause === undefined) continue;
+    const group = groups.get(cause);
+    if (group) group.push(call);
+    else groups.set(cause, [call]);
+  }
+  return groups;
 }
 
 /** Inside a function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */

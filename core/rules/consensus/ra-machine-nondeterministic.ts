@@ -1,12 +1,13 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
 import { clockOf } from '../../analysis/known-functions';
+import { originsOf } from '../../analysis/origins';
 import { callersOf, resultsOf } from '../../analysis/values';
-import { type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { appliedCalls, machinesIn } from '../../project/usage/ra';
+import { appliedCallsBy, machinesIn } from '../../project/usage/ra';
 
 const changing = 'can answer differently on every node, and again on replay';
 
@@ -47,11 +48,14 @@ export default {
     sending it. Reported in the clauses of \`apply/3\` and in functions of the module that they call. \`init_aux\`, \`handle_aux\`, \`tick\`,
     \`state_enter\` and \`overview\` run on one node and may do what they like; so may a function inside an effect.
 
+    Each cause is reported once for a machine, where the value decides something, with its other places. A time that is only stored is a warning.
+
     The fix replaces a millisecond reading of the system time with \`meta.system_time\`.`,
   references: ['https://github.com/rabbitmq/ra/blob/main/docs/internals/INTERNALS.md', 'https://raft.github.io/raft.pdf'],
   examples: [
     {
       title: 'A clock in the machine',
+      severity: 'warning',
       bad: `
         defmodule Locks do
           @behaviour :ra_machine
@@ -140,24 +144,64 @@ export default {
           defp other(version), do: machine(version)
         end`,
     },
+    {
+      title: 'Once for a machine, where the time decides',
+      severity: 'error',
+      bad: `
+        defmodule Leases do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+          def apply(_meta, :touch, state), do: {Map.put(state, :seen, DateTime.utc_now()), :ok}
+
+          def apply(_meta, {:take, lease}, state) do
+            now = DateTime.utc_now()
+            #     ^^^^^^^^^^^^^^^^^^
+            if Lease.expired?(state, now), do: {lease, :ok}, else: {state, :taken}
+          end
+        end`,
+    },
+    {
+      title: 'The node of a process is the same everywhere',
+      good: `
+        defmodule Leases do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+          def apply(_meta, {:take, pid}, state), do: {Map.put(state, pid, :erlang.node(pid)), :ok}
+        end`,
+    },
   ],
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
-      for (const call of appliedCalls(file, machine)) {
-        const why = reason(call);
-        if (why === undefined || choosesModule(file, call)) continue;
+      const causeOf = (call: Call) => (reason(call) && !choosesModule(file, call) ? reason(call) : undefined);
+      for (const [why, calls] of appliedCallsBy(file, machine, causeOf)) {
+        const tested = testedIn(file, machine);
+        const call = calls.find((each) => tested.has(each)) ?? calls[0];
         const fix = useMeta(file, machine, call);
         yield {
           range: call.range,
           message: `\`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}: replicas end in different states. Take the value from \`meta\` or the command.`,
+          ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
+          related: calls.filter((other) => other !== call).map(({ range }) => ({ message: 'The same here.', range })),
           ...(fix && { fix }),
         };
       }
     }
   },
 } satisfies Rule;
+
+/** Where the values come from that the machine compares or branches on. */
+function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
+  const parts = exprsIn(file, machine).flatMap((e) => {
+    if (e.kind === 'if') return [...descendants(e.condition)];
+    if (e.kind === 'case') return [...descendants(e.subject)];
+    return e.kind === 'binary' && /^(?:[<>]=?|[=!]==?|and|or)$/.test(e.operator) ? [...descendants(e)] : [];
+  });
+  return new Set(parts.flatMap((part) => [part, ...originsOf(file, part).flatMap((origin) => ('at' in origin ? origin.at : []))]));
+}
 
 /** Whether all that is done with the value is to call it: a module from the configuration, as much a part of the release as the code is. */
 function choosesModule(file: FileFacts, e: Expr, seen = new Set<number>()): boolean {
@@ -178,7 +222,7 @@ function choosesModule(file: FileFacts, e: Expr, seen = new Set<number>()): bool
 function reason(call: Call): string | undefined {
   if (clockOf(call)) return 'is different on every node, and on every replay';
   const name = `${call.module}.${call.name}`;
-  if (name === 'Kernel.node' && call.args.length > 0) return undefined;
+  if (call.name === 'node' && call.args.length > 0) return undefined;
   const asks = doesAny(call, 'reads cache') || libraryFunctionOf(call)?.onMiss || clients.includes(call.module ?? '');
   return differing.find((d) => d.call.test(name))?.why ?? (asks ? changing : undefined);
 }

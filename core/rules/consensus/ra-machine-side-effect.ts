@@ -1,15 +1,22 @@
 import type { Call } from '../../elixir/ir';
 import { clients, doesAny } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
-import { appliedCalls, machinesIn } from '../../project/usage/ra';
+import { appliedCallsBy, machinesIn } from '../../project/usage/ra';
 
 const modCall = 'Return `{:mod_call, module, function, arguments}`';
+
+interface Effect {
+  readonly instead: string;
+  readonly severity?: Severity;
+}
+
+const ofLibrary: Effect = { instead: modCall };
 
 /** What libraries do outside of the machine. */
 const outside = ['inserts rows', 'changes rows', 'transaction', 'tells all nodes', 'another process', 'runs on other nodes'] as const;
 
 /** Calls that change something outside of the machine, and what to return instead. */
-const effects: readonly { readonly call: RegExp; readonly instead: string; readonly severity?: Severity }[] = [
+const effects: readonly (Effect & { readonly call: RegExp })[] = [
   { call: /^(?:Kernel|:erlang)\.send$|^Process\.send$/, instead: 'Return `{:send_msg, pid, message}`' },
   { call: /^Process\.send_after$|^:timer\.|^:erlang\.(?:send_after|start_timer)$/, instead: 'Return `{:timer, name, milliseconds}`' },
   { call: /^Process\.monitor$|^:erlang\.monitor$|^Node\.monitor$/, instead: 'Return `{:monitor, :process, pid}`' },
@@ -40,7 +47,8 @@ export default {
     Return it as an effect: \`{state, reply, [{:send_msg, pid, message}]}\`. Effects run on the leader only. They may still be lost or repeated
     when the leader changes, so what must happen exactly once needs an id that the receiver knows.
 
-    Logging is left alone. A local ETS copy that each replica keeps on purpose is a warning, telemetry only information.`,
+    Logging is left alone. A local ETS copy that each replica keeps on purpose is a warning, telemetry only information.
+    Each kind of effect is reported once for a machine, with its other places.`,
   references: ['https://github.com/rabbitmq/ra/blob/main/docs/internals/INTERNALS.md'],
   examples: [
     {
@@ -105,24 +113,36 @@ export default {
           def state_enter(_role, _state), do: []
         end`,
     },
+    {
+      title: 'Once for a machine',
+      bad: `
+        defmodule Leases do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+          def apply(_meta, {:take, pid}, state), do: {state, send(pid, :taken)}
+          #                                                  ^^^^^^^^^^^^^^^^^
+          def apply(_meta, {:free, pid}, state), do: {state, send(pid, :free)}
+        end`,
+    },
   ],
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
-      for (const call of appliedCalls(file, machine)) {
-        const effect = effects.find((known) => known.call.test(nameOf(call)));
-        if (!effect && (!doesAny(call, ...outside) || call.module === 'Ecto.Multi')) continue;
+      for (const [effect, [call, ...others]] of appliedCallsBy(file, machine, effectOf)) {
         yield {
           range: call.range,
-          message: `Every replica runs this, and again on every replay of its log. ${effect?.instead ?? modCall}.`,
-          ...(effect?.severity && { severity: effect.severity }),
+          message: `Every replica runs this, and again on every replay of its log. ${effect.instead}.`,
+          related: others.map(({ callee }) => ({ message: 'The same here.', range: callee })),
+          ...(effect.severity && { severity: effect.severity }),
         };
       }
     }
   },
 } satisfies Rule;
 
-function nameOf(call: Call): string {
-  return `${call.module}.${call.name}`;
+function effectOf(call: Call): Effect | undefined {
+  const known = effects.find((effect) => effect.call.test(`${call.module}.${call.name}`));
+  return known ?? (doesAny(call, ...outside) && call.module !== 'Ecto.Multi' ? ofLibrary : undefined);
 }
