@@ -9,8 +9,7 @@ export const functions: Functions = [
   // Unlike that of `:rpc`, a call to another node has a timeout by default.
   [':gen_rpc', 'runs on other nodes', 'call', { node: 0, runs: 1, waits: true, badrpc: true, remotePids: true }],
   [':gen_rpc', 'runs on other nodes', 'cast ordered_cast async_call', { node: 0, runs: 1 }],
-  // `multicall/4` is endless only where it begins with the nodes, which a row cannot say.
-  [':gen_rpc', 'runs on other nodes', 'multicall', { runs: 1, waits: true, endless: [3] }],
+  [':gen_rpc', 'runs on other nodes', 'multicall', { runs: 1, waits: true, endless: [3, 4], optionalNodes: true, failures: 'pair' }],
   [':gen_rpc', 'runs on other nodes', 'eval_everywhere', { runs: 1 }],
   [':gen_rpc', 'runs on other nodes', 'abcast sbcast'],
   [':gen_rpc', 'needs a cluster', 'yield', { waits: true, badrpc: true, remotePids: true }],
@@ -32,7 +31,7 @@ export const hovers: readonly Hover[] = [
     split:
       'Nodes on the other side are listed in the second element, once the connection fails or after the timeout, which counts for each node in turn.',
     heal: `${heal} Without a list of nodes, those whose connection was closed are left out.`,
-    rules: ['rpc-infinite-timeout'],
+    rules: ['multicall-failures-ignored', 'rpc-infinite-timeout'],
   },
   {
     functions: functionsOf(':gen_rpc', 'cast ordered_cast eval_everywhere abcast'),

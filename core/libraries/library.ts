@@ -116,6 +116,10 @@ export interface LibraryFunction {
   readonly waits?: true;
   /** The arities that wait without a time limit. */
   readonly endless?: readonly number[];
+  /** The nodes, its first argument, may be left out: then the same arity ends with a timeout. */
+  readonly optionalNodes?: true;
+  /** How a call to many nodes tells who failed: `{replies, bad_nodes}`, or a list with `{:ok, value}` or a failure for each. */
+  readonly failures?: 'pair' | 'list';
   /** It answers `{:badrpc, reason}` where it fails. */
   readonly badrpc?: true;
   /** Beside what it does, it answers like one that finds processes. */

@@ -310,8 +310,12 @@ function* etsTables(file: FileFacts): Iterable<Found> {
 const addressed =
   /^(?:GenServer\.(?:call|cast)|:gen_server\.(?:call|cast)|:gen_statem\.(?:call|cast)|Kernel\.send|Process\.send|Agent\.\w+|Task\.Supervisor\.\w+)$/;
 
+/** These stand under the heading of their library. */
+const declaredCalls = new Set(partKinds.flatMap(({ calls = [] }) => calls));
+
 function* remoteCalls(file: FileFacts): Iterable<Found> {
   for (const [name, calls] of file.calls) {
+    if (declaredCalls.has(name)) continue;
     if (doesAny(splitName(name), 'runs on other nodes')) for (const call of calls) yield remoteCall(file, call);
     else if (addressed.test(name)) {
       for (const call of calls) {

@@ -194,7 +194,7 @@ function clusterOf(project: ProjectFacts, spotOf: (place: Place) => Spot): Revie
         return {
           name,
           ...(version !== undefined && { version }),
-          modelled: clusterLibraryOf(name)?.parts !== undefined,
+          modelled: isModelled(name),
           ...(place && spotOf(place)),
         };
       }),
@@ -258,4 +258,10 @@ function spots(textOf: (path: string) => string | undefined): (place: { readonly
     if (!known) starts.set(path, (known = lineStarts(textOf(path) ?? '')));
     return { path, line: positionAt(known, range.start).line };
   };
+}
+
+/** Remote calls are shown also where their library names no parts. */
+function isModelled(dependency: string): boolean {
+  const { parts, functions = [] } = clusterLibraryOf(dependency) ?? {};
+  return parts !== undefined || functions.some(([, does]) => does === 'runs on other nodes');
 }

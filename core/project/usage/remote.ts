@@ -13,12 +13,12 @@ export const endless = functionsWhere(({ endless }) => endless);
 /** Calls that wait without limit for an answer of another node. */
 export function endlessCalls(file: FileFacts): readonly Call[] {
   return callsTo(file, endless).filter((call) => {
-    if (!libraryFunctionOf(call)?.endless?.includes(call.args.length)) return false;
-    const last = call.args.at(-1);
+    const known = libraryFunctionOf(call);
+    if (!known?.endless?.includes(call.args.length)) return false;
+    if (!known.optionalNodes) return true;
     // `multicall(module, function, arguments, timeout)` has four arguments too.
-    if (call.module === ':rpc' && call.name === 'multicall' && call.args.length === 4)
-      return last?.kind === 'list' || call.args[2]?.kind === 'atom';
-    return !(call.module === ':rpc' && call.name === 'multicall' && call.args.length === 3 && !isAtomLike(call.args[1]));
+    const [, second, third, fourth] = call.args;
+    return fourth ? fourth.kind === 'list' || third?.kind === 'atom' : isAtomLike(second);
   });
 }
 

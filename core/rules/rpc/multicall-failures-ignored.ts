@@ -1,12 +1,10 @@
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Call, Expr, Fn } from '../../elixir/ir';
+import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
 
-/** Calls that answer `{replies, bad_nodes}`. */
-const pairs = [':rpc.multicall', 'GenServer.multi_call', ':gen_server.multi_call'];
-/** Calls that answer with `{:ok, value}` or a failure for each node. */
-const lists = [':erpc.multicall'];
+const multicalls = functionsWhere(({ failures }) => failures);
 
 export default {
   id: 'multicall-failures-ignored',
@@ -84,11 +82,17 @@ export default {
           end)
         end`,
     },
+    {
+      title: 'With gen_rpc',
+      bad: `
+        {sizes, _bad} = :gen_rpc.multicall(nodes, Queue, :size, [], 5_000)
+        #       ^^^^`,
+    },
   ],
-  triggers: { calls: [...pairs, ...lists] },
+  triggers: { calls: multicalls },
 
   *check(file) {
-    for (const call of callsTo(file, [...pairs, ...lists])) {
+    for (const call of callsTo(file, multicalls)) {
       const range = ignoredAt(file, call);
       if (range)
         yield { range, message: 'Nodes that did not answer are left out without a word. Look at the failures too, if only to log them.' };
@@ -99,7 +103,7 @@ export default {
 function ignoredAt(file: FileFacts, call: Call): Range | undefined {
   const parent = parentOf(file, call);
   if (parent?.kind === 'block' && parent.body.at(-1) !== call) return call.callee;
-  return pairs.includes(`${call.module}.${call.name}`) ? ignoredPart(parent, call) : ignoredResults(parent, call);
+  return libraryFunctionOf(call)?.failures === 'pair' ? ignoredPart(parent, call) : ignoredResults(parent, call);
 }
 
 /** `{replies, _bad} = …`, or the first element taken out. */

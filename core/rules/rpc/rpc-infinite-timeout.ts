@@ -179,6 +179,15 @@ export default {
         |> Task.async_stream(fn node -> :erpc.call(node, Stock, :count, [sku]) end, timeout: 5_000)
         |> Enum.to_list()`,
     },
+    {
+      title: 'Four arguments: with a timeout, or with the nodes',
+      bad: `
+        def flush(nodes) do
+          :gen_rpc.multicall(Cache, :flush, [], 5_000)
+          :gen_rpc.multicall(nodes, Cache, :flush, [])
+        # ^^^^^^^^^^^^^^^^^^
+        end`,
+    },
   ],
   triggers: { calls: [...endless, 'GenServer.call/3'] },
 
