@@ -1,5 +1,6 @@
-import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { originsOf } from '../../analysis/origins';
+import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
 import { signedSource, type Untrusted, untrustedSource } from './shared/untrusted';
@@ -18,7 +19,8 @@ export default {
     one such datagram on the port of a home-made protocol takes every node down.
 
     Reported where the bytes come from a socket (\`:gen_tcp\`, \`:gen_udp\`, \`:ssl\`, a web socket, a channel) or a request (\`conn.params\`, cookies,
-    headers, the body); as a warning with \`[:safe]\`. From a queue, which few can write to, it is information.
+    headers, the body). With \`[:safe]\` it is a warning where the file enumerates or calls the term, and else information.
+    From a queue, which few can write to, it is information.
     Silent for bytes of unknown origin, for files and database columns that the
     application writes itself, and in tests. For bytes that a key vouches for, such as those of a signed cookie, it is only information: whoever learns the
     key, which is one leaked \`secret_key_base\`, runs code on the node. \`Plug.Session.COOKIE\` was fixed for this in 2017.
@@ -62,6 +64,7 @@ export default {
     },
     {
       title: 'A cookie, with an option that does not help',
+      severity: 'info',
       bad: `
         def cart(conn) do
           conn.cookies["cart"]
@@ -164,6 +167,16 @@ export default {
           #          ^^^^^^^^^^^^^^^^^^^^^^
         end`,
     },
+    {
+      title: 'Enumerated, a function runs',
+      severity: 'warning',
+      bad: `
+        def total(conn) do
+          %{prices: prices} = :erlang.binary_to_term(conn.params["cart"], [:safe])
+          #                   ^^^^^^^^^^^^^^^^^^^^^^
+          Enum.sum(prices)
+        end`,
+    },
   ],
   triggers: { calls: [':erlang.binary_to_term'] },
 
@@ -177,7 +190,7 @@ export default {
       yield {
         range: call.callee,
         message: messageFor(source, isSafe),
-        ...(isSafe && { severity: 'warning' as const }),
+        ...(isSafe && { severity: runIn(file, file).has(call) ? 'warning' : 'info' }),
         ...((source.from === 'signed' || source.from === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'It comes in here.', range: source.at.range }],
         ...(fix && { fix }),
@@ -186,22 +199,26 @@ export default {
   },
 } satisfies Rule;
 
+/** Where the values come from that a file calls or enumerates: a function among them runs. */
+const runIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
+  const run = file.exprs.flatMap((e) => {
+    if (e.kind === 'apply') return e.fun;
+    if (e.kind === 'for') return e.steps.flatMap((step) => (step.kind === 'arrow' ? step.value : []));
+    return e.kind === 'call' && (e.module === 'Enum' || e.module === 'Stream' || e.name === 'apply') ? e.args.slice(0, 1) : [];
+  });
+  return new Set(run.flatMap((e) => originsOf(file, e).flatMap((origin) => ('at' in origin ? origin.at : []))));
+});
+
 /** What a client gets from the server that it has chosen is no stranger's. */
 const isClient = (file: FileFacts): boolean =>
   callsTo(file, [':gen_tcp.connect', ':ssl.connect']).length > 0 &&
   callsTo(file, [':gen_tcp.accept', ':ssl.handshake', ':gen_udp.open']).length === 0;
 
-const arrivals: Readonly<Record<Exclude<Untrusted['from'], 'signed'>, string>> = {
-  socket: 'arrives at the socket',
-  request: 'a request brings',
-  queue: 'the queue delivers',
-};
-
 function messageFor({ from }: Untrusted, isSafe: boolean): string {
   if (from === 'signed') return `The key is all that keeps code out here: whoever learns it can hand in a function. Use \`${decoder}/2\`.`;
   return isSafe
-    ? `\`[:safe]\` keeps new atoms out of what ${arrivals[from]}, not functions, which run when they are enumerated. Use \`${decoder}/2\`.`
-    : `Who writes what ${arrivals[from]} can fill the table of atoms or hand in a function. Use \`${decoder}/2\` with \`[:safe]\`.`;
+    ? `\`[:safe]\` still decodes functions: one sent through the ${from} runs if the term is enumerated or called. Use \`${decoder}/2\`.`
+    : `Bytes from the ${from} can create atoms until the VM crashes, or carry a function. Use \`${decoder}/2\` with \`[:safe]\`.`;
 }
 
 function decodeSafely({ project }: Context, call: Call, isSafe: boolean): Fix | undefined {
