@@ -1,7 +1,7 @@
 import { clockReads } from '../../analysis/known-functions';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { resultsOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { resultsOf, sameValue } from '../../analysis/values';
+import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import {
@@ -203,13 +203,23 @@ export default {
           System.monotonic_time() - start
         end`,
     },
+    {
+      title: 'The middle of two readings, to compare with the clock of another node',
+      good: `
+        def skewed?(node) do
+          sent = System.system_time(:millisecond)
+          theirs = time_of(node)
+          back = System.system_time(:millisecond)
+          abs(theirs - (sent + div(back - sent, 2))) > 500
+        end`,
+    },
   ],
   triggers: { calls: clockReads.wall, pattern: differenceText.map(({ source }) => new RegExp(`${source}|${handsOutTime.source}`)) },
 
   *check(file, context) {
     const jumps = (context.project?.otp?.major ?? 0) >= 26;
     for (const difference of differencesIn(file)) {
-      if (!isWallElapsed(file, difference)) continue;
+      if (!isWallElapsed(file, difference) || isMidpoint(file, difference)) continue;
       const fix = useMonotonicTime(file, difference);
       const purpose = purposeOf(file, difference.expr);
       const started = readingOf(file, difference.right);
@@ -227,6 +237,13 @@ export default {
     yield* sharedHelpers(file, context);
   },
 } satisfies Rule;
+
+/** `first + div(second - first, 2)` is a time of the wall clock again. */
+function isMidpoint(file: FileFacts, { expr, right: first }: Difference): boolean {
+  const part = parentOf(file, expr);
+  const sum = part && parentOf(file, part);
+  return sum?.kind === 'binary' && sum.operator === '+' && [sum.left, sum.right].some((side) => sameValue(file, side, first));
+}
 
 /** Whether both ends are read here: a date that is stored may be one of them by default only. */
 function readsClocks(file: FileFacts, { left, right }: Difference): boolean {

@@ -144,7 +144,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
     yield {
       range: first.callee,
       message:
-        'No `data_dir` is set, so the log goes to the working directory, which a new container or release does not have. Configure one on a volume.',
+        '`:ra` has no `data_dir`, so it writes its log to the working directory, and a new container or release loses it. Set `data_dir` to a path on a volume.',
     };
   }
 }

@@ -95,6 +95,16 @@ export default {
       title: 'A query with its index and term',
       good: '{:ok, {_index_and_term, size}, _leader} = :ra.local_query(server, {Machine, :size, []})',
     },
+    {
+      title: 'A fallback behind the right clause',
+      good: `
+        def empty?(server) do
+          case :ra.local_query(server, {Machine, :size, []}) do
+            {:ok, {_index_and_term, size}, _leader} -> size == 0
+            {:ok, size, _leader} -> size == 0
+          end
+        end`,
+    },
   ],
   triggers: { calls: [...triples, ...indexed] },
 
@@ -144,13 +154,15 @@ function addLeader(call: Call, reply: Expr): Fix | undefined {
 function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
   for (const pattern of use.patterns) {
     const reply = isOk(pattern, 3) ? pattern.items[1] : undefined;
+    // What follows a clause that takes every pair is only a fallback.
+    if (reply?.kind === 'tuple' && reply.items.length === 2 && reply.items[1]?.kind === 'variable') return;
     if (reply?.kind !== 'variable') continue;
     const binding = bindingAt(file, reply);
     const used = binding && usesOf(file, binding).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !takesPart(v.by)));
     if (!used) continue;
     yield {
       range: reply.range,
-      message: `\`:ra.${call.name}\` answers \`{:ok, {{index, term}, reply}, leader}\`: this is not the reply. Match \`{_index_and_term, ${reply.name}}\`.`,
+      message: `\`:ra.${call.name}\` wraps its reply: \`${reply.name}\` gets \`{{index, term}, reply}\`. Match \`{_index_and_term, ${reply.name}}\`.`,
     };
   }
 }

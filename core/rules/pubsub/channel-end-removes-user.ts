@@ -126,6 +126,7 @@ export default {
             Chat.People.left(socket.assigns.user_id)
             Chat.People.gone(socket.assigns.user_id)
             Chat.People.closed(socket.assigns.window)
+            Chat.People.closed(socket.assigns[:window])
           end
         end`,
     },
@@ -161,7 +162,7 @@ function isOfConnection(file: FileFacts, call: Call): boolean {
     .flatMap((arg) => [...descendants(arg)])
     .some((e) => {
       if (e.kind === 'call' && /^(?:self|make_ref)$/.test(e.name)) return true;
-      const name = e.kind === 'field' || e.kind === 'variable' ? e.name : '';
+      const name = e.kind === 'field' || e.kind === 'variable' ? e.name : e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : '';
       return namesProcess(name) || ofConnection(file, file).has(name);
     });
 }

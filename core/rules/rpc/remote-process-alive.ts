@@ -13,7 +13,7 @@ import {
   onceFor,
   parentOf,
 } from '../../elixir/facts';
-import type { Call, Capture, Expr, Field } from '../../elixir/ir';
+import { type Call, type Capture, type Expr, type Field, keywordValue } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -241,6 +241,20 @@ export default {
           #                  ^^^^^^^^^^^^^^
         end`,
     },
+    {
+      title: 'A server of each node that keeps data in a registry',
+      good: `
+        defmodule Agents do
+          use GenServer
+
+          def start_link(_), do: GenServer.start_link(__MODULE__, [], name: __MODULE__)
+
+          def handle_call({:add, id, pid}, _from, state) do
+            Horde.Registry.register(Specs, {:spec, id}, %{pid: pid})
+            {:reply, Process.alive?(pid), state}
+          end
+        end`,
+    },
   ],
   triggers: { calls: [...raising, terminating] },
 
@@ -295,10 +309,18 @@ function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   if (caller) return { message: 'It is given a process of any node here.', ...placeOf(caller) };
   const module = moduleOf(file, pid);
   const registration = module && ownRegistration(file, module);
-  if (registration && isSentProcess(file, pid)) {
+  if (registration && !keepsData(file, registration.at) && isSentProcess(file, pid)) {
     return { message: 'Processes of every node can send to the one that is registered here.', range: registration.at.range };
   }
   return pid.kind === 'field' ? nodesOfRecord(file, pid) : undefined;
+}
+
+/** A server that has a name on its own node is called by that name: what it puts into a registry of Horde is data. */
+function keepsData(file: FileFacts, registration: Expr): boolean {
+  if (registration.kind !== 'call' || registration.module !== 'Horde.Registry') return false;
+  return callsTo(file, ['GenServer.start_link']).some(
+    (start) => moduleOf(file, start) === moduleOf(file, registration) && isLocalName(file, keywordValue(start.args[2], 'name')),
+  );
 }
 
 /** A part of `{tag, pid}` that a callback takes, where the project broadcasts a message of that tag to all nodes. */
