@@ -3,7 +3,7 @@
  * `2 * votes >= n`, `votes / n >= 0.5` and a variable `quorum = trunc(n / 2)` that is compared later all need no more than half.
  */
 
-import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, onceFor, textOf } from '../elixir/facts';
 import type { Binary, Call, Expr } from '../elixir/ir';
 import { bindingAt, bindingOf, usesOf } from './bindings';
 import { fieldWrites } from './field-writes';
@@ -390,8 +390,18 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
 }
 
 function readsOf(file: FileFacts, kind: 'attribute' | 'field', name: string): readonly Expr[] {
-  return file.exprs.filter((e) => e.kind === kind && e.name === name);
+  return readsIn(file, file).get(`${kind} ${name}`) ?? [];
 }
+
+const readsIn = onceFor((file: FileFacts) => {
+  const reads = new Map<string, Expr[]>();
+  for (const e of file.exprs) {
+    if (e.kind !== 'attribute' && e.kind !== 'field') continue;
+    const key = `${e.kind} ${e.name}`;
+    if (!reads.get(key)?.push(e)) reads.set(key, [e]);
+  }
+  return reads;
+});
 
 /** Parts of identifiers of which one stands in every file that decides for nodes: triggers. */
 export const quorumParts: readonly string[] = (

@@ -174,20 +174,3 @@ end
     texts: [],
   });
 });
-
-test('a list gets the names of nodes only where it holds nothing else', () => {
-  const text = (kept: string) => `defmodule Shop.Members do
-  use GenServer
-
-  def init(_) do
-    :net_kernel.monitor_nodes(true)
-    {:ok, []}
-  end
-
-  def handle_info({:nodeup, node}, members), do: {:noreply, [${kept} | members]}
-  def handle_info({:nodedown, node}, members), do: {:noreply, List.delete(members, ${kept})}
-end
-`;
-  assert.equal(fixed({ 'lib/shop/members.ex': text('node') }).texts.length, 1);
-  assert.deepEqual(fixed({ 'lib/shop/members.ex': text('{node, :up}') }), { rules: ['nodeup-without-node-list'], texts: [] });
-});

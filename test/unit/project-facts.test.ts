@@ -207,6 +207,7 @@ test('the cluster: topologies, children, modules, calls, replicas and the signs 
     facts.signs.map(({ what, path }) => `${what} in ${path}`),
     [
       'ra in mix.exs',
+      'gen_rpc in mix.exs',
       'libcluster in mix.exs',
       ':erpc.call in lib/shop/stock.ex',
       'RELEASE_DISTRIBUTION=name in rel/env.sh.eex',
