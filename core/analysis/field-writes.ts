@@ -2,6 +2,7 @@
 
 import { exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import type { Code } from './code';
 
 /** Where a field of the module's process state (or of maps it builds) is set, by name: `%{s | f: v}`, `Map.put`, struct literals, `assign`. */
 export function fieldWrites(file: FileFacts, within: Expr, name: string): readonly Expr[] {
@@ -15,6 +16,12 @@ export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string):
   if (!perModule) writes.set(module, (perModule = collectWrites(file, module)));
   return perModule.get(name) ?? [];
 }
+
+/** The modules of the project that set a field of this name. */
+export const writersOf = (code: Code, name: string) => code.gather([name], fieldsSetIn).filter(({ fields }) => fields.includes(name));
+
+const fieldsSetIn = (file: FileFacts) =>
+  file.modules.map((module) => ({ path: file.path, module: module.name, fields: [...collectWrites(file, module).keys()] }));
 
 const writes = new WeakMap<object, Map<string, Expr[]>>();
 const putting: ReadonlySet<string> = new Set([

@@ -24,13 +24,16 @@ export const hasMacro = (text: string): boolean => text.includes('defmacro __usi
 export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): Macros {
   let texts = given;
 
+  let last: FileFacts | undefined;
+  const plainFacts = (path: string, text: string): FileFacts => (last?.text === text ? last : (last = extract(path, text)));
+
   /** `depth`: how many macros stand between the user and this one. */
   function expand(module: string, which: string | undefined, user: string, depth: number): FileFacts | undefined {
     if (depth >= deepest) return undefined;
     for (const path of [...texts.keys()].sort()) {
       const text = texts.get(path) ?? '';
       if (!text.includes(`defmodule ${module} do`) || (which !== undefined && text.split('quote do').length > mostQuotes)) continue;
-      const quotes = quotesOf(extract(path, text), module, which);
+      const quotes = quotesOf(plainFacts(path, text), module, which);
       if (quotes.size === 0) continue;
       const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
       return { ...file, modules: file.modules.filter(({ range }) => quotes.has(range.start)) };

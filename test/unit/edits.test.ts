@@ -259,3 +259,17 @@ test('a text has the same syntax after a keystroke as when it is read alone', as
     }
   }
 });
+
+test('a thousand `use`s do not read their macro a thousand times', () => {
+  for (const head of ['_', ':other']) {
+    let read = 0;
+    const counting = noSources((...source) => {
+      read++;
+      return extract(...source);
+    });
+    const uses = Array.from({ length: 1000 }, (_, at) => `use Shop.Context, :a${at}`).join('\n');
+    const sources = edited(counting, { 'lib/context.ex': shop['lib/context.ex'].replace('(_)', `(${head})`) });
+    sources.of('lib/a.ex', `defmodule A do\n${uses}\nend`).facts();
+    assert.ok(read < 50, `${read} times`);
+  }
+});

@@ -59,10 +59,16 @@ export function useDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, 
     if (behaviour !== undefined) ir.module.behaviours.push(behaviour);
   }
   if (module === 'Ecto.Schema' || module.endsWith('.Schema')) ir.module.schema = true;
+  if (ir.expanded >= mostExpanded) return undefined;
   const brought = ir.expanding.broughtBy?.(module, lowered?.kind === 'atom' ? lowered.value : undefined);
-  if (brought) bring(brought, ir.module, scope);
+  if (!brought) return undefined;
+  ir.expanded++;
+  bring(brought, ir.module, scope);
   return undefined;
 }
+
+/** Each of them may read the file of its macro again. */
+const mostExpanded = 20;
 
 function bring({ aliases, imports, behaviours, functions }: Brought, into: OpenModule, scope: Scope): void {
   scope.aliases = new Map([...scope.aliases, ...aliases]);

@@ -46,6 +46,8 @@ export class IrBuilder {
   functions = new Map<string, OpenFunction>();
   /** Highest placeholder (`&2`) seen in the capture that is being lowered. */
   placeholders = 0;
+  /** How many `use`s have brought something. */
+  expanded = 0;
   private depth = 0;
   readonly text: string;
   readonly expanding: Expanding;

@@ -1,7 +1,7 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
-import { fieldWrites, fieldWritesIn, patternIds } from '../../../analysis/field-writes';
+import { fieldWrites, fieldWritesIn, patternIds, writersOf } from '../../../analysis/field-writes';
 import { type Clock, clockOf } from '../../../analysis/known-functions';
 import { allOrigins, fieldName, type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf, sameValue } from '../../../analysis/values';
@@ -214,12 +214,13 @@ export function structClockField(
   const definition = project.code.homeOf(struct)?.modules.find((m) => m.name === struct);
   if (!definition?.struct?.has(e.name) || definition.schema) return undefined;
   const writes: PlacedWrite[] = [];
-  for (const other of project.code.factsWith([e.name])) {
+  for (const path of new Set(writersOf(project.code, e.name).map((writer) => writer.path))) {
+    const other = project.code.factsAt(path) ?? file;
     for (const module of other.modules) {
       for (const value of fieldWritesIn(other, module, e.name)) {
         if (value.kind === 'atom' && value.value === 'nil') continue;
         if (!isReading(other, value, clock)) return undefined;
-        writes.push({ path: other.path, value });
+        writes.push({ path, value });
       }
     }
   }

@@ -1,6 +1,6 @@
 /** How long a field lives: in this run of the program only, or also in a row, a file or a message of somebody else. */
 
-import { fieldWritesIn } from '../../../analysis/field-writes';
+import { writersOf } from '../../../analysis/field-writes';
 import { originsOf } from '../../../analysis/origins';
 import { type FileFacts, isProcess, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
@@ -16,10 +16,7 @@ export function livesInThisRun(file: FileFacts, read: Expr, name: string, projec
   if (isProcess(module) && !originsOf(file, read).some((o) => o.kind === 'call' || o.kind === 'unknown')) return true;
   if (!project) return true;
   if (project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name)) return false;
-  for (const other of project.code.factsWith([name])) {
-    if (other.modules.some((m) => m.name !== module.name && fieldWritesIn(other, m, name).length > 0)) return false;
-  }
-  return true;
+  return writersOf(project.code, name).every((writer) => writer.module === module.name);
 }
 
 /** Columns that `timestamps()` adds. */
