@@ -169,7 +169,7 @@ test('a macro is read once, however often other macros use it', () => {
   });
   const texts = { 'a.ex': macro('A', 'use B\n'.repeat(20)), 'b.ex': macro('B', 'use C\n'.repeat(20)), 'c.ex': macro('C', 'import D') };
   const sources = edited(counting, texts);
-  assert.deepEqual(sources.macros.broughtBy('A', undefined)?.imports, ['D']);
+  assert.deepEqual(sources.macros.broughtBy('A', undefined)?.imports, [{ module: 'D' }]);
   assert.ok(read <= 6, `${read} times`);
   assert.deepEqual(edited(sources, { 'c.ex': macro('C', 'import E') }).macros.broughtBy('A', undefined)?.imports, ['E']);
 });
