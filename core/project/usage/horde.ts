@@ -1,5 +1,6 @@
 /** Registries and supervisors of Horde that code starts, with their options. */
 
+import type { Code } from '../../analysis/code';
 import { lastPart } from '../../analysis/sources';
 import { calledFunction, definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
@@ -51,6 +52,17 @@ const startsIn = onceFor((file: FileFacts): readonly HordeStart[] => {
   }
   return found.sort((a, b) => a.at.start - b.at.start);
 });
+
+/** Whether the project starts registries of Horde and gives none of them members: then each node has its own, with only its own processes. */
+export function areRegistriesAlone(code: Code): boolean {
+  const alone = code.gather(['Horde'], startsAlone);
+  return alone.length > 0 && alone.every(Boolean) && !['set_members', 'join_hordes', 'NodeListener'].some(code.mentions);
+}
+
+const startsAlone = (file: FileFacts): readonly boolean[] =>
+  hordeStartsIn(file)
+    .filter(({ module }) => module === 'Horde.Registry')
+    .map((start) => !start.callback && hordeKeys(file, start) !== undefined && !hordeOption(file, start, 'members'));
 
 /** A part of the options of one Horde, with the file that holds it. */
 export interface HordePart {

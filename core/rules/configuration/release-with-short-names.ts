@@ -89,7 +89,7 @@ export default {
       yield {
         range: each.strategy.value.range,
         message:
-          'This connects to `name@address`, and the release has a short name: the nodes stay alone. Set `RELEASE_DISTRIBUTION` and `RELEASE_NODE`.',
+          'This needs long node names, and nothing in this project sets one: the nodes stay alone. Set `RELEASE_DISTRIBUTION=name` and `RELEASE_NODE`.',
         related: project.releaseImages.slice(0, 1).map((place) => ({ message: 'The release is built here.', ...place })),
       };
     }

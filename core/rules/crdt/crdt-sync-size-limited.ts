@@ -85,7 +85,8 @@ function startsOf(file: FileFacts): readonly { readonly at: Expr; readonly optio
 
 function limited(file: FileFacts, at: Expr, given: Expr | undefined): Finding | undefined {
   const range = at.kind === 'call' ? at.callee : at.range;
-  const message = 'When two nodes differ in more than `max_sync_size` keys (200), both delete the rest. Set `max_sync_size: :infinite`.';
+  const message =
+    'When two nodes differ in more than `max_sync_size` keys (200), both lose all the other keys. Set `max_sync_size: :infinite`.';
   if (!given) return { range, message };
   const options = definitionOf(file, given);
   if (!isWrittenOut(options)) return undefined;

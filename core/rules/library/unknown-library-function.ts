@@ -172,7 +172,9 @@ function reason(unknown: UnknownFunction): string {
   const arities = exports.get(name);
   if (arities) return `${where} it takes ${listed(arities)} ${arities.join() === '1' ? 'argument' : 'arguments'}. Pass as many`;
   const meant = meantFunction(unknown);
-  const advice = instead[`${module}.${name}`] ?? (meant === undefined ? 'Call one that exists' : `Call \`${meant}\``);
+  const advice =
+    instead[`${module}.${name}`] ??
+    (meant === undefined || !exports.get(meant)?.includes(unknown.arity) ? 'Call one that exists' : `Call \`${meant}\``);
   return `there is no such function ${where}. ${advice}`;
 }
 

@@ -10,7 +10,7 @@ export default {
   id: 'nodedown-not-handled',
   summary: 'A process subscribes to node events but never reacts to `:nodedown`.',
   category: 'partition-tolerance',
-  severity: 'warning',
+  severity: 'info',
   rationale: `
     What the module keeps about the other nodes only grows where \`:nodedown\` falls into a catch-all clause: a ring still routes to a node that is
     gone, a list of members never shrinks, a partition goes unnoticed.
@@ -158,7 +158,7 @@ export default {
       yield {
         range: subscription.call.range,
         message:
-          'Nodes that come up are noticed, nodes that go down are not: what is kept about them is never cleared. Handle `:nodedown`.',
+          'Nodes that come up are noticed, nodes that go down are not: whatever `:nodeup` has set up for them stays. Handle `:nodedown`.',
         related: up.slice(0, 1).map((p) => ({ message: '`:nodeup` is handled here.', range: p.tuple.range })),
       };
     }

@@ -64,7 +64,7 @@ export default {
       if (strategy?.file !== file || (members && followsNodes(members))) continue;
       yield {
         range: strategy.range,
-        message: `Horde ${version} keeps the children of a node running after it has lost its quorum. Do not rely on it: use a lease with fencing, \`:ra\` or a lock in the database.`,
+        message: `Horde ${version} keeps the children of a node running after it has lost its quorum. Instead use a lease with fencing, \`:ra\` or a lock in the database.`,
       };
     }
   },

@@ -18,6 +18,7 @@ import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
+import { areRegistriesAlone } from '../../project/usage/horde';
 import { clusterSourceOf, handedIn } from './shared/found-processes';
 import { isSentProcess } from './shared/sent-processes';
 
@@ -255,18 +256,29 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A registry without members has only the processes of its node',
+      project: { 'lib/application.ex': 'children = [{Horde.Registry, name: Players, keys: :unique}]' },
+      good: `
+        def online?(id) do
+          [{pid, _}] = Horde.Registry.lookup(Players, id)
+          Process.alive?(pid)
+        end`,
+    },
   ],
+
   triggers: { calls: [...raising, terminating] },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
+    const isLocal = (source: Call | undefined) => project && source?.module === 'Horde.Registry' && areRegistriesAlone(code);
     for (const call of callsTo(file, [...raising, terminating])) {
       const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
       if (!pid || isRescued(file, call) || tellsNodesApart(file, call)) continue;
       if (call.name === 'terminate_child' && !isLocalName(file, call.args[0])) continue;
       const source = clusterSourceOf(code, file, pid);
       const evidence = source ? found(source) : evidenceFor(file, pid, project);
-      if (!evidence) continue;
+      if (!evidence || isLocal(source)) continue;
       yield {
         range: call.callee,
         message: message(call, call.args.length),
@@ -278,7 +290,7 @@ export default {
       const parent = parentOf(file, capture);
       const list = parent?.kind === 'call' && parent.module === 'Enum' ? parent.args[0] : undefined;
       const source = list && list !== capture && !isRescued(file, capture) ? clusterSourceOf(code, file, list) : undefined;
-      if (source && !tellsNodesApart(file, capture))
+      if (source && !isLocal(source) && !tellsNodesApart(file, capture))
         yield { range: capture.range, message: message(capture, capture.arity), ...weightOf(source), related: [found(source)] };
     }
   },

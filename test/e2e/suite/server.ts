@@ -50,7 +50,7 @@ suite('Server', () => {
       const text = await env.clipboard.readText();
       assert.match(text, /^- netsplit \d+\.\d+\.\d+$/m);
       assert.match(text, /^- server: running$/m);
-      assert.match(text, /^- settings: .*"maxFiles":5000/m);
+      assert.match(text, /^- settings: .*"maxFiles":20000/m);
       assert.doesNotMatch(text, /secret|votes|inventory/);
     } finally {
       await workspace.getConfiguration('netsplit').update('learnings.path', undefined, ConfigurationTarget.Workspace);
