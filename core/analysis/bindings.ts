@@ -1,6 +1,6 @@
 /** Which binding a use of a variable refers to. Elixir's bindings do not leave their branch, so each use has at most one. */
 
-import type { FileFacts, FunctionClause } from '../elixir/facts';
+import { type FileFacts, type FunctionClause, onceFor } from '../elixir/facts';
 import { type Call, type Clause, children, type Expr, type Fn, type Variable } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 
@@ -37,7 +37,7 @@ export interface Binding {
   readonly clause?: Clause;
 }
 
-const known = new WeakMap<FileFacts, Map<number, Bindings>>();
+const bindingsBelow = onceFor((top: Expr, file: FileFacts) => new Bindings(top, file.owners.get(top.id)));
 
 /** The binding that this use refers to; undefined for a name that is not bound (a call without parentheses, broken code). */
 export function bindingOf(file: FileFacts, variable: Variable): Binding | undefined {
@@ -67,11 +67,7 @@ function bindingsAround(file: FileFacts, e: Expr): Bindings {
   const { parents, byId } = file;
   step();
   for (let id = parents[e.id] ?? -1; id >= 0; id = parents[id] ?? -1) top = byId[id] as Expr;
-  let perFile = known.get(file);
-  if (!perFile) known.set(file, (perFile = new Map()));
-  let bindings = perFile.get(top.id);
-  if (!bindings) perFile.set(top.id, (bindings = new Bindings(top, file.owners.get(top.id))));
-  return bindings;
+  return bindingsBelow(top, file);
 }
 
 interface Env {

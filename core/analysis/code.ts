@@ -1,6 +1,6 @@
-/** All code of a project, lastGoodSummary file by file where somebody asks for it. */
+/** All code of a project, summarised file by file where somebody asks for it. */
 
-import { type FileFacts, groupBy } from '../elixir/facts';
+import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import type { Place } from '../text/positions';
 import { lastGoodSummary } from './last-good';
 import type { Macros } from './macros';
@@ -202,22 +202,18 @@ function namesIn(file: FileFacts): ReadonlySet<string> {
 
 /** Answers about a thing that hold for one state of a project. */
 export function onceInCode<About, Answer>(): (code: Code, about: About, answer: () => Answer) => Answer {
-  const known = new WeakMap<Code, Map<About, { readonly answer: Answer }>>();
+  const answersFor = onceFor((_: Code) => new Map<About, { readonly answer: Answer }>());
   return (code, about, answer) => {
-    let answers = known.get(code);
-    if (!answers) known.set(code, (answers = new Map()));
+    const answers = answersFor(code);
     let before = answers.get(about);
     if (!before) answers.set(about, (before = { answer: answer() }));
     return before.answer;
   };
 }
 
-const alone = new WeakMap<FileFacts, Code>();
+const alone = onceFor((file: FileFacts) => codeOf(aloneIn(file)));
 
 /** The code of the project; of the file where that is all there is. */
 export function codeAround(file: FileFacts, project: { readonly code: Code } | undefined): Code {
-  if (project) return project.code;
-  const code = alone.get(file) ?? codeOf(aloneIn(file));
-  alone.set(file, code);
-  return code;
+  return project?.code ?? alone(file);
 }

@@ -1,6 +1,6 @@
 /** Where the fields of structs, of maps and of a process's state are set. */
 
-import { exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../elixir/facts';
+import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import type { Code } from './code';
 
@@ -12,9 +12,7 @@ export function fieldWrites(file: FileFacts, within: Expr, name: string): readon
 
 /** Where a field is set in a module of the file. */
 export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string): readonly Expr[] {
-  let perModule = writes.get(module);
-  if (!perModule) writes.set(module, (perModule = collectWrites(file, module)));
-  return perModule.get(name) ?? [];
+  return writesIn(module, file).get(name) ?? [];
 }
 
 /** The modules of the project that set a field of this name. */
@@ -23,7 +21,7 @@ export const writersOf = (code: Code, name: string) => code.gather([name], field
 const fieldsSetIn = (file: FileFacts) =>
   file.modules.map((module) => ({ path: file.path, module: module.name, fields: [...collectWrites(file, module).keys()] }));
 
-const writes = new WeakMap<object, Map<string, Expr[]>>();
+const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
 const putting: ReadonlySet<string> = new Set([
   'Map.put',
   'Map.replace',
@@ -66,12 +64,8 @@ function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> 
   return found;
 }
 
-const patternCache = new WeakMap<FileFacts, ReadonlySet<number>>();
-
 /** Ids of every expression that is a pattern or part of one. */
-export function patternIds(file: FileFacts): ReadonlySet<number> {
-  const before = patternCache.get(file);
-  if (before) return before;
+export const patternIds = onceFor((file: FileFacts): ReadonlySet<number> => {
   const ids = new Set<number>();
   const stack: Expr[] = [];
   for (const e of file.exprs) {
@@ -88,9 +82,8 @@ export function patternIds(file: FileFacts): ReadonlySet<number> {
     else if (next.kind === 'binary') stack.push(next.left, next.right);
     if (next.kind === 'list' && next.tail) stack.push(next.tail);
   }
-  patternCache.set(file, ids);
   return ids;
-}
+});
 
 function isCondition(file: FileFacts, clause: Expr): boolean {
   const parent = parentOf(file, clause);

@@ -1,19 +1,18 @@
 /** While somebody types in a file and it does not parse, the other files see it as it last did. */
 
+import { onceFor } from '../elixir/facts';
 import { changeBetween, type Range } from '../text/positions';
 import type { SourceFile } from './sources';
 import { type FileSummary, summarise } from './summary';
 
-const mended = new WeakMap<SourceFile, FileSummary>();
+const mended = onceFor((source: SourceFile, earlier: SourceFile) => moved(earlier.derived(summarise), earlier.text, source.text));
 
 /** Its places are those of the text as it is now. */
 export function lastGoodSummary(source: SourceFile): FileSummary {
   const own = source.derived(summarise);
   const { earlier } = source;
   if (!own.broken || !earlier || earlier.derived(summarise).broken) return own;
-  const summary = mended.get(source) ?? moved(earlier.derived(summarise), earlier.text, source.text);
-  mended.set(source, summary);
-  return summary;
+  return mended(source, earlier);
 }
 
 function moved(summary: FileSummary, before: string, after: string): FileSummary {

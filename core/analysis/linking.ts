@@ -194,14 +194,8 @@ const starting = new Set(functionsWhere(({ does, waits }) => does === 'another p
 /** The functions of a file by where their names stand. */
 const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by])));
 
-const knownPlaces = new WeakMap<Summary, readonly { readonly start: number; readonly at: number }[]>();
-
 /** The steps of a function in the order of the text. */
-function placesOf(by: Summary): readonly { readonly start: number; readonly at: number }[] {
-  const places = knownPlaces.get(by) ?? by.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start);
-  knownPlaces.set(by, places);
-  return places;
-}
+const placesOf = onceFor((by: Summary) => by.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
 
 /** The index of the first place that is not before `start`. */
 function firstFrom(places: readonly { readonly start: number }[], start: number): number {
@@ -217,7 +211,7 @@ function firstFrom(places: readonly { readonly start: number }[], start: number)
 /** The function in which an expression stands. */
 export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
   const def = functionClauseOf(file, e)?.def;
-  return def && byName(file, file).get(def.nameRange.start);
+  return def && byName(file).get(def.nameRange.start);
 }
 
 /** A call of the file as a step of its function; undefined where it is none. */

@@ -9,7 +9,7 @@ export function takesMessage(file: FileFacts, module: ModuleDef, tag: string, si
   return messagesTaken(module, file).has(`${tag}/${size}`);
 }
 
-const messagesTaken = onceFor((module: ModuleDef, file) => {
+const messagesTaken = onceFor((module: ModuleDef, file: FileFacts) => {
   const patterns = exprsIn(file, module).flatMap((e) => (e.kind === 'clause' ? e.patterns : []));
   return new Set(patterns.flatMap(tagsOf));
 });

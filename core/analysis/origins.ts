@@ -3,7 +3,7 @@
  * and a rule that must be certain asks that the set has none.
  */
 
-import { type FileFacts, type FunctionClause, moduleOf } from '../elixir/facts';
+import { type FileFacts, type FunctionClause, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, type Expr, type Field, keywordValue } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { doesAny, libraryFunctionOf } from '../libraries/functions';
@@ -38,7 +38,7 @@ export type Origin =
   | { readonly kind: 'unknown' };
 
 const unknown: readonly Origin[] = [{ kind: 'unknown' }];
-const known = new WeakMap<FileFacts, Map<number | string, readonly Origin[]>>();
+const answersIn = onceFor((_: FileFacts) => new Map<number | string, readonly Origin[]>());
 
 /** A value that can come from more places than this can come from anywhere. */
 const originLimit = 64;
@@ -66,8 +66,7 @@ function originsWithin(file: FileFacts, e: Expr, hops: number): readonly Origin[
 /** Each question is answered once, however many ways lead to it: in `x = if c, do: f(x), else: x` they double with every line. */
 function remembered(file: FileFacts, question: number | string, answer: () => readonly Origin[]): readonly Origin[] {
   step();
-  let memo = known.get(file);
-  if (!memo) known.set(file, (memo = new Map()));
+  const memo = answersIn(file);
   const before = memo.get(question);
   if (before) return before;
   if (depth >= depthLimit) return unknown;

@@ -3,6 +3,7 @@
  * and their files need not be parsed.
  */
 
+import { onceFor } from '../elixir/facts';
 import { hasMacro } from './macros';
 import type { SourceFile, Sources } from './sources';
 
@@ -44,11 +45,7 @@ const prose =
 /** Without documentation, templates and lines of comment, in which no call stands. What is addressed to Netsplit stays. */
 export const withoutProse = (text: string): string => text.replace(prose, '');
 
-const outlines = new WeakMap<SourceFile, Outline>();
-
-function outlineOf(source: SourceFile): Outline {
-  const known = outlines.get(source);
-  if (known) return known;
+const outlineOf = onceFor((source: SourceFile): Outline => {
   const pieces = new Map<string, Piece>();
   const { text } = source;
   const starts = [...text.matchAll(definition)];
@@ -58,7 +55,7 @@ function outlineOf(source: SourceFile): Outline {
     pieces.set(name, piece);
   }
   const shared = text.match(sharing)?.join('\n') ?? '';
-  const outline = {
+  return {
     pieces,
     shared,
     sharedNames: namesIn(shared),
@@ -67,9 +64,7 @@ function outlineOf(source: SourceFile): Outline {
     renamed: shared.match(/(?<=as: )\w+/g) ?? [],
     isMacro: hasMacro(source.text),
   };
-  outlines.set(source, outline);
-  return outline;
-}
+});
 
 export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
 

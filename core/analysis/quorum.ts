@@ -83,17 +83,10 @@ interface Reading {
   bound?: Expr;
 }
 
-const known = new WeakMap<FileFacts, readonly QuorumComparison[]>();
-
 /** Every comparison of a count with a half of a total, or with a majority of it, in the order of the text. */
-export function quorumComparisonsIn(file: FileFacts): readonly QuorumComparison[] {
-  let found = known.get(file);
-  if (!found) {
-    found = file.exprs.some(halves) ? file.exprs.flatMap((e) => comparisonOf(file, e) ?? []) : [];
-    known.set(file, found);
-  }
-  return found;
-}
+export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumComparison[] =>
+  file.exprs.some(halves) ? file.exprs.flatMap((e) => comparisonOf(file, e) ?? []) : [],
+);
 
 /** Whether something is halved or doubled here: without that nothing in the file is compared with a half. */
 function halves(e: Expr): boolean {
@@ -344,19 +337,13 @@ export interface NamedValue {
 /** A half-based value that is called a quorum. */
 export interface NamedQuorum extends HalfBased, NamedValue {}
 
-const knownNamed = new WeakMap<FileFacts, readonly NamedQuorum[]>();
-
 /** Every half-based value of the file that is called a quorum. */
-export function namedQuorumsIn(file: FileFacts): readonly NamedQuorum[] {
-  const before = knownNamed.get(file);
-  if (before) return before;
-  const found = namedValuesIn(file, namesQuorum).flatMap((named) => {
+export const namedQuorumsIn = onceFor((file: FileFacts): readonly NamedQuorum[] =>
+  namedValuesIn(file, namesQuorum).flatMap((named) => {
     const half = partsOf(named.value) && halfBased(file, named.value);
     return half ? [{ ...half, ...named }] : [];
-  });
-  knownNamed.set(file, found);
-  return found;
-}
+  }),
+);
 
 /** Every value of the file whose name is one of those asked for. */
 export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolean): readonly NamedValue[] {
@@ -390,7 +377,7 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
 }
 
 function readsOf(file: FileFacts, kind: 'attribute' | 'field', name: string): readonly Expr[] {
-  return readsIn(file, file).get(`${kind} ${name}`) ?? [];
+  return readsIn(file).get(`${kind} ${name}`) ?? [];
 }
 
 const readsIn = onceFor((file: FileFacts) => {

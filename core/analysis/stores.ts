@@ -106,7 +106,7 @@ const tablesCreated = onceFor((file: FileFacts) => {
 
 /** Where the table of the expression is created in this file: under its name, or, where that is computed, as the only table of the file. */
 export function tableOf(file: FileFacts, table: Expr): Table | undefined {
-  const creations = tablesCreated(file, file);
+  const creations = tablesCreated(file);
   const wanted = definitionOf(file, table);
   const named = creations.byName.get(nameOf(wanted))?.find((c) => c.args[0] && sameValue(file, wanted, definitionOf(file, c.args[0])));
   const created = named ?? (wanted.kind === 'unknown' && creations.all.length === 1 ? creations.all[0] : undefined);

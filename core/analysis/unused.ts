@@ -12,7 +12,7 @@ const most = 50;
 
 /** The function in which something stands, as `Module.name/arity`, if nothing in the project leads there. */
 export function unusedFunctionAt(code: Code, file: FileFacts, { start, end }: Range): string | undefined {
-  const by = clausesOf(file, file).find(({ range }) => range.start <= start && end <= range.end)?.by;
+  const by = clausesOf(file).find(({ range }) => range.start <= start && end <= range.end)?.by;
   if (!by || isRun(code, by)) return undefined;
   return `${by.module}.${by.name}/${by.arity}`;
 }

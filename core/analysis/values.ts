@@ -51,7 +51,7 @@ export function callersOf(file: FileFacts, def: FunctionDef): readonly Call[] {
   return callsOf(def, file);
 }
 
-const callsOf = onceFor((def: FunctionDef, file) => {
+const callsOf = onceFor((def: FunctionDef, file: FileFacts) => {
   const calls: Call[] = [];
   for (let arity = def.minArity; arity <= def.arity; arity++) calls.push(...callsTo(file, [`${def.module.name}.${def.name}/${arity}`]));
   return calls;

@@ -154,20 +154,14 @@ interface Places {
   readonly modules: readonly (ModuleDef | undefined)[];
 }
 
-const knownPlaces = new WeakMap<FileFacts, Places>();
-
-function placesOf(file: FileFacts): Places {
-  const before = knownPlaces.get(file);
-  if (before) return before;
+const placesOf = onceFor((file: FileFacts): Places => {
   const clauses = new Array<FunctionClause | undefined>(file.byId.length).fill(undefined);
   const modules = new Array<ModuleDef | undefined>(file.byId.length).fill(undefined);
   // Modules come before those within them, and clauses after those within them.
   for (const module of file.modules) modules.fill(module, module.ids.start, module.ids.end);
   for (const clause of [...file.owners.values()].reverse()) clauses.fill(clause, clause.ids.start, clause.ids.end);
-  const places = { clauses, modules };
-  knownPlaces.set(file, places);
-  return places;
-}
+  return { clauses, modules };
+});
 
 /** Whether the functions of the module are callbacks of a process. */
 export function isProcess(module: ModuleDef): boolean {
@@ -180,31 +174,32 @@ export function moduleOf(file: FileFacts, e: Expr): ModuleDef | undefined {
   return placesOf(file).modules[e.id];
 }
 
-const knownFunctions = new WeakMap<ModuleDef, ReadonlyMap<string, readonly FunctionDef[]>>();
+const functionsByName = onceFor((module: ModuleDef) => groupBy(module.functions, (def) => def.name));
 
 /** The module's own function that takes `arity` arguments. */
 export function findFunction(module: ModuleDef, name: string, arity: number): FunctionDef | undefined {
   step();
-  let byName = knownFunctions.get(module);
-  if (!byName) knownFunctions.set(module, (byName = groupBy(module.functions, (def) => def.name)));
-  return byName.get(name)?.find((def) => def.minArity <= arity && arity <= def.arity);
+  return functionsByName(module)
+    .get(name)
+    ?.find((def) => def.minArity <= arity && arity <= def.arity);
 }
 
-/** The same question, answered once for each file, module or function clause that it is about; the file that holds it is given as well. */
-export function onceFor<About extends object, Answer>(
-  answer: (about: About, file: FileFacts) => Answer,
-): (about: About, file: FileFacts) => Answer {
+/** The same question, answered once for each file, module or function clause that it is about; what else is given must follow from that. */
+export function onceFor<About extends object, Rest extends unknown[], Answer>(
+  answer: (about: About, ...rest: Rest) => Answer,
+): (about: About, ...rest: Rest) => Answer {
   const known = new WeakMap<About, { readonly answer: Answer }>();
-  return (about, file) => {
+  return (about, ...rest) => {
     let before = known.get(about);
-    if (!before) known.set(about, (before = { answer: answer(about, file) }));
+    if (!before) known.set(about, (before = { answer: answer(about, ...rest) }));
     return before.answer;
   };
 }
 
 /** The atoms that stand in a module, by their text. */
 export const atomsIn = onceFor(
-  (module: ModuleDef, file): ReadonlySet<string> => new Set(exprsIn(file, module).flatMap((e) => (e.kind === 'atom' ? [e.value] : []))),
+  (module: ModuleDef, file: FileFacts): ReadonlySet<string> =>
+    new Set(exprsIn(file, module).flatMap((e) => (e.kind === 'atom' ? [e.value] : []))),
 );
 
 /** Expressions by the text that they cover, as `start end`. */
@@ -212,7 +207,7 @@ const byRange = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => 
 
 /** The expressions that cover exactly this text. */
 export function exprsAt(file: FileFacts, { start, end }: Range): readonly Expr[] {
-  return byRange(file, file).get(`${start} ${end}`) ?? [];
+  return byRange(file).get(`${start} ${end}`) ?? [];
 }
 
 /** Lists of the items with the same key, in their order. */

@@ -2,7 +2,8 @@
 import { expand } from 'brace-expansion';
 import { createScanner, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { roleOf } from '../analysis/role';
-import { createMatcher, globstarsIn, type Matcher, maxGlobstars } from '../text/globs';
+import { onceFor } from '../elixir/facts';
+import { createMatcher, globstarsIn, maxGlobstars } from '../text/globs';
 import { didYouMean } from '../text/nearest';
 import type { Range } from '../text/positions';
 import type { Level } from './linter';
@@ -86,20 +87,17 @@ function overrideOf(configuration: Configuration, rule: Rule, path: string): Lev
   return undefined;
 }
 
-const matchers = new WeakMap<readonly string[], Matcher>();
-
 /** `{a,b}` as two globs. */
 const alternativesOf = (glob: string): readonly string[] => expand(glob, { max: 100 });
 
+/** With a slash in front a glob starts at the folder of the configuration. */
+const matcherOf = onceFor((globs: readonly string[]) =>
+  createMatcher(globs.flatMap(alternativesOf).map((glob) => `/${glob.replace(/^\.\/|\/$/g, '')}`)),
+);
+
 /** Whether a glob matches the path or a folder that holds it. */
 function matches(globs: readonly string[], path: string): boolean {
-  let matcher = matchers.get(globs);
-  if (!matcher) {
-    // With a slash in front a glob starts at the folder of the configuration.
-    matcher = createMatcher(globs.flatMap(alternativesOf).map((glob) => `/${glob.replace(/^\.\/|\/$/g, '')}`));
-    matchers.set(globs, matcher);
-  }
-  return matcher(path) === true;
+  return matcherOf(globs)(path) === true;
 }
 
 /** A configuration is at most four levels deep. What is much deeper is none, and the parser calls itself for each level. */

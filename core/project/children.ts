@@ -1,7 +1,7 @@
 /** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
 
 import { boundTo } from '../analysis/bindings';
-import type { FileFacts, ModuleDef } from '../elixir/facts';
+import { type FileFacts, type ModuleDef, onceFor } from '../elixir/facts';
 import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
 import { keywordValue, pairsOf } from '../elixir/ir';
 import { singletons } from '../libraries/functions';
@@ -14,16 +14,8 @@ export interface Child {
   readonly range: Range;
 }
 
-const found = new WeakMap<FileFacts, readonly Child[]>();
-
 /** The children of the file's supervisors, in the order of the text; not what is started on demand with `start_child`. */
-export function childrenIn(file: FileFacts): readonly Child[] {
-  const known = found.get(file);
-  if (known) return known;
-  const children = /Supervisor|Application/.test(file.text) ? collect(file) : [];
-  found.set(file, children);
-  return children;
-}
+export const childrenIn = onceFor((file: FileFacts): readonly Child[] => (/Supervisor|Application/.test(file.text) ? collect(file) : []));
 
 /** An expression, and whether it is a list of children or one child. */
 type Work = readonly [Expr, 'list' | 'child'];

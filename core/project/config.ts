@@ -3,7 +3,7 @@
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/evaluation/value';
 import type { SourceFile } from '../analysis/sources';
-import { type FileFacts, moduleOf } from '../elixir/facts';
+import { type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Range } from '../text/positions';
@@ -27,8 +27,6 @@ interface Import {
 const entryLimit = 20_000;
 const keyLimit = 32;
 const importLimit = 200;
-
-const steps = new WeakMap<FileFacts, readonly Step[]>();
 
 /** The settings of one configuration file, in its order; the environment is that of its branches and of its name. */
 export function configIn(file: FileFacts): readonly ConfigEntry[] {
@@ -159,9 +157,7 @@ function placed(entry: ConfigEntry, environments: Environments): ConfigEntry {
 
 // --- one file
 
-function stepsOf(file: FileFacts): readonly Step[] {
-  const known = steps.get(file);
-  if (known) return known;
+const stepsOf = onceFor((file: FileFacts): readonly Step[] => {
   const made: Step[] = [];
   const budget = { left: entryLimit };
   for (const call of configCalls(file)) {
@@ -173,9 +169,8 @@ function stepsOf(file: FileFacts): readonly Step[] {
     const template = importedBy(file, call);
     if (template !== undefined) made.push({ kind: 'import', template, environments });
   }
-  steps.set(file, made);
   return made;
-}
+});
 
 const importing = ['import_config', 'require_file', 'eval_file'] as const;
 

@@ -3,7 +3,7 @@
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { optionsOf } from '../analysis/evaluation/value';
 import { roleOf } from '../analysis/role';
-import { type FileFacts, parentOf } from '../elixir/facts';
+import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import type { Case, Clause, Cond, Expr } from '../elixir/ir';
 import type { Environment } from './project';
 
@@ -38,12 +38,11 @@ export function environmentsOfPath(path: string): Environments {
   return roleOf(path) === 'test' ? 2 : everyEnvironment;
 }
 
-const masks = new WeakMap<FileFacts, Map<number, Environments>>();
+const masksIn = onceFor((_: FileFacts) => new Map<number, Environments>());
 
 /** The environments in which an expression of the file can run, by the branches around it. */
 export function environmentsAt(file: FileFacts, e: Expr): Environments {
-  let known = masks.get(file);
-  if (!known) masks.set(file, (known = new Map()));
+  const known = masksIn(file);
   const path: Expr[] = [];
   let set: Environments | undefined;
   for (let at: Expr | undefined = e; at; at = parentOf(file, at)) {
@@ -74,17 +73,13 @@ function within(file: FileFacts, parent: Expr, child: Expr): Environments {
     }
     case 'case':
     case 'cond':
-      return child.kind === 'clause' ? (clauseSets(file, parent).get(child) ?? everyEnvironment) : everyEnvironment;
+      return child.kind === 'clause' ? (clauseSets(parent, file).get(child) ?? everyEnvironment) : everyEnvironment;
     default:
       return everyEnvironment;
   }
 }
 
-const branches = new WeakMap<Case | Cond, ReadonlyMap<Clause, Environments>>();
-
-function clauseSets(file: FileFacts, branch: Case | Cond): ReadonlyMap<Clause, Environments> {
-  const known = branches.get(branch);
-  if (known) return known;
+const clauseSets = onceFor((branch: Case | Cond, file: FileFacts): ReadonlyMap<Clause, Environments> => {
   const sets = new Map<Clause, Environments>();
   const onEnvironment = branch.kind === 'cond' || isEnvironment(file, branch.subject);
   let left: Environments = everyEnvironment;
@@ -93,9 +88,8 @@ function clauseSets(file: FileFacts, branch: Case | Cond): ReadonlyMap<Clause, E
     sets.set(clause, left & yes);
     left &= no;
   }
-  branches.set(branch, sets);
   return sets;
-}
+});
 
 function outcomeOfClause(file: FileFacts, branch: Case | Cond, clause: Clause): Outcome {
   const pattern = clause.patterns[0];

@@ -3,7 +3,7 @@
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, type ListValue, optionsOf, type Value } from '../analysis/evaluation/value';
 import { roleOf } from '../analysis/role';
-import { ancestorsOf, type FileFacts, parentOf, textOf as textAt } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
 import { strategies as ownStrategies, topologyKeys } from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
@@ -35,12 +35,8 @@ export interface TopologyExpr {
   readonly environment?: Environment;
 }
 
-const found = new WeakMap<FileFacts, readonly TopologyExpr[]>();
-
 /** Every libcluster topology of the file, in the order of the text. */
-export function topologiesIn(file: FileFacts): readonly TopologyExpr[] {
-  const known = found.get(file);
-  if (known) return known;
+export const topologiesIn = onceFor((file: FileFacts): readonly TopologyExpr[] => {
   const topologies = new Map<number, TopologyExpr>();
   if (/topolog|strategy|Cluster/.test(file.text)) {
     const collector: Collector = { file, topologies, named: environmentsOfPath(file.path) };
@@ -49,10 +45,8 @@ export function topologiesIn(file: FileFacts): readonly TopologyExpr[] {
     named(collector);
     strategies(collector);
   }
-  const sorted = [...topologies.values()].sort((a, b) => a.range.start - b.range.start);
-  found.set(file, sorted);
-  return sorted;
-}
+  return [...topologies.values()].sort((a, b) => a.range.start - b.range.start);
+});
 
 /** Files of configuration that Mix and releases read without being told. */
 const isReadByItself = /\/?(?:config|runtime|releases|prod|prod\.secret|dev|test)\.exs$/;

@@ -7,7 +7,7 @@ import type { Attribute, AttributeWrite, Expr } from '../../elixir/ir';
 export function writtenTo(file: FileFacts, e: Attribute): Expr | undefined {
   const module = moduleOf(file, e);
   if (!module) return writtenInScript(file, e);
-  if (accumulatingIn(module, file).has(e.name)) return undefined;
+  if (accumulatingIn(module).has(e.name)) return undefined;
   const writes = module.attributes.get(e.name) ?? [];
   let index = lastIndexBefore(writes, (w) => w.range.start, e.range.start);
   // `@a @a ++ [1]` reads what was written before.

@@ -5,7 +5,7 @@
  * Total: every expression of a file is evaluated at most once; cycles and deep chains are unknown.
  */
 
-import { type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
+import { type FileFacts, findFunction, type ModuleDef, onceFor } from '../../elixir/facts';
 import type { Access, Binary, Call, Expr, For, Pair, Variable } from '../../elixir/ir';
 import { directoryOf } from '../../text/paths';
 import { bindingOf } from '../bindings';
@@ -43,13 +43,11 @@ interface State {
 /** The part that a branching expression comes to, where that is assumed; null for a branch that is not written. */
 export type Taken = (branching: Expr) => Expr | null | undefined;
 
-const states = new WeakMap<FileFacts, State>();
+const stateOf = onceFor((file: FileFacts) => newState(file));
 
 /** The value of an expression of the file. */
 export function evaluate(file: FileFacts, e: Expr): Value {
-  let state = states.get(file);
-  if (!state) states.set(file, (state = newState(file)));
-  return valueIn(state, e);
+  return valueIn(stateOf(file), e);
 }
 
 /** Evaluates expressions of the file as they are when some of its branches are taken. */

@@ -236,7 +236,9 @@ export function lookupOf(file: FileFacts, call: Call): Lookup | undefined {
   return name && { call, registry: name.registry, name: name.term, absent: 'nil' };
 }
 
-const asksNodeOf = onceFor((clause: FunctionClause, file) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0);
+const asksNodeOf = onceFor(
+  (clause: FunctionClause, file: FileFacts) => callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0,
+);
 
 /** Whether the function of `e` asks, anywhere, on which node a process is: then it tells processes of this node from others. */
 export function tellsNodesApart(file: FileFacts, e: Expr): boolean {

@@ -2,7 +2,7 @@
 
 import { bindingOf } from '../../analysis/bindings';
 import { definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, keywordPair } from '../../elixir/ir';
 import type { ProjectContext } from '../project';
 import { compareVersions, versionOf } from '../project';
@@ -113,15 +113,7 @@ export function localReplica(file: FileFacts, e: Expr): string | undefined {
   return module === 'DeltaCrdt' && name === 'start_link' && isPid ? `#${id}` : undefined;
 }
 
-const knownNames = new WeakMap<FileFacts, ReadonlySet<string>>();
-
-function startedNames(file: FileFacts): ReadonlySet<string> {
-  let names = knownNames.get(file);
-  if (!names) knownNames.set(file, (names = findStartedNames(file)));
-  return names;
-}
-
-function findStartedNames(file: FileFacts): ReadonlySet<string> {
+const startedNames = onceFor((file: FileFacts): ReadonlySet<string> => {
   const options = [...callsTo(file, ['DeltaCrdt.start_link']).flatMap((c) => c.args[1] ?? []), ...crdtChildren(file).map((c) => c.options)];
   const names = options.flatMap((o) => {
     const name = keywordPair(o, 'name')?.value;
@@ -129,4 +121,4 @@ function findStartedNames(file: FileFacts): ReadonlySet<string> {
     return value?.kind === 'alias' ? [value.name] : value?.kind === 'atom' ? [`:${value.value}`] : [];
   });
   return new Set(names);
-}
+});

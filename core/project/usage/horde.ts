@@ -23,7 +23,7 @@ export interface HordeStart {
 
 /** Children `{Horde.Registry, options}`, and calls of `start_link/1`, `child_spec/1` and `init/1`, in the order of the text. */
 export function hordeStartsIn(file: FileFacts): readonly HordeStart[] {
-  return startsIn(file, file);
+  return startsIn(file);
 }
 
 const startsIn = onceFor((file: FileFacts): readonly HordeStart[] => {
@@ -101,7 +101,7 @@ function partsOf(name: string, file: FileFacts, project: ProjectFacts | undefine
 }
 
 function childrenOf(name: string, module: HordeModule, file: FileFacts): readonly HordePart[] {
-  const children = childrenByName(file, file).get(name) ?? [];
+  const children = childrenByName(file).get(name) ?? [];
   return children.map(({ at, options }) => ({ file, start: { module, at, options, callback: true } }));
 }
 

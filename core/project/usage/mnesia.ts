@@ -185,6 +185,6 @@ function readsAgain(file: FileFacts, transaction: Call): boolean {
 }
 
 const readingTransactions = onceFor(
-  (clause: FunctionClause, file) =>
+  (clause: FunctionClause, file: FileFacts) =>
     new Set(callsTo(file, [':mnesia.read', ':mnesia.wread'], clause).map((call) => transactionAround(file, call))),
 );

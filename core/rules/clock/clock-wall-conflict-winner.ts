@@ -129,7 +129,7 @@ export default {
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
       const part = comparedPart(file, comparison, scope);
-      const write = part && !hasVersion(scope, file) ? wallWrite(file, module, part) : undefined;
+      const write = part && !hasVersion(scope) ? wallWrite(file, module, part) : undefined;
       if (!write) continue;
       judged.add(scope);
       const reading = readingOf(file, write);
@@ -177,7 +177,7 @@ function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
 }
 
 /** The tuples that a module makes, by their size. */
-const tuplesIn = onceFor((module: ModuleDef, file) => {
+const tuplesIn = onceFor((module: ModuleDef, file: FileFacts) => {
   const patterns = patternIds(file);
   const tuples = exprsIn(file, module).filter((e) => e.kind === 'tuple' && !patterns.has(e.id));
   return groupBy(tuples as readonly Tuple[], (tuple) => tuple.items.length);

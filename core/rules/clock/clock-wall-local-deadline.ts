@@ -151,7 +151,7 @@ function columnOf(file: FileFacts, e: Expr): Column | undefined {
 const insertsIn = onceFor((file: FileFacts) => callsTo(file, [':ets.insert/2']));
 
 function insertedInto(file: FileFacts, column: Column): readonly Expr[] {
-  const inserts = insertsIn(file, file).filter((call) => call.args[0] && sameValue(file, call.args[0], column.table));
+  const inserts = insertsIn(file).filter((call) => call.args[0] && sameValue(file, call.args[0], column.table));
   const values = inserts.map((call: Call) => {
     const tuple = call.args[1];
     return tuple?.kind === 'tuple' && tuple.items.length === column.size ? tuple.items[column.index] : undefined;

@@ -91,7 +91,7 @@ export default {
   },
 } satisfies Rule;
 
-const commandsIn = onceFor((clause: FunctionClause, file) => callsTo(file, commands, clause));
+const commandsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, commands, clause));
 
 /** The command of the same function that is sent because of the answer, or with it. */
 function decidedBy(file: FileFacts, read: Call): Call | undefined {

@@ -196,7 +196,7 @@ function startBefore(file: FileFacts, create: Call): Call | undefined {
   return start && !calls.stops.some((stop) => precedes(file, start, stop) && precedes(file, stop, create)) ? start : undefined;
 }
 
-const startsAndStops = onceFor((clause: FunctionClause, file) => {
+const startsAndStops = onceFor((clause: FunctionClause, file: FileFacts) => {
   const calls = exprsIn(file, clause).filter((e) => e.kind === 'call');
   return {
     starts: calls.filter((call) => starts.test(`${call.module}.${call.name}`) && isMnesia(call)),

@@ -100,7 +100,7 @@ const isHidden = ({ code }: ProjectFacts): boolean => code.mayCall(':net_kernel.
 
 /** The module connects to nodes itself, or uses hidden connections. */
 function isOwnConnection(file: FileFacts, call: Parameters<typeof moduleOf>[1]): boolean {
-  return modulesThatConnect(file, file).has(moduleOf(file, call));
+  return modulesThatConnect(file).has(moduleOf(file, call));
 }
 
 const connecting = ['Node.connect', ':net_kernel.connect_node', ':net_kernel.hidden_connect_node', 'Node.start', ':net_kernel.start'];

@@ -163,7 +163,7 @@ function isOfConnection(file: FileFacts, call: Call): boolean {
     .some((e) => {
       if (e.kind === 'call' && /^(?:self|make_ref)$/.test(e.name)) return true;
       const name = e.kind === 'field' || e.kind === 'variable' ? e.name : e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : '';
-      return namesProcess(name) || ofConnection(file, file).has(name);
+      return namesProcess(name) || ofConnection(file).has(name);
     });
 }
 

@@ -197,7 +197,7 @@ export default {
       const tables = tablesOf(file, clear).filter((table) => !before.has(table));
       seen.set(clause, before);
       for (const table of tables) before.add(table);
-      const read = tables.flatMap((table) => readsByOthers(file, file).get(table) ?? [])[0];
+      const read = tables.flatMap((table) => readsByOthers(file).get(table) ?? [])[0];
       const fill = read && fillAfter(file, clause, tables, clear);
       const by = fill && project && spotsIn(file, clear)[0]?.by;
       if (!fill || (by && isOnlyAtStart(project.code, by))) continue;

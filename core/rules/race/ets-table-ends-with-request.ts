@@ -104,7 +104,7 @@ export default {
       yield {
         range: call.callee,
         about: name,
-        ...(!accumulates(file, file) && { severity: 'info' as const }),
+        ...(!accumulates(file) && { severity: 'info' as const }),
         message: `The first ${lifetimeOf(first)} that gets here owns this table: when its process ends, all others lose the rows. Create it when the application starts.`,
         related: [{ message: 'The call comes from here.', path: first.by.path, range: first.by.places.name }],
       };

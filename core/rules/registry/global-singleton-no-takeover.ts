@@ -142,7 +142,7 @@ function namesStarted(pattern: Expr): boolean {
   return [...descendants(pattern)].some((e) => e.kind === 'atom' && e.value === 'already_started');
 }
 
-const watches = onceFor((module: ModuleDef, file): boolean => {
+const watches = onceFor((module: ModuleDef, file: FileFacts): boolean => {
   if (['DOWN', 'nodedown', 'EXIT'].some((tag) => [2, 3, 5].some((size) => takesMessage(file, module, tag, size)))) return true;
   return callsTo(file, ['Process.monitor', 'Process.link', 'Node.monitor', ':net_kernel.monitor_nodes', ':erlang.monitor'], module).some(
     (call) => moduleOf(file, call) === module,

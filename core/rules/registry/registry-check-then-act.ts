@@ -212,7 +212,7 @@ export default {
   },
 } satisfies Rule;
 
-const lookupsIn = onceFor((part: FunctionClause | FileFacts, file) =>
+const lookupsIn = onceFor((part: FunctionClause | FileFacts, file: FileFacts) =>
   callsTo(file, [...lookups, onThisNode], 'ids' in part ? part : undefined),
 );
 

@@ -357,7 +357,7 @@ function tagOf(message: Expr | undefined): string | undefined {
   return tag?.kind === 'atom' ? tag.value : undefined;
 }
 
-const listsOfNodes = onceFor((about: FunctionClause | FileFacts, file) =>
+const listsOfNodes = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
   exprsIn(file, about).filter((e): e is Field => e.kind === 'field' && e.name === 'nodes'),
 );
 

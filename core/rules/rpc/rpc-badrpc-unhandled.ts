@@ -192,7 +192,7 @@ function isRescued(file: FileFacts, call: Call): boolean {
   return [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && [...e.rescue, ...e.catch].some(takesAll));
 }
 
-const namesBadrpc = onceFor((about: FunctionClause | FileFacts, file) =>
+const namesBadrpc = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
   exprsIn(file, about).some((e) => e.kind === 'atom' && e.value === 'badrpc'),
 );
 

@@ -459,7 +459,7 @@ function isCompared(file: FileFacts, call: Call): boolean {
   return comparesIn(functionClauseOf(file, call) ?? file, file);
 }
 
-const comparesIn = onceFor((about: FunctionClause | FileFacts, file) => {
+const comparesIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts) => {
   const exprs = exprsIn(file, about);
   return exprs.some((e) => (e.kind === 'binary' && e.operator === 'in') || (e.kind === 'call' && /^(?:member\?|has_key\?)$/.test(e.name)));
 });

@@ -190,7 +190,7 @@ export default {
       yield {
         range: call.callee,
         message: messageFor(source, isSafe),
-        ...(isSafe && { severity: runIn(file, file).has(call) ? 'warning' : 'info' }),
+        ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.from === 'signed' || source.from === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'It comes in here.', range: source.at.range }],
         ...(fix && { fix }),

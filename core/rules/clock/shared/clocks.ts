@@ -40,11 +40,7 @@ const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 /** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
 export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
 
-const knownDifferences = new WeakMap<FileFacts, readonly Difference[]>();
-
-export function differencesIn(file: FileFacts): readonly Difference[] {
-  const before = knownDifferences.get(file);
-  if (before) return before;
+export const differencesIn = onceFor((file: FileFacts): readonly Difference[] => {
   const found: Difference[] = [];
   for (const expr of file.exprs) {
     if (expr.kind === 'binary' && expr.operator === '-') {
@@ -54,9 +50,8 @@ export function differencesIn(file: FileFacts): readonly Difference[] {
       if (left && right) found.push({ expr, left, right });
     }
   }
-  knownDifferences.set(file, found);
   return found;
-}
+});
 
 /** `total + now - started` is also the difference of `now` and `started`. */
 function addends(e: Expr): readonly Expr[] {
@@ -120,7 +115,7 @@ export function clockField(
   const name = fieldName(originsOf(file, e));
   const module = moduleOf(file, e);
   if (name === undefined || !module) return undefined;
-  const known = clockFields(module, file);
+  const known = clockFields(module);
   const key = `${name} ${clock} ${shifted}`;
   if (!known.has(key)) {
     const writes = fieldWrites(file, e, name).filter((w) => !(w.kind === 'atom' && w.value === 'nil') && !keepsField(file, w, name));
@@ -160,7 +155,7 @@ export function readersOf(file: FileFacts, reading: Call): readonly Expr[] | und
 /** Whether something else than arithmetic, comparison or logging is done with the value: it is sent, stored, shown. */
 export const leaves = (file: FileFacts, e: Expr): boolean => knownLeaving(e, file);
 
-const knownLeaving = onceFor((e: Expr, file): boolean => {
+const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
   let below = e;
   for (const parent of ancestorsOf(file, e)) {
     if (differenceCalls.has(callName(parent)) || comparisonCalls.test(callName(parent))) return false;
@@ -182,7 +177,7 @@ export function fieldReads(file: FileFacts, within: Expr, name: string): readonl
   return (module && readsByName(module, file).get(name)) ?? [];
 }
 
-const readsByName = onceFor((module: ModuleDef, file) => {
+const readsByName = onceFor((module: ModuleDef, file: FileFacts) => {
   const patterns = patternIds(file);
   const reads = exprsIn(file, module).filter((e) => !patterns.has(e.id));
   return groupBy(reads, (e) => nameOfRead(file, e));

@@ -74,7 +74,7 @@ function measurement(file: FileFacts, start: Difference): Measurement | undefine
       const readers = side === reading ? [] : readersOf(file, reading);
       if (!readers) return undefined;
       for (const reader of readers) {
-        const use = elapsedBySide(file, file).get(reader);
+        const use = elapsedBySide(file).get(reader);
         if (!use || functionClauseOf(file, use.expr) !== clause) return undefined;
         pending.push(use);
       }

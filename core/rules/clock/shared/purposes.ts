@@ -14,7 +14,7 @@ export type Purpose = 'shown' | 'waits' | 'decides';
 /** What is done with the value of an expression; undefined where it cannot be followed to its end, or is kept. */
 export const purposeOf = (file: FileFacts, e: Expr): Purpose | undefined => knownPurposes(e, file);
 
-const knownPurposes = onceFor((e: Expr, file) => purpose(file, e, new Set()));
+const knownPurposes = onceFor((e: Expr, file: FileFacts) => purpose(file, e, new Set()));
 
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=', '==', '!=', '===', '!==', 'in', 'not in']);
 /** Whose result is made of both sides, or is one of them. */

@@ -126,7 +126,7 @@ const askedFor = onceFor((file: FileFacts) => {
 
 /** Written by someone who knows that the function may be missing: asked for first, rescued, or excepted from the compiler's warning. */
 function isConditional(file: FileFacts, at: Call | Capture): boolean {
-  const asked = askedFor(file, file);
+  const asked = askedFor(file);
   if (asked.has(at.name) || asked.has(undefined)) return true;
   for (const ancestor of ancestorsOf(file, at)) {
     if (ancestor.kind !== 'try') continue;

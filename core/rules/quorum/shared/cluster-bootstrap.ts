@@ -78,7 +78,7 @@ function asksNodes(file: FileFacts, e: Expr): boolean {
   return false;
 }
 
-const sleepsIn = onceFor((clause: FunctionClause, file) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));
+const sleepsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));
 
 /** The sleep, or the timer whose message is handled here, that comes before the question. */
 function waitBefore(file: FileFacts, asked: Expr): Call | undefined {

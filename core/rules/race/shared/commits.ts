@@ -236,7 +236,7 @@ function ofOneThing(file: FileFacts, a: Call, b: Call): boolean {
   return [...bindingsBehind(a, file)].some((binding) => behind.has(binding));
 }
 
-const bindingsBehind = onceFor((call: Call, file): ReadonlySet<Binding> => {
+const bindingsBehind = onceFor((call: Call, file: FileFacts): ReadonlySet<Binding> => {
   const found = new Set<Binding>();
   const seen = new Set<number>();
   const stack: Expr[] = [...call.args];

@@ -59,8 +59,7 @@ class Guard {
       if (test) return { test, guarded: branch.kind === 'with' ? branch : within };
     }
     for (const block of ancestorsOf(this.file, update)) {
-      const test =
-        block.kind === 'block' ? exitsOf(block, this.file).find((e) => precedes(this.file, e, update) && this.isLeft(e)) : undefined;
+      const test = block.kind === 'block' ? exitsOf(block).find((e) => precedes(this.file, e, update) && this.isLeft(e)) : undefined;
       if (test) return { test, guarded: block };
     }
     return this.ofRow(update);

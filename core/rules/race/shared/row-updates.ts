@@ -122,7 +122,7 @@ export function* updatesBy({ scope, e: call }: Placed, project: ProjectFacts | u
     hops > 0 && call.args.length > 0 && !isRepo(call) ? calleeOf({ file: scope.file, call }, project, updateText, hops - 1) : undefined;
   if (!callee || callee.def.clauses.length > 3) return;
   const inner = { file: callee.file, given: { by: scope, args: call.args } };
-  for (const e of callsIn(callee.def, callee.file)) yield* updatesBy({ scope: inner, e }, project, hops - 1);
+  for (const e of callsIn(callee.def)) yield* updatesBy({ scope: inner, e }, project, hops - 1);
 }
 
 /** The calls in a function that are given something. */

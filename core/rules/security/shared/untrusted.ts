@@ -65,7 +65,7 @@ function sourceOf(search: Search, e: Expr, path: Path, hops: number): Untrusted 
     }
     case 'field':
       if (e.subject.kind === 'variable' && e.subject.name === 'conn' && requestFields.test(e.name)) {
-        return e.name === 'cookies' && hasSignedCookies(search.file, search.file) ? undefined : { from: 'request', at: e };
+        return e.name === 'cookies' && hasSignedCookies(search.file) ? undefined : { from: 'request', at: e };
       }
       return sourceOf(search, e.subject, [{ step: 'key', key: e.name }, ...path], hops);
     case 'access':

@@ -82,7 +82,7 @@ function isSetting(e: Expr): boolean {
 
 /** Whether the module names this node for another purpose than to compare it: it may well be put into the ring there. */
 export function mentionsThisNode(file: FileFacts, module: ModuleDef | undefined): boolean {
-  return mentioning(file, file).has(module);
+  return mentioning(file).has(module);
 }
 
 const mentioning = onceFor((file: FileFacts) => {
