@@ -1,6 +1,6 @@
 /** All code of a project, summarised file by file where somebody asks for it. */
 
-import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
+import { type FileFacts, findModule, groupBy, onceFor } from '../elixir/facts';
 import type { Place } from '../text/positions';
 import { lastGoodSummary } from './last-good';
 import type { Macros } from './macros';
@@ -39,6 +39,8 @@ export interface Code {
   gatherAt<Item>(module: string, find: Derive<readonly Item[]>): readonly Item[];
   /** The IR of these files, for what no summary tells. It is not kept: choose words that few files have. */
   factsWith(words: Words): readonly FileFacts[];
+  /** The IR of the files that call `Module.function`. */
+  factsCalling(name: string): readonly FileFacts[];
   factsAt(path: string): FileFacts | undefined;
   /** The file that defines a module, be it only for tests. */
   homeOf(module: string | undefined): FileFacts | undefined;
@@ -62,7 +64,6 @@ export function codeOf(sources: Sources): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
   const holding = (words: Words): readonly SourceFile[] =>
     sources.where(`has ${words.join('\n')}`, (source) => runs(source) && words.every(source.has));
-  const factsWith: Code['factsWith'] = (words) => holding(words).map((source) => source.facts());
 
   const reaches = outlined(sources);
 
@@ -143,11 +144,12 @@ export function codeOf(sources: Sources): Code {
     filesWith: (words) => holding(words).map(lastGoodSummary),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
-    factsWith,
+    factsWith: (words) => holding(words).map((source) => source.facts()),
+    factsCalling: (name) => callingFacts(name).filter(({ calls }) => calls.has(name)),
     factsAt: (path) => sources.at(path)?.facts(),
     homeOf(module = '') {
       const homes = [...homesOf(module), ...sources.homesOf(module)];
-      return homes.find((home) => home.facts().modules.some(({ name }) => name === module))?.facts();
+      return homes.find((home) => findModule(home.facts(), module))?.facts();
     },
     callsTo: (name) =>
       callingFacts(name).flatMap(({ path, calls }) => (calls.get(name) ?? []).map(({ callee }) => ({ path, range: callee }))),

@@ -1,6 +1,6 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
-import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, type ModuleDef, moduleOf, onceFor } from '../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, type Clause, children, type Expr } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { type Binding, bindingOf, type Path, type Step } from './bindings';
@@ -36,15 +36,9 @@ export function resultsOf(e: Expr): readonly Expr[] {
 
 /** The function of the same module that a call runs. */
 export function calledFunction(file: FileFacts, call: Call): FunctionDef | undefined {
-  if (call.module === undefined) return undefined;
-  let byName = knownModules.get(file);
-  // Of modules with one name the first counts.
-  if (!byName) knownModules.set(file, (byName = new Map(file.modules.map((module) => [module.name, module] as const).reverse())));
-  const module = byName.get(call.module);
+  const module = findModule(file, call.module);
   return module && findFunction(module, call.name, call.args.length);
 }
-
-const knownModules = new WeakMap<FileFacts, ReadonlyMap<string, ModuleDef>>();
 
 /** Calls of a function within its file. Complete for a private function unless it is captured. */
 export function callersOf(file: FileFacts, def: FunctionDef): readonly Call[] {

@@ -174,6 +174,13 @@ export function moduleOf(file: FileFacts, e: Expr): ModuleDef | undefined {
   return placesOf(file).modules[e.id];
 }
 
+const modulesByName = onceFor((file: FileFacts) => groupBy(file.modules, (module) => module.name));
+
+/** Of modules with one name the first counts. */
+export function findModule(file: FileFacts, name: string | undefined): ModuleDef | undefined {
+  return name === undefined ? undefined : modulesByName(file).get(name)?.[0];
+}
+
 const functionsByName = onceFor((module: ModuleDef) => groupBy(module.functions, (def) => def.name));
 
 /** The module's own function that takes `arity` arguments. */

@@ -1,9 +1,9 @@
 /** Processes that a supervisor starts on demand: the children of `start_child`. */
 
 import { bindingOf } from '../analysis/bindings';
-import { roleOf } from '../analysis/role';
+import { type Code, codeAround } from '../analysis/code';
 import { definitionOf, resultsOf } from '../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf } from '../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { keywordValue } from '../elixir/ir';
 import { functionsThat } from '../libraries/functions';
@@ -26,38 +26,20 @@ export interface StartedChild {
 
 const starts = functionsThat('starts child').map((name) => `${name}/2`);
 
-const ofProject = new WeakMap<ProjectFacts, ReadonlyMap<string, readonly StartedChild[]>>();
-const ofFile = new WeakMap<FileFacts, ReadonlyMap<string, readonly StartedChild[]>>();
-
 /** What is started on demand, by the name of its module: in the whole project, or in the file where that is all there is. */
 export function startedOnDemand(file: FileFacts, project: ProjectFacts | undefined): ReadonlyMap<string, readonly StartedChild[]> {
-  const known = project ? ofProject.get(project) : ofFile.get(file);
-  if (known) return known;
-  const found = new Map<string, StartedChild[]>();
-  for (const each of project ? project.code.factsWith(['start_child']) : [file]) {
-    if (roleOf(each.path) === 'test') continue;
-    for (const call of callsTo(each, starts)) {
-      const horde = call.module?.startsWith('Horde.') ?? false;
-      for (const child of childrenOf(each, call, call.args[1], horde, project)) {
-        const of = found.get(child.module);
-        if (of) of.push(child);
-        else found.set(child.module, [child]);
-      }
-    }
-  }
-  if (project) ofProject.set(project, found);
-  else ofFile.set(file, found);
-  return found;
+  return startedIn(codeAround(file, project));
 }
 
-function childrenOf(
-  file: FileFacts,
-  call: Call,
-  spec: Expr | undefined,
-  horde: boolean,
-  project: ProjectFacts | undefined,
-): readonly StartedChild[] {
+const startedIn = onceFor((code: Code) => {
+  const children = code.factsWith(['start_child']).flatMap((file) => callsTo(file, starts).flatMap((call) => childrenOf(file, call, code)));
+  return groupBy(children, (child) => child.module);
+});
+
+function childrenOf(file: FileFacts, call: Call, code: Code): readonly StartedChild[] {
+  const [, spec] = call.args;
   if (!spec) return [];
+  const horde = call.module?.startsWith('Horde.') ?? false;
   const given = definitionOf(file, spec);
   const source = given.kind === 'variable' ? bindingOf(file, given)?.source : undefined;
   if (source?.from !== 'parameter' || source.path.length > 0) {
@@ -74,9 +56,7 @@ function childrenOf(
       const child = passed && functionClauseOf(other, by)?.def !== def ? childOf(other, definitionOf(other, passed)) : undefined;
       return child ? [{ ...child, file: other, call: by, horde }] : [];
     });
-  const places = project?.code.callsTo(`${def.module.name}.${def.name}`) ?? [];
-  const files = project ? new Set(places.flatMap(({ path }) => project.code.factsAt(path) ?? [])) : [file];
-  return [...files].filter((other) => roleOf(other.path) !== 'test').flatMap(callers);
+  return code.factsCalling(`${def.module.name}.${def.name}`).flatMap(callers);
 }
 
 /** What a child specification starts: `Module`, `{Module, argument}`, a map, or one that is made of another. */

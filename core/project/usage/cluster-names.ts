@@ -1,6 +1,7 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
 import { containedIn } from '../../analysis/contents';
+import { functionHome } from '../../analysis/homes';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
@@ -9,7 +10,6 @@ import {
   exprsIn,
   type FileFacts,
   type FunctionClause,
-  findFunction,
   functionClauseOf,
   type ModuleDef,
   moduleOf,
@@ -43,7 +43,7 @@ export function clusterNameOf(file: FileFacts, e: Expr, project?: ProjectFacts):
   if (at.kind === 'tuple') return writtenName(file, at);
   const otherwise = defaultOf(at);
   if (otherwise) return clusterNameOf(file, otherwise, project);
-  const made = at.kind === 'call' && project ? madeElsewhere(at, project) : undefined;
+  const made = at.kind === 'call' && project ? madeElsewhere(file, at, project) : undefined;
   const name = made && clusterNameOf(made.file, made.result);
   return name && at.kind === 'call' ? { ...name, by: at } : undefined;
 }
@@ -55,10 +55,12 @@ function defaultOf(e: Expr): Expr | undefined {
 }
 
 /** What a call of another file's function answers, where it has one clause and one result. */
-function madeElsewhere(call: Call, project: ProjectFacts): { readonly file: FileFacts; readonly result: Expr } | undefined {
-  const file = project.code.homeOf(call.module);
-  const module = file?.modules.find(({ name }) => name === call.module);
-  const def = module && findFunction(module, call.name, call.args.length);
+function madeElsewhere(
+  from: FileFacts,
+  call: Call,
+  project: ProjectFacts,
+): { readonly file: FileFacts; readonly result: Expr } | undefined {
+  const { file, def } = functionHome(from, call, project.code) ?? {};
   const [clause, ...others] = def?.clauses ?? [];
   const [result, ...more] = clause && others.length === 0 ? resultsOf(clause.clause.body) : [];
   return file && result && more.length === 0 ? { file, result } : undefined;

@@ -1,6 +1,7 @@
 /** `delta_crdt`: which types and operations it has, and how its replicas are started. */
 
 import { bindingOf } from '../../analysis/bindings';
+import { moduleHome } from '../../analysis/homes';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, keywordPair } from '../../elixir/ir';
@@ -34,7 +35,8 @@ export function deltaCrdtBefore(context: ProjectContext, version: string): boole
 
 /** Whether a name stands for a CRDT type that neither the library nor the project has. */
 export function isUnknownCrdtType(file: FileFacts, context: ProjectContext, name: string): boolean {
-  if (crdtModules.has(name) || deltaCrdtBefore(context, '0.5.0') || isDefined(file, context, name)) return false;
+  if (crdtModules.has(name) || deltaCrdtBefore(context, '0.5.0') || moduleHome(file, name, context.project?.code) !== undefined)
+    return false;
   return name.startsWith('DeltaCrdt.') || (!name.includes('.') && typeNames.test(name));
 }
 
@@ -72,13 +74,9 @@ export function mayHaveOwnTypes(file: FileFacts, context: ProjectContext): boole
   return files.some((f) =>
     startedTypes(f).some((type) => {
       const value = definitionOf(f, type);
-      return value.kind !== 'alias' || (!crdtModules.has(value.name) && isDefined(file, context, value.name));
+      return value.kind !== 'alias' || (!crdtModules.has(value.name) && moduleHome(file, value.name, context.project?.code) !== undefined);
     }),
   );
-}
-
-function isDefined(file: FileFacts, context: ProjectContext, name: string): boolean {
-  return file.modules.some((m) => m.name === name) || context.project?.code.homeOf(name) !== undefined;
 }
 
 /** `DeltaCrdt.set_neighbours(crdt, neighbours)`, with the neighbours where they are written out. */

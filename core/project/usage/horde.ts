@@ -3,7 +3,7 @@
 import type { Code } from '../../analysis/code';
 import { lastPart } from '../../analysis/sources';
 import { calledFunction, definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, findModule, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
 import { type Alias, type Call, descendants, type Expr, type Pair } from '../../elixir/ir';
 import { contains, type Range } from '../../text/positions';
 import type { ProjectFacts } from '../project';
@@ -91,8 +91,8 @@ function hordeBehaviour(behaviours: readonly string[]): HordeModule | undefined 
 
 function partsOf(name: string, file: FileFacts, project: ProjectFacts | undefined): readonly HordePart[] {
   const files = [file, ...(project?.code.factsWith([lastPart(name)]) ?? []).filter((other) => other.path !== file.path)];
-  const home = files.find((other) => other.modules.some((m) => m.name === name));
-  const module = home?.modules.find((m) => m.name === name);
+  const home = files.find((other) => findModule(other, name));
+  const module = home && findModule(home, name);
   const behaviour = module && hordeBehaviour(module.behaviours);
   if (!home || !module || !behaviour) return [];
   const children = files.flatMap((other) => childrenOf(name, behaviour, other));

@@ -280,23 +280,21 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
       const reading = result.length === 1 ? result[0] : undefined;
       if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
       const name = `${module.name}.${def.name}`;
-      const related = context.project.code.callsTo(name).flatMap((place) => {
-        const other = context.project?.code.factsAt(place.path);
-        return other && other !== file ? measuredWith(other, `${name}/0`, place.path) : [];
-      });
-      const unique = related.filter((r, i) => related.findIndex((o) => o.path === r.path && o.range.start === r.range.start) === i);
-      if (unique.length > 0) yield { range: reading.range, message: sharedMessage, related: unique };
+      const related = context.project.code
+        .factsCalling(name)
+        .flatMap((other) => (other.path === file.path ? [] : measuredWith(other, `${name}/0`)));
+      if (related.length > 0) yield { range: reading.range, message: sharedMessage, related };
     }
   }
 }
 
 /** The differences of two results of the function in another file. */
-function measuredWith(file: FileFacts, mfa: string, path: string): Related[] {
+function measuredWith(file: FileFacts, mfa: string): Related[] {
   const calls = new Set(callsTo(file, [mfa]));
   if (calls.size < 2) return [];
   return differencesIn(file)
     .filter(({ left, right }) =>
       [left, right].every((side) => originsOf(file, side).every((o) => o.kind === 'call' && o.path.length === 0 && calls.has(o.at))),
     )
-    .map(({ expr }) => ({ message: 'Here the time between two readings is taken.', range: expr.range, path }));
+    .map(({ expr }) => ({ message: 'Here the time between two readings is taken.', range: expr.range, path: file.path }));
 }

@@ -1,5 +1,6 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { lookUp } from '../../analysis/evaluation/value';
+import { moduleHome } from '../../analysis/homes';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
 import { replace } from '../../lint/fix';
@@ -133,11 +134,9 @@ const namespace = 'Cluster.Strategy';
 
 function isUnknown(file: FileFacts, context: Context, name: string): boolean {
   if (name !== namespace && !name.startsWith(`${namespace}.`)) return false;
-  if (strategies.has(name) || foreignStrategies.has(name) || file.modules.some((m) => m.name === name)) return false;
   const { project } = context;
-  if (!project) return true;
-  const foreign = [...project.dependencies.keys()].some((dependency) => dependency.startsWith('libcluster_'));
-  return !foreign && !project.code.homeOf(name);
+  if (strategies.has(name) || foreignStrategies.has(name) || moduleHome(file, name, project?.code)) return false;
+  return !project || ![...project.dependencies.keys()].some((dependency) => dependency.startsWith('libcluster_'));
 }
 
 function meantBy(name: string): string | undefined {

@@ -174,11 +174,9 @@ function fixOf(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined):
     if (name !== 'trans' || args.length > 3 || !isOwn) return undefined;
     edits.push(replace(other.range, `{${written}, self()}`));
   }
-  const paths = new Set(locking.flatMap((name) => project?.code.callsTo(name) ?? []).map(({ path }) => path));
-  for (const path of paths) {
-    const other = path === file.path ? undefined : project?.code.factsAt(path);
-    if (other && callsTo(other, locking).some(({ args: [id] }) => mayLock(other, id && definitionOf(other, id), file, pair)))
-      return undefined;
+  for (const other of new Set(locking.flatMap((name) => project?.code.factsCalling(name) ?? []))) {
+    if (other.path === file.path) continue;
+    if (callsTo(other, locking).some(({ args: [id] }) => mayLock(other, id && definitionOf(other, id), file, pair))) return undefined;
   }
   return { title: 'Let the calling process be the requester', edits };
 }

@@ -1,4 +1,5 @@
 import { bindingOf } from '../../analysis/bindings';
+import { functionHome, moduleHome } from '../../analysis/homes';
 import { type Origin, originsOf } from '../../analysis/origins';
 import { branchesAround, calledFunction, definitionOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
@@ -187,9 +188,7 @@ function removalBy(project: ProjectFacts, file: FileFacts, call: Call, hops = de
   if (/^(?::ets|DeltaCrdt)$/.test(call.module ?? '') && call.name === 'delete' && call.args.length > 1)
     return { path: file.path, range: call.range };
   if (call.module === 'GenServer') return removalByServer(project, file, call);
-  const home = project.code.homeOf(call.module);
-  const module = home?.modules.find(({ name }) => name === call.module);
-  const def = module && findFunction(module, call.name, call.args.length);
+  const { file: home, def } = functionHome(file, call, project.code) ?? {};
   if (!home || !def) return undefined;
   const calls = def.clauses.flatMap((clause) => callsIn(home, clause));
   if (calls.some((each) => isOfConnection(home, each))) return undefined;
@@ -204,8 +203,8 @@ function removalBy(project: ProjectFacts, file: FileFacts, call: Call, hops = de
 function removalByServer(project: ProjectFacts, file: FileFacts, call: Call): Place | undefined {
   const [server, message] = call.args;
   const named = server && definitionOf(file, server);
-  const home = named?.kind === 'alias' ? project.code.homeOf(named.name) : file;
-  const module = named?.kind === 'alias' ? home?.modules.find(({ name }) => name === named.name) : moduleOf(file, call);
+  const name = named?.kind === 'alias' ? named.name : moduleOf(file, call)?.name;
+  const { file: home, module } = moduleHome(file, name, project.code) ?? {};
   const tag = message && tagOf(message);
   const handler = module && findFunction(module, `handle_${call.name}`, call.name === 'call' ? 3 : 2);
   if (!home || !handler || tag === undefined) return undefined;

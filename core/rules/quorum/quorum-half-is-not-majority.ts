@@ -289,9 +289,7 @@ function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { projec
   }
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? `${def.module.name}.${def.name}` : '';
-  const callers = (project?.code.callsTo(name) ?? []).flatMap(({ path }) =>
-    path === file.path ? [] : (project?.code.factsAt(path) ?? []),
-  );
+  const callers = project?.code.factsCalling(name).filter(({ path }) => path !== file.path) ?? [];
   return (
     callers.some((caller) => quorumComparisonsIn(caller).length > 0) ||
     choosesCase(file, expr) ||

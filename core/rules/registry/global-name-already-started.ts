@@ -1,4 +1,5 @@
 import { containedIn } from '../../analysis/contents';
+import { type ModuleHome, moduleHome } from '../../analysis/homes';
 import { originsOf } from '../../analysis/origins';
 import { roleOf } from '../../analysis/role';
 import { callersOf, definitionOf, resultsOf } from '../../analysis/values';
@@ -517,7 +518,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const value = optionIn(file, options, 'name');
     const name = value && clusterNameOf(file, value, project);
     const shared = name && isSharedClusterName(file, name);
-    const child = shared && moduleNamed(project, module.name);
+    const child = shared && moduleHome(file, module.name, project.code);
     if (!value || !child || !passesName(child)) continue;
     const isChild = staticChildren(project, module.name).some((p) => p.path === file.path && p.range.start === e.range.start);
     const started = isChild ? undefined : onDemand(child.file, child.module, name.registry, shared, project);
@@ -534,19 +535,8 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
   }
 }
 
-interface Home {
-  readonly file: FileFacts;
-  readonly module: ModuleDef;
-}
-
-function moduleNamed(project: ProjectFacts, name: string): Home | undefined {
-  const file = project.code.homeOf(name);
-  const module = file?.modules.find((m) => m.name === name);
-  return file && module && { file, module };
-}
-
 /** Whether `start_link` of the module starts a process with the name that it is given, and answers what that answers. */
-function passesName({ file, module }: Home): boolean {
+function passesName({ file, module }: ModuleHome): boolean {
   const start = findFunction(module, 'start_link', 1);
   return start?.clauses.some(({ clause }) => resultsOf(clause.body).some((r) => r.kind === 'call' && isGivenName(file, r))) ?? false;
 }

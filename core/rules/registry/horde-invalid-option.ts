@@ -1,3 +1,4 @@
+import { moduleHome } from '../../analysis/homes';
 import { definitionOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import { type Expr, type Pair, pairsOf } from '../../elixir/ir';
@@ -161,7 +162,7 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 /** Every mention of `Horde.Supervisor`: in calls, children and `use`. */
 function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
-  if (project?.code.homeOf(old) || file.modules.some((m) => m.name === old)) return;
+  if (moduleHome(file, old, project?.code)) return;
   const places: Range[] = file.exprs.filter((e) => e.kind === 'alias' && e.name === old).map((e) => e.range);
   places.push(...file.exprs.flatMap((e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);

@@ -1,3 +1,4 @@
+import { moduleHome } from '../../analysis/homes';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
@@ -142,7 +143,7 @@ export default {
 /** The `GenServer` that `module.function(…)` starts, itself or as the child of a supervisor. */
 function startedBy(file: FileFacts, { args }: Call, project: ProjectFacts | undefined): ModuleDef | undefined {
   const module = args[1] && definitionOf(file, args[1]);
-  const found = module?.kind === 'alias' ? moduleNamed(file, module.name, project) : undefined;
+  const found = module?.kind === 'alias' ? moduleHome(file, module.name, project?.code)?.module : undefined;
   if (!found || found.behaviours.includes('GenServer')) return found;
   // A function of a supervisor, which starts the child.
   const by = args[2]?.kind === 'atom' ? args[2].value : undefined;
@@ -150,13 +151,8 @@ function startedBy(file: FileFacts, { args }: Call, project: ProjectFacts | unde
     starts.some(({ file: home, call }) => home.modules.includes(found) && functionClauseOf(home, call)?.def.name === by),
   );
   const [name] = children.length === 1 && children[0] ? children[0] : [];
-  const child = name === undefined ? undefined : moduleNamed(file, name, project);
+  const child = moduleHome(file, name, project?.code)?.module;
   return child?.behaviours.includes('GenServer') ? child : undefined;
-}
-
-function moduleNamed(file: FileFacts, name: string, project: ProjectFacts | undefined): ModuleDef | undefined {
-  const home = project?.code.homeOf(name) ?? file;
-  return home.modules.find((module) => module.name === name);
 }
 
 /** What the first message does that the process does not take. */

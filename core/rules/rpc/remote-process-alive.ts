@@ -341,11 +341,10 @@ function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   if (origin?.kind !== 'parameter' || origin.index !== 0 || !origin.clause.def.callback?.endsWith('.handle_info/2')) return undefined;
   const tag = tagOf(origin.clause.clause.patterns[0]);
   if (tag === undefined) return undefined;
-  const paths = project ? broadcasts.flatMap((name) => project.code.callsTo(name).map((place) => place.path)) : [file.path];
-  for (const path of new Set(paths)) {
-    const by = path === file.path ? file : project?.code.factsAt(path);
-    const call = by && callsTo(by, broadcasts).find(({ args }) => args.some((arg) => tagOf(arg) === tag));
-    if (call) return { message: 'Processes of every node send it here.', range: call.callee, ...(by !== file && { path }) };
+  for (const by of new Set(project ? broadcasts.flatMap(project.code.factsCalling) : [file])) {
+    const call = callsTo(by, broadcasts).find(({ args }) => args.some((arg) => tagOf(arg) === tag));
+    if (call)
+      return { message: 'Processes of every node send it here.', range: call.callee, ...(by.path !== file.path && { path: by.path }) };
   }
   return undefined;
 }

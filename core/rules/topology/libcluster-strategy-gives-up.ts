@@ -1,8 +1,9 @@
 import { bindingOf } from '../../analysis/bindings';
+import { functionHome } from '../../analysis/homes';
 import { mentions } from '../../analysis/node-events';
 import { type Origin, originsOf } from '../../analysis/origins';
 import { branchesAround, calledFunction, inputsOf, resultsOf } from '../../analysis/values';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, findFunction, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
+import { ancestorsOf, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
@@ -325,9 +326,7 @@ function isAsserted(file: FileFacts, call: Call): boolean {
 /** Whether the function asks a service, or answers `{:error, …}` somewhere. */
 function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   if (clients.includes(call.module ?? '')) return true;
-  const home = project?.code.homeOf(call.module);
-  const module = home?.modules.find(({ name }) => name === call.module);
-  const def = calledFunction(file, call) ?? (module && findFunction(module, call.name, call.args.length));
+  const def = functionHome(file, call, project?.code)?.def;
   return (def?.clauses ?? []).some(({ clause }) => resultsOf(clause.body).some(isError));
 }
 

@@ -2,6 +2,7 @@
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
 import { fieldWrites, fieldWritesIn, patternIds, writersOf } from '../../../analysis/field-writes';
+import { moduleHome } from '../../../analysis/homes';
 import { type Clock, clockOf } from '../../../analysis/known-functions';
 import { allOrigins, fieldName, type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf, sameValue } from '../../../analysis/values';
@@ -206,7 +207,7 @@ export function structClockField(
 ): { readonly name: string; readonly writes: readonly PlacedWrite[] } | undefined {
   const struct = e.kind === 'field' && e.subject.kind === 'variable' ? structOf(file, e.subject) : undefined;
   if (!project || e.kind !== 'field' || struct === undefined) return undefined;
-  const definition = project.code.homeOf(struct)?.modules.find((m) => m.name === struct);
+  const definition = moduleHome(file, struct, project.code)?.module;
   if (!definition?.struct?.has(e.name) || definition.schema) return undefined;
   const writes: PlacedWrite[] = [];
   for (const path of new Set(writersOf(project.code, e.name).map((writer) => writer.path))) {

@@ -1,5 +1,6 @@
 /** What the modules of the known libraries export, version by version, and the calls that name something else. */
 
+import { moduleHome } from '../../../analysis/homes';
 import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 import table from '../../../libraries/exports.tsv';
@@ -60,7 +61,7 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
   const known = modules();
   const consider = (module: string, library: LibraryModule, at: Call | Capture, arity: number): void => {
     if (always.test(at.name)) return;
-    if (file.modules.some((m) => m.name === module) || context.project?.code.homeOf(module)) return;
+    if (moduleHome(file, module, context.project?.code)) return;
     const versions = versionsIn(context.project, module, library);
     const exports = merged(versions.map((v) => v.exports));
     if (versions.length === 0 || exports.get(at.name)?.includes(arity) || isConditional(file, at)) return;

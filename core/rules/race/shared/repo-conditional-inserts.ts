@@ -1,9 +1,10 @@
 /** Ecto: rows that are inserted because none was found. */
 
+import { type FunctionHome, functionHome } from '../../../analysis/homes';
 import { notFoundBranches } from '../../../analysis/not-found-branches';
 import { sourceOf } from '../../../analysis/sources';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
-import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo } from './commits';
@@ -97,17 +98,7 @@ interface CallIn {
 }
 
 /** The function that a call runs, here or in another file of the project: that one is only read if the function may get to the word. */
-export function calleeOf(
-  { file, call }: CallIn,
-  project: ProjectFacts | undefined,
-  word?: RegExp,
-  hops = 0,
-): { readonly file: FileFacts; readonly def: FunctionDef } | undefined {
-  const own = calledFunction(file, call);
-  if (own) return { file, def: own };
-  if (word && !project?.code.mayReach(`${call.module}.${call.name}`, word, hops)) return undefined;
-  const home = project?.code.homeOf(call.module);
-  const module = home?.modules.find(({ name }) => name === call.module);
-  const def = module && findFunction(module, call.name, call.args.length);
-  return home && def && { file: home, def };
+export function calleeOf({ file, call }: CallIn, project: ProjectFacts | undefined, word?: RegExp, hops = 0): FunctionHome | undefined {
+  const isWorthReading = !word || calledFunction(file, call) || project?.code.mayReach(`${call.module}.${call.name}`, word, hops);
+  return isWorthReading ? functionHome(file, call, project?.code) : undefined;
 }

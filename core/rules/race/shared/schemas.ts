@@ -1,7 +1,8 @@
 /** Ecto schemas: which one a row is of, its table and its primary key. */
 
+import { moduleHome } from '../../../analysis/homes';
 import { definitionOf } from '../../../analysis/values';
-import type { FileFacts, ModuleDef } from '../../../elixir/facts';
+import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, keywordValue, stringValue } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
@@ -20,15 +21,9 @@ export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefin
   return at?.kind === 'map' && at.struct?.kind === 'alias' ? at.struct.name : maker;
 }
 
-/** The module of a schema, in this file or another one of the project. */
-function moduleNamed(schema: string, file: FileFacts, project: ProjectFacts | undefined): ModuleDef | undefined {
-  const home = project?.code.homeOf(schema) ?? file;
-  return home.modules.find(({ name }) => name === schema);
-}
-
 /** The table of a schema, as its module says. */
 export function tableOf(schema: string, file: FileFacts, project: ProjectFacts | undefined): string | undefined {
-  const definition = moduleNamed(schema, file, project)?.body.find((e) => e.kind === 'call' && /schema$/.test(e.name));
+  const definition = moduleHome(file, schema, project?.code)?.module.body.find((e) => e.kind === 'call' && /schema$/.test(e.name));
   return definition?.kind === 'call' ? stringValue(definition.args[0]) : undefined;
 }
 
@@ -40,7 +35,7 @@ interface PrimaryKey {
 
 /** The primary key that the module of a schema writes down: `@primary_key {:code, :string, []}`. */
 export function primaryKeyOf(schema: string, file: FileFacts, project: ProjectFacts | undefined): PrimaryKey | undefined {
-  const [key] = moduleNamed(schema, file, project)?.attributes.get('primary_key') ?? [];
+  const [key] = moduleHome(file, schema, project?.code)?.module.attributes.get('primary_key') ?? [];
   const [name, type, options] = key?.kind === 'tuple' ? key.items : [];
   if (name?.kind !== 'atom') return undefined;
   const isNumber = type?.kind === 'atom' && type.value === 'id';
