@@ -1,6 +1,6 @@
 import { addsUp } from '../../analysis/effects';
 import { findInFunction, placeOf, searchFor } from '../../analysis/linking';
-import { exprsAt, type FileFacts, parentOf } from '../../elixir/facts';
+import { exprsAt, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
 import { descendants, type Expr, keywordPair } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
@@ -159,19 +159,11 @@ export default {
   },
 } satisfies Rule;
 
-const found = new WeakMap<ProjectFacts, ReadonlySet<string>>();
-
 /** Modules that `use Quantum`. */
-function schedulersOf(project: ProjectFacts): ReadonlySet<string> {
-  let schedulers = found.get(project);
-  if (schedulers) return schedulers;
-  const modules = project.dependencies.has('quantum') ? project.code.factsWith(['Quantum']).flatMap((file) => file.modules) : [];
-  schedulers = new Set(
-    modules.filter(({ uses }) => uses.some(({ module }) => /^Quantum(?:\.Scheduler)?$/.test(module))).map(({ name }) => name),
-  );
-  found.set(project, schedulers);
-  return schedulers;
-}
+const schedulersOf = onceFor((project: ProjectFacts): ReadonlySet<string> => {
+  const modules = project.dependencies.has('quantum') ? project.code.filesWith(['Quantum']).flatMap((file) => file.modules) : [];
+  return new Set(modules.filter(({ uses }) => uses.some(({ module }) => /^Quantum(?:\.Scheduler)?$/.test(module))).map(({ name }) => name));
+});
 
 const onEachNode =
   'Each node starts this scheduler, so every job runs once per node. Start it on one node, with `Highlander` or Oban’s cron.';

@@ -106,7 +106,6 @@ function isWrittenOut(options: Expr): options is List {
 }
 
 function setsNeighbours(file: FileFacts, { project }: Context): boolean {
-  return [file, ...(project?.code.factsWith(['set_neighbours']) ?? [])].some(
-    (one) => callsTo(one, ['DeltaCrdt.set_neighbours']).length > 0,
-  );
+  const name = 'DeltaCrdt.set_neighbours';
+  return file.calls.has(name) || (project?.code.callsTo(name) ?? []).length > 0;
 }

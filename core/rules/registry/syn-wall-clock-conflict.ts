@@ -1,6 +1,5 @@
 import { bindingOf } from '../../analysis/bindings';
 import { originsOf } from '../../analysis/origins';
-import { roleOf } from '../../analysis/role';
 import { calledFunction } from '../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
@@ -201,8 +200,7 @@ export default {
     const version = versionOf(project, 'syn');
     if (!project || (version !== undefined && compareVersions(version, '3') < 0) || hasResolver(file, project)) return;
     const place = registration(file);
-    const isFirst =
-      place && !project.code.factsWith([/:syn\b/]).some((f) => f.path < file.path && roleOf(f.path) !== 'test' && registration(f));
+    const isFirst = place && !project.code.factsWith([/:syn\b/]).some((f) => f.path < file.path && registration(f));
     if (!place || !isFirst) return;
     yield {
       range: place.kind === 'call' ? place.callee : place.range,
