@@ -1,7 +1,7 @@
 /** What runs for each answer of a call. */
 
 import { type FileFacts, parentOf } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
+import { type Call, type Expr, tagOf } from '../elixir/ir';
 import { bindingAt, usesOf } from './bindings';
 
 /** The call, and every use of the variable that it is bound to. */
@@ -33,6 +33,5 @@ export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
 
 /** Whether a pattern takes `{:error, …}`. */
 export function takesError(pattern: Expr): boolean {
-  const [tag] = pattern.kind === 'tuple' ? pattern.items : [];
-  return tag?.kind === 'atom' && tag.value === 'error';
+  return tagOf(pattern) === 'error';
 }

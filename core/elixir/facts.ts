@@ -101,6 +101,8 @@ export function exprsIn(file: FileFacts, about: Part | FileFacts): readonly Expr
   return file.byId.slice(ids.start, ids.end);
 }
 
+export const callsIn = (file: FileFacts, part: Part): readonly Call[] => exprsIn(file, part).filter((e) => e.kind === 'call');
+
 /** Calls to any of the functions, in the order of the text; of the whole file, or of one part of it. */
 export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Part): readonly Call[] {
   const found: Call[] = [];

@@ -368,3 +368,14 @@ export function stringValue(e: Expr | undefined): string | undefined {
   if (e?.kind !== 'string' && e?.kind !== 'charlist') return undefined;
   return e.parts.every((p) => typeof p === 'string') ? e.parts.join('') : undefined;
 }
+
+export const isAtom = (e: Expr | undefined, value: string): boolean => e?.kind === 'atom' && e.value === value;
+
+/** The atom that a tuple begins with: `error` of `{:error, reason}`. */
+export function tagOf(e: Expr | undefined): string | undefined {
+  const tag = e?.kind === 'tuple' ? e.items[0] : undefined;
+  return tag?.kind === 'atom' ? tag.value : undefined;
+}
+
+/** `error` of `:error` too. */
+export const atomOrTagOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : tagOf(e));

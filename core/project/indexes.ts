@@ -1,6 +1,6 @@
 /** What the migrations of a project say about tables: which exist, and which columns are unique. */
 import type { FileFacts } from '../elixir/facts';
-import { type Call, descendants, type Expr, keywordValue, stringValue } from '../elixir/ir';
+import { type Call, descendants, type Expr, isAtom, keywordValue, stringValue } from '../elixir/ir';
 import type { ProjectFacts } from './project';
 
 /** What one migration says. */
@@ -64,7 +64,7 @@ function* primaryKeys(create: Call): Iterable<readonly [table: string, column: s
 
 const nameOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : stringValue(e));
 
-const isTrue = (e: Expr | undefined): boolean => e?.kind === 'atom' && e.value === 'true';
+const isTrue = (e: Expr | undefined): boolean => isAtom(e, 'true');
 
 /** None where one of them is computed. */
 function columnsOf(e: Expr | undefined): readonly string[] {

@@ -3,7 +3,7 @@
 import { bindingOf } from '../../analysis/bindings';
 import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
-import type { Call, Clause, Expr } from '../../elixir/ir';
+import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
 
 /** `error`: `{:error, {:already_started, pid}}` as it comes; `foreign`: `{:ok, pid}` with the pid of the other process. */
 export interface TakenAnswer {
@@ -63,8 +63,7 @@ const isBoundIn = (file: FileFacts, e: Expr & { readonly kind: 'variable' }, cla
   });
 
 function isSuccess(pattern: Expr): boolean {
-  const tag = pattern.kind === 'tuple' ? pattern.items[0] : undefined;
-  return tag?.kind === 'atom' && tag.value === 'ok';
+  return tagOf(pattern) === 'ok';
 }
 
 /** Whether the pattern takes `{:error, {:already_started, pid}}`. */

@@ -4,7 +4,7 @@ import type { Code } from '../../analysis/code';
 import { lastPart } from '../../analysis/sources';
 import { calledFunction, definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, findModule, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
-import { type Alias, type Call, descendants, type Expr, type Pair } from '../../elixir/ir';
+import { type Alias, type Call, descendants, type Expr, type Pair, tagOf } from '../../elixir/ir';
 import { contains, type Range } from '../../text/positions';
 import type { ProjectFacts } from '../project';
 import { optionIn } from './cluster-names';
@@ -189,6 +189,5 @@ export function membersSetOnNodedown(file: FileFacts): readonly Call[] {
 
 function isNodedown(pattern: Expr): boolean {
   if (pattern.kind === 'match') return isNodedown(pattern.pattern) || isNodedown(pattern.value);
-  const [tag] = pattern.kind === 'tuple' ? pattern.items : [];
-  return tag?.kind === 'atom' && tag.value === 'nodedown';
+  return tagOf(pattern) === 'nodedown';
 }

@@ -3,7 +3,7 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
 import { allOrigins, originsOf } from '../../analysis/origins';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
-import type { Call, Clause, Expr } from '../../elixir/ir';
+import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { ProjectContext } from '../project';
 
@@ -133,6 +133,5 @@ export function matchesTagged(pattern: Expr, tag: string): boolean {
 /** Whether a pattern names the tag: `{:badrpc, reason}`. */
 export function namesTag(pattern: Expr, tag: string): boolean {
   if (pattern.kind === 'match') return namesTag(pattern.pattern, tag) || namesTag(pattern.value, tag);
-  const [first] = pattern.kind === 'tuple' ? pattern.items : [];
-  return first?.kind === 'atom' && first.value === tag;
+  return tagOf(pattern) === tag;
 }

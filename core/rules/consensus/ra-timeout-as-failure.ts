@@ -1,7 +1,7 @@
 import { originsOf } from '../../analysis/origins';
 import { resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, type Clause, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
 
@@ -142,8 +142,7 @@ function carriesId(command: Expr): boolean {
 }
 
 function isIdempotent(command: Expr): boolean {
-  const tag = command.kind === 'tuple' ? command.items[0] : command;
-  return tag?.kind === 'atom' && /^(?:put|set|delete)(?:_|$)/.test(tag.value);
+  return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');
 }
 
 /** Clauses that take `{:timeout, …}`, of a `case` over the answer or of the `else` of a `with`. */

@@ -1,7 +1,7 @@
 import { type Binding, bindingOf } from '../../analysis/bindings';
 import { inputsOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
-import { descendants, type Expr } from '../../elixir/ir';
+import { descendants, type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { neighboursIn } from '../../project/usage/crdt';
 
@@ -112,6 +112,5 @@ function comesOneByOne(file: FileFacts, value: Expr, events: boolean): boolean {
 function isAdded({ source }: Binding): boolean {
   if (source.from !== 'parameter' || source.path[0]?.step !== 'tuple') return false;
   const pattern = source.clause.clause.patterns[source.index];
-  const [tag] = pattern?.kind === 'tuple' ? pattern.items : [];
-  return tag?.kind === 'atom' && tag.value === 'nodeup';
+  return tagOf(pattern) === 'nodeup';
 }

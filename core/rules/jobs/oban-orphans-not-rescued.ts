@@ -1,7 +1,7 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import type { Value } from '../../analysis/evaluation/value';
 import { ancestorsOf, exprsAt, type FileFacts, groupBy, type ModuleDef, textOf } from '../../elixir/facts';
-import { descendants, type Expr, keywordValue, stringValue } from '../../elixir/ir';
+import { descendants, type Expr, isAtom, keywordValue, stringValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { hasCrontab, hasOneAttempt, isProduction, workersIn } from '../../project/oban';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
@@ -221,8 +221,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-const isAtom = (e: Expr | undefined, value: string): boolean => e?.kind === 'atom' && e.value === value;
 
 /** Whether a job that stays `executing` keeps all later ones out. */
 function isUniqueForEver({ uses }: ModuleDef): boolean {

@@ -1,6 +1,6 @@
 import { precedes } from '../../analysis/values';
 import { visibleNodesBehind } from '../../analysis/visible-nodes';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
+import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tablesIn } from '../../project/usage/mnesia';
@@ -197,7 +197,7 @@ function startBefore(file: FileFacts, create: Call): Call | undefined {
 }
 
 const startsAndStops = onceFor((clause: FunctionClause, file: FileFacts) => {
-  const calls = exprsIn(file, clause).filter((e) => e.kind === 'call');
+  const calls = callsIn(file, clause);
   return {
     starts: calls.filter((call) => starts.test(`${call.module}.${call.name}`) && isMnesia(call)),
     stops: calls.filter(({ name }) => name.includes('stop')),

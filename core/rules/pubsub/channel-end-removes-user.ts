@@ -3,8 +3,8 @@ import { functionHome, moduleHome } from '../../analysis/homes';
 import { type Origin, originsOf } from '../../analysis/origins';
 import { branchesAround, calledFunction, definitionOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, moduleOf, onceFor } from '../../elixir/facts';
-import { type Call, descendants, type Expr, pairsOf } from '../../elixir/ir';
+import { callsIn, callsTo, type FileFacts, type FunctionClause, findFunction, moduleOf, onceFor } from '../../elixir/facts';
+import { type Call, descendants, type Expr, pairsOf, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -155,8 +155,6 @@ export default {
   },
 } satisfies Rule;
 
-const callsIn = (file: FileFacts, clause: FunctionClause): readonly Call[] => exprsIn(file, clause).filter((e) => e.kind === 'call');
-
 /** Whether what is given tells this connection from another one of the same user. */
 function isOfConnection(file: FileFacts, call: Call): boolean {
   return call.args
@@ -205,7 +203,7 @@ function removalByServer(project: ProjectFacts, file: FileFacts, call: Call): Pl
   const named = server && definitionOf(file, server);
   const name = named?.kind === 'alias' ? named.name : moduleOf(file, call)?.name;
   const { file: home, module } = moduleHome(file, name, project.code) ?? {};
-  const tag = message && tagOf(message);
+  const tag = tagOf(message);
   const handler = module && findFunction(module, `handle_${call.name}`, call.name === 'call' ? 3 : 2);
   if (!home || !handler || tag === undefined) return undefined;
   for (const clause of handler.clauses) {
@@ -216,11 +214,6 @@ function removalByServer(project: ProjectFacts, file: FileFacts, call: Call): Pl
   }
   return undefined;
 }
-
-const tagOf = (message: Expr): string | undefined => {
-  const [tag] = message.kind === 'tuple' ? message.items : [];
-  return tag?.kind === 'atom' ? tag.value : undefined;
-};
 
 const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject|:ets\.delete|DeltaCrdt\.delete)$/;
 

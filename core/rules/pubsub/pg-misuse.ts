@@ -1,6 +1,6 @@
 import { allOrigins, type Origin, originsOf } from '../../analysis/origins';
 import { callsTo, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { type Call, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -196,7 +196,7 @@ function startsScope(project: ProjectFacts): boolean {
   if (project.code.names('start_pg') || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
   if ([':pg.start_link', ':pg.start'].some((name) => project.code.mayCall(name))) return true;
   for (const file of project.code.factsWith([/:pg\b/])) {
-    if (file.exprs.some((e) => e.kind === 'tuple' && e.items[0]?.kind === 'atom' && e.items[0].value === 'pg')) return true;
+    if (file.exprs.some((e) => tagOf(e) === 'pg')) return true;
   }
   return false;
 }

@@ -2,7 +2,7 @@ import type { Code } from '../../analysis/code';
 import { calleesOf, does, findIn, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
 import { messagesToItself } from '../../analysis/local-caches';
 import { branchesAround } from '../../analysis/values';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
+import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
@@ -198,7 +198,7 @@ function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionC
   const { def } = clause;
   if (!mayRunAgain(file, module, clause) || isTold(clause)) return undefined;
   const isOwn = def.name === 'handle_info' && sendsItself(code, module.name, clause.clause.patterns[0]);
-  const calls = exprsIn(file, clause).filter((e) => e.kind === 'call');
+  const calls = callsIn(file, clause);
   if (isOwn || calls.some(({ name }) => leaves.test(name))) return undefined;
   for (const spot of spotsIn(file, clause.clause.body)) {
     const to = subscribingBy(project, spot);

@@ -6,7 +6,7 @@ import { singleProcess } from '../../analysis/protection';
 import { isShared, tableOf } from '../../analysis/stores';
 import type { Summary } from '../../analysis/summary';
 import { calledFunction, callersOf, definitionOf, precedes } from '../../analysis/values';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
+import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
@@ -221,8 +221,6 @@ export default {
 
 /** Calls that take long: another system or the database is asked for the new rows. */
 const waits = searchFor(clientOr('Repo'), (code, step) => /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''));
-
-const callsIn = (file: FileFacts, clause: FunctionClause): readonly Call[] => exprsIn(file, clause).filter((e) => e.kind === 'call');
 
 /** Whether the function only runs while a process starts: its table was empty before. */
 function isOnlyAtStart(code: Code, by: Summary, hops = 3): boolean {

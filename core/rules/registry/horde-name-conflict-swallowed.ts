@@ -1,7 +1,7 @@
 import { mayHaveHiddenClauses } from '../../analysis/messages';
 import { resultsOf } from '../../analysis/values';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
 
@@ -232,8 +232,5 @@ function isHandled({ clause }: FunctionClause): boolean {
   const [message] = clause.patterns;
   const reason = message?.kind === 'tuple' ? message.items[2] : undefined;
   if (clause.guard || (reason?.kind === 'tuple' && reason.items[0]?.kind === 'atom')) return true;
-  return !resultsOf(clause.body).every((result) => {
-    const tag = result.kind === 'tuple' ? result.items[0] : undefined;
-    return tag?.kind === 'atom' && tag.value === 'noreply';
-  });
+  return !resultsOf(clause.body).every((result) => tagOf(result) === 'noreply');
 }

@@ -1,6 +1,6 @@
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { registrars, registrationsIn } from '../../project/usage/cluster-names';
@@ -159,6 +159,5 @@ function isBesideError(file: FileFacts, call: Call): boolean {
 }
 
 function isError(e: Expr): boolean {
-  const tag = e.kind === 'tuple' ? e.items[0] : e;
-  return tag?.kind === 'atom' && tag.value === 'error';
+  return atomOrTagOf(e) === 'error';
 }

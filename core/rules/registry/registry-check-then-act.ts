@@ -1,7 +1,7 @@
 import { notFoundBranches, startsIn } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups } from '../../project/usage/cluster-names';
 
@@ -247,8 +247,7 @@ function isAsserted(file: FileFacts, start: Call): boolean {
 }
 
 function isSuccess(pattern: Expr): boolean {
-  const tag = pattern.kind === 'tuple' ? pattern.items[0] : pattern;
-  return tag?.kind === 'atom' && /^(?:ok|yes)$/.test(tag.value);
+  return /^(?:ok|yes)$/.test(atomOrTagOf(pattern) ?? '');
 }
 
 function isDropped(file: FileFacts, start: Call): boolean {

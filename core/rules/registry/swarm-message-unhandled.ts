@@ -2,7 +2,7 @@ import { moduleHome } from '../../analysis/homes';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { startedOnDemand } from '../../project/on-demand';
 import type { ProjectFacts } from '../../project/project';
@@ -187,12 +187,10 @@ function takes(pattern: Expr, message: readonly (string | undefined)[]): boolean
   );
 }
 
-const goesOn = (body: Expr): boolean =>
-  resultsOf(body).every((result) => result.kind === 'tuple' && result.items[0]?.kind === 'atom' && result.items[0].value === 'noreply');
+const goesOn = (body: Expr): boolean => resultsOf(body).every((result) => tagOf(result) === 'noreply');
 
 /** `{:reply, {tag, …}, state}`. */
 function answersWith(result: Expr, tag: string): boolean {
   const reply = result.kind === 'tuple' ? result.items[1] : undefined;
-  const first = reply?.kind === 'tuple' ? reply.items[0] : undefined;
-  return first?.kind === 'atom' && first.value === tag;
+  return tagOf(reply) === tag;
 }

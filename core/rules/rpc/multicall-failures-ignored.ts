@@ -1,5 +1,5 @@
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
-import type { Call, Expr, Fn } from '../../elixir/ir';
+import { type Call, type Expr, type Fn, isAtom } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
@@ -121,7 +121,7 @@ function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined
   if (parent?.kind === 'arrow') return isOk(parent.pattern) ? call.callee : undefined;
   if (parent?.kind !== 'call' || parent.args[0] !== call) return undefined;
   const [, second] = parent.args;
-  if (parent.module === 'Keyword' && parent.name === 'get_values') return isOkAtom(second) ? parent.callee : undefined;
+  if (parent.module === 'Keyword' && parent.name === 'get_values') return isAtom(second, 'ok') ? parent.callee : undefined;
   if (parent.module !== 'Enum' || second?.kind !== 'fn') return undefined;
   return takesOnlyOk(second) ? parent.callee : undefined;
 }
@@ -132,12 +132,10 @@ function takesOnlyOk(fn: Fn): boolean {
 }
 
 function isOk(pattern: Expr): boolean {
-  return pattern.kind === 'tuple' && pattern.items.length === 2 && isOkAtom(pattern.items[0]);
+  return pattern.kind === 'tuple' && pattern.items.length === 2 && isAtom(pattern.items[0], 'ok');
 }
 
 function ignoresTag(pattern: Expr): boolean {
   const [tag, value] = pattern.kind === 'tuple' && pattern.items.length === 2 ? pattern.items : [];
   return tag?.kind === 'variable' && tag.name.startsWith('_') && value?.kind === 'variable';
 }
-
-const isOkAtom = (e: Expr | undefined): boolean => e?.kind === 'atom' && e.value === 'ok';

@@ -13,7 +13,7 @@ import {
   onceFor,
   parentOf,
 } from '../../elixir/facts';
-import { type Call, type Capture, type Expr, type Field, keywordValue } from '../../elixir/ir';
+import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -350,11 +350,6 @@ function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
 }
 
 const broadcasts = functionsWhere(({ does, isEvent }) => does === 'tells all nodes' && !isEvent);
-
-function tagOf(message: Expr | undefined): string | undefined {
-  const [tag] = message?.kind === 'tuple' ? message.items : [];
-  return tag?.kind === 'atom' ? tag.value : undefined;
-}
 
 const listsOfNodes = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
   exprsIn(file, about).filter((e): e is Field => e.kind === 'field' && e.name === 'nodes'),

@@ -4,7 +4,7 @@ import { mentions } from '../../analysis/node-events';
 import { type Origin, originsOf } from '../../analysis/origins';
 import { branchesAround, calledFunction, inputsOf, resultsOf } from '../../analysis/values';
 import { ancestorsOf, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr } from '../../elixir/ir';
+import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -330,7 +330,7 @@ function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined)
   return (def?.clauses ?? []).some(({ clause }) => resultsOf(clause.body).some(isError));
 }
 
-const isError = (e: Expr): boolean => e.kind === 'tuple' && e.items[0]?.kind === 'atom' && e.items[0].value === 'error';
+const isError = (e: Expr): boolean => tagOf(e) === 'error';
 
 function isCaught(file: FileFacts, e: Expr): boolean {
   for (const ancestor of ancestorsOf(file, e))

@@ -2,7 +2,7 @@
 
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 
 /** A question for a row, and the insert in the branch for its absence. */
 export interface ConditionalInsert {
@@ -109,11 +109,9 @@ export function harmOf(
 }
 
 function isYes(e: Expr): boolean {
-  const tag = e.kind === 'tuple' ? e.items[0] : e;
-  return tag?.kind === 'atom' && /^(?:true|ok)$/.test(tag.value);
+  return /^(?:true|ok)$/.test(atomOrTagOf(e) ?? '');
 }
 
 function isNo(e: Expr): boolean {
-  const tag = e.kind === 'tuple' ? e.items[0] : e;
-  return tag?.kind === 'atom' && /^(?:false|error)$/.test(tag.value);
+  return /^(?:false|error)$/.test(atomOrTagOf(e) ?? '');
 }

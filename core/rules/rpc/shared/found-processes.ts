@@ -4,7 +4,7 @@ import type { Code } from '../../../analysis/code';
 import { callersOfFunction, type Spot, stepAt, summaryAround } from '../../../analysis/linking';
 import { calledFunction, resultsOf } from '../../../analysis/values';
 import type { FileFacts } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import { libraryFunctions } from '../../../libraries/functions';
 import { lookupOf, tellsNodesApart } from '../../../project/usage/cluster-names';
@@ -23,7 +23,7 @@ function* takenFrom(file: FileFacts, e: Expr): Iterable<Call> {
     if (at.kind === 'variable') {
       const source = bindingOf(file, at)?.source;
       if (source?.from === 'value' || source?.from === 'element') next = [source.expr];
-    } else if (at.kind === 'tuple' && at.items[0]?.kind === 'atom' && at.items[0].value === 'ok') next = at.items.slice(1, 2);
+    } else if (at.kind === 'tuple' && tagOf(at) === 'ok') next = at.items.slice(1, 2);
     else if (at.kind === 'for') next = [at.body];
     else if (at.kind === 'call' && handing.test(nameOf(at))) next = at.args.slice(0, 1);
     else if (at.kind === 'call') {
