@@ -102,8 +102,10 @@ export default {
 
 function startsSystem(project: ProjectFacts): boolean {
   if (project.code.names('ra_system') || systems.some((name) => project.code.mayCall(name))) return true;
-  return project.code.factsWith([':ra,']).some((file) => file.exprs.some(namesStart));
+  return project.code.gather([':ra,'], namedStartsIn).length > 0;
 }
+
+const namedStartsIn = (file: FileFacts) => file.exprs.filter(namesStart).map((e) => e.range);
 
 /** `:rpc.call(node, :ra, :start, [])`, `{:ra, :start_in, [dir]}`: a start on another node, or later. */
 function namesStart(e: Expr): boolean {

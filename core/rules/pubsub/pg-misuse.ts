@@ -195,8 +195,7 @@ function isOnAnotherNode(file: FileFacts, origin: Origin): boolean {
 function startsScope(project: ProjectFacts): boolean {
   if (project.code.names('start_pg') || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
   if ([':pg.start_link', ':pg.start'].some((name) => project.code.mayCall(name))) return true;
-  for (const file of project.code.factsWith([/:pg\b/])) {
-    if (file.exprs.some((e) => tagOf(e) === 'pg')) return true;
-  }
-  return false;
+  return project.code.gather([/:pg\b/], scopeChildrenIn).length > 0;
 }
+
+const scopeChildrenIn = (file: FileFacts) => file.exprs.filter((e) => tagOf(e) === 'pg').map((e) => e.range);

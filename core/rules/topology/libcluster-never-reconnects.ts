@@ -205,9 +205,10 @@ function areLocal(hosts: Value): boolean {
 const connects = ['Node.connect', ':net_kernel.connect_node'];
 
 function reconnectsOtherwise(file: FileFacts, { project }: Context): boolean {
-  const files = project ? project.code.factsWith([/\bNode\b|:net_kernel/, 'connect']) : [file];
-  return files.some((other) => connects.some((name) => other.calls.has(name) || other.captures.has(name)));
+  return (project?.code.gather([/\bNode\b|:net_kernel/, 'connect'], connectsIn) ?? connectsIn(file)).length > 0;
 }
+
+const connectsIn = (file: FileFacts) => connects.filter((name) => file.calls.has(name) || file.captures.has(name));
 
 function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
   return project.topologies.some(

@@ -111,11 +111,12 @@ function singletonOf(project: ProjectFacts): Place | undefined {
     if (place) return place;
   }
   if (!project.code.names('global')) return undefined;
-  for (const file of project.code.factsWith([':global'])) {
-    const range = globalName(file);
-    if (range) return { path: file.path, range };
-  }
-  return undefined;
+  return project.code.gather([':global'], globalNamesIn)[0];
+}
+
+function globalNamesIn(file: FileFacts): readonly Place[] {
+  const range = globalName(file);
+  return range ? [{ path: file.path, range }] : [];
 }
 
 /** `name: {:global, name}`. */
