@@ -35,3 +35,18 @@ export function branchesFor(file: FileFacts, call: Call): readonly Branch[] {
 export function takesError(pattern: Expr): boolean {
   return tagOf(pattern) === 'error';
 }
+
+/** Whether more follows in its block, so that nothing takes its value. */
+export function isStatement(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  return parent?.kind === 'block' && parent.body.at(-1) !== e;
+}
+
+/** A statement, or all that the function does which `each` runs. */
+export function isUnread(file: FileFacts, call: Call): boolean {
+  const parent = parentOf(file, call);
+  if (parent?.kind !== 'clause') return isStatement(file, call);
+  const fn = parentOf(file, parent);
+  const each = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
+  return each?.kind === 'call' && each.name === 'each';
+}

@@ -1,6 +1,6 @@
 /** What functions do together: questions that follow calls through the whole project, down to what is called and up to who calls. */
 
-import { type FileFacts, functionClauseOf, onceFor } from '../elixir/facts';
+import { type FileFacts, firstFrom, functionClauseOf, onceFor } from '../elixir/facts';
 import type { Call, Capture, Expr } from '../elixir/ir';
 import { apart, step } from '../elixir/step-budget';
 import { functionsWhere, libraryFunctionOf, libraryFunctions, splitName, usedCaches } from '../libraries/functions';
@@ -197,17 +197,6 @@ const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.ma
 /** The steps of a function in the order of the text. */
 const placesOf = onceFor((by: Summary) => by.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
 
-/** The index of the first place that is not before `start`. */
-function firstFrom(places: readonly { readonly start: number }[], start: number): number {
-  let [low, high] = [0, places.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((places[middle]?.start ?? 0) < start) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
-
 /** The function in which an expression stands. */
 export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
   const def = functionClauseOf(file, e)?.def;
@@ -218,7 +207,7 @@ export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
 export function spotOf(file: FileFacts, call: Call | Capture): Spot | undefined {
   const { start } = call.kind === 'call' ? call.callee : call.range;
   const by = summaryAround(file, call);
-  const place = by && placesOf(by)[firstFrom(placesOf(by), start)];
+  const place = by && placesOf(by)[firstFrom(placesOf(by), start, (place) => place.start)];
   return by && place?.start === start ? { by, at: place.at } : undefined;
 }
 
@@ -228,7 +217,7 @@ export function spotsIn(file: FileFacts, e: Expr): readonly Spot[] {
   if (!by) return [];
   const places = placesOf(by);
   const inside: Spot[] = [];
-  for (let next = firstFrom(places, e.range.start); (places[next]?.start ?? e.range.end) < e.range.end; next++) {
+  for (let next = firstFrom(places, e.range.start, (place) => place.start); (places[next]?.start ?? e.range.end) < e.range.end; next++) {
     step();
     const at = places[next]?.at;
     if (at !== undefined) inside.push({ by, at });

@@ -170,10 +170,10 @@ function behaviourOf({ def, clause }: FunctionClause): string | undefined {
 }
 
 /** `conn`, `%Plug.Conn{} = conn`. */
-function isConnection(pattern: Expr): boolean {
-  if (pattern.kind === 'match') return isConnection(pattern.pattern) || isConnection(pattern.value);
-  if (pattern.kind === 'map') return pattern.struct?.kind === 'alias' && pattern.struct.name === 'Plug.Conn';
-  return pattern.kind === 'variable' && pattern.name === 'conn';
+export function isConnection(pattern: Expr | undefined): boolean {
+  if (pattern?.kind === 'match') return isConnection(pattern.pattern) || isConnection(pattern.value);
+  if (pattern?.kind === 'map') return pattern.struct?.kind === 'alias' && pattern.struct.name === 'Plug.Conn';
+  return pattern?.kind === 'variable' && pattern.name === 'conn';
 }
 
 /** What the file does outside of its functions, as one without a name: in a script, and in `get "/stock" do … end` of a router. */

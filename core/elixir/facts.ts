@@ -111,7 +111,7 @@ export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Par
     const name = slash < 0 ? mfa : mfa.slice(0, slash);
     const arity = slash < 0 ? undefined : Number(mfa.slice(slash + 1));
     const calls = file.calls.get(name) ?? [];
-    for (let at = within ? firstFrom(calls, within.ids.start) : 0; at < calls.length; at++) {
+    for (let at = within ? firstFrom(calls, within.ids.start, (call) => call.id) : 0; at < calls.length; at++) {
       const call = calls[at] as Call;
       if (within && call.id >= within.ids.end) break;
       if (arity === undefined || call.args.length === arity) found.push(call);
@@ -121,12 +121,12 @@ export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Par
   return functions.length > 1 ? found.sort((a, b) => a.range.start - b.range.start || a.id - b.id) : found;
 }
 
-/** The index of the first call whose id is not below `id`. */
-function firstFrom(calls: readonly Call[], id: number): number {
-  let [low, high] = [0, calls.length];
+/** The index of the first item whose key is not below `least`; they are in the order of their keys. */
+export function firstFrom<Item>(items: readonly Item[], least: number, keyOf: (item: Item) => number): number {
+  let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((calls[middle] as Call).id < id) low = middle + 1;
+    if (keyOf(items[middle] as Item) < least) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -22,11 +22,7 @@ export interface HordeStart {
 }
 
 /** Children `{Horde.Registry, options}`, and calls of `start_link/1`, `child_spec/1` and `init/1`, in the order of the text. */
-export function hordeStartsIn(file: FileFacts): readonly HordeStart[] {
-  return startsIn(file);
-}
-
-const startsIn = onceFor((file: FileFacts): readonly HordeStart[] => {
+export const hordeStartsIn = onceFor((file: FileFacts): readonly HordeStart[] => {
   const found: HordeStart[] = [];
   for (const e of file.exprs) {
     if (e.kind !== 'tuple') continue;

@@ -172,3 +172,5 @@ export function firstMembers(file: FileFacts): readonly Expr[] {
   );
   return [...given, ...configured];
 }
+
+export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);

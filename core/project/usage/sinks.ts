@@ -17,9 +17,7 @@ export interface Sink {
 const storeWrite = /^(?:storage|repo)\.insert$/;
 
 /** Every call of the file through which values leave this VM. */
-export const sinksIn = (file: FileFacts): readonly Sink[] => knownSinks(file);
-
-const knownSinks = onceFor((file: FileFacts): readonly Sink[] => {
+export const sinksIn = onceFor((file: FileFacts): readonly Sink[] => {
   const found: Sink[] = [];
   for (const calls of file.calls.values()) {
     for (const call of calls) {

@@ -2,7 +2,7 @@ import { visibleNodesBehind } from '../../analysis/visible-nodes';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { firstMembers } from '../../project/usage/ra';
+import { firstMembers, isScript } from '../../project/usage/ra';
 import type { Place } from '../../text/positions';
 
 /** What brings members of a cluster to life on this node. */
@@ -173,8 +173,4 @@ function isFirst(file: FileFacts, project: ProjectFacts): boolean {
 
 function startsOf(project: ProjectFacts): readonly Place[] {
   return servers.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !isScript(path));
-}
-
-function isScript(path: string): boolean {
-  return path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);
 }

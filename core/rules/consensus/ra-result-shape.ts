@@ -1,6 +1,6 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { type Use, usesOfValue } from '../../project/usage/remote';
@@ -124,9 +124,7 @@ export default {
 } satisfies Rule;
 
 function isOk(pattern: Expr, size: number): pattern is Extract<Expr, { kind: 'tuple' }> {
-  if (pattern.kind !== 'tuple' || pattern.items.length !== size) return false;
-  const [tag] = pattern.items;
-  return tag?.kind === 'atom' && tag.value === 'ok';
+  return pattern.kind === 'tuple' && pattern.items.length === size && tagOf(pattern) === 'ok';
 }
 
 function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {

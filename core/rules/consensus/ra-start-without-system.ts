@@ -2,7 +2,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isUnreleased, type ProjectFacts } from '../../project/project';
-import { raMajor } from '../../project/usage/ra';
+import { isScript, raMajor } from '../../project/usage/ra';
 
 const servers = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'] as const;
 
@@ -84,7 +84,7 @@ export default {
     const { project } = context;
     if (raMajor(context) === 1 || isUnreleased(project, 'ra')) return;
     for (const call of callsTo(file, [':ra.start/0'])) {
-      if (isScript(file)) continue;
+      if (isScript(file.path)) continue;
       yield {
         range: call.callee,
         message:
@@ -92,7 +92,7 @@ export default {
       };
     }
     const [first] = callsTo(file, servers);
-    if (!first || !project || isScript(file) || startsSystem(project) || !isFirst(file, project)) return;
+    if (!first || !project || isScript(file.path) || startsSystem(project) || !isFirst(file, project)) return;
     yield {
       range: first.callee,
       message: 'Nothing in this project starts a system of `:ra`, so this server does not start. Call `:ra_system.start_default/0` first.',
@@ -120,8 +120,4 @@ function namesStart(e: Expr): boolean {
 function isFirst(file: FileFacts, project: ProjectFacts): boolean {
   const places = servers.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !/(?:^|\/)test\//.test(path));
   return !places.some(({ path }) => path < file.path);
-}
-
-function isScript(file: FileFacts): boolean {
-  return file.path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(file.path);
 }

@@ -1,3 +1,4 @@
+import { isUnread } from '../../analysis/answers';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
@@ -65,7 +66,7 @@ export default {
   *check(file) {
     for (const call of callsTo(file, connects)) {
       if (isCondition(file, call)) yield truthy(call);
-      else if (isDropped(file, call)) yield dropped(call);
+      else if (isUnread(file, call)) yield dropped(call);
     }
     for (const name of ['Node.connect', ':net_kernel.connect_node']) {
       for (const capture of file.captures.get(name) ?? []) {
@@ -88,15 +89,6 @@ function truthy(call: Call): Finding {
     range: call.range,
     message: '`:ignored`, the answer when this node is not alive, counts as success here. Compare with `true`.',
   };
-}
-
-function isDropped(file: FileFacts, call: Call): boolean {
-  const parent = parentOf(file, call);
-  if (parent?.kind === 'block') return parent.body.at(-1) !== call;
-  if (parent?.kind !== 'clause') return false;
-  const fn = parentOf(file, parent);
-  const each = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
-  return each?.kind === 'call' && each.name === 'each';
 }
 
 function dropped(at: Expr): Finding {

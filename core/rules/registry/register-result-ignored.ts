@@ -1,3 +1,4 @@
+import { isStatement, isUnread } from '../../analysis/answers';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
@@ -130,17 +131,7 @@ function isFresh(file: FileFacts, name: Expr): boolean {
 
 function isDropped(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
-  if (parent?.kind === 'block') return parent.body.at(-1) !== call;
-  if (parent?.kind === 'for') return parentOf(file, parent)?.kind === 'block' && isDroppedValue(file, parent);
-  if (parent?.kind !== 'clause') return false;
-  const fn = parentOf(file, parent);
-  const each = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
-  return each?.kind === 'call' && each.name === 'each';
-}
-
-function isDroppedValue(file: FileFacts, e: Expr): boolean {
-  const parent = parentOf(file, e);
-  return parent?.kind === 'block' && parent.body.at(-1) !== e;
+  return parent?.kind === 'for' ? isStatement(file, parent) : isUnread(file, call);
 }
 
 /** The answer is the result of one branch, and another branch results in `:error` or `{:error, …}`. */

@@ -1,3 +1,4 @@
+import { isStatement } from '../../analysis/answers';
 import { ancestorsOf, callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -84,8 +85,7 @@ export default {
 } satisfies Rule;
 
 function isDropped(file: FileFacts, call: Call): boolean {
-  const parent = parentOf(file, call);
-  if (parent?.kind === 'block' && parent.body.at(-1) !== call) return true;
+  if (isStatement(file, call)) return true;
   // The result of the function that `Enum.each` runs.
   for (const ancestor of ancestorsOf(file, call)) {
     if (ancestor.kind === 'block' || ancestor.kind === 'clause' || ancestor.kind === 'if' || ancestor.kind === 'case') continue;

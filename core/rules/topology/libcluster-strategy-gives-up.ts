@@ -319,8 +319,7 @@ function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | unde
 function isAsserted(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
   if (parent?.kind !== 'match' || parent.value !== call || parentOf(file, parent)?.kind === 'with') return false;
-  const tag = parent.pattern.kind === 'tuple' ? parent.pattern.items[0] : undefined;
-  return tag?.kind === 'atom' && tag.value === 'ok';
+  return tagOf(parent.pattern) === 'ok';
 }
 
 /** Whether the function asks a service, or answers `{:error, …}` somewhere. */
@@ -379,7 +378,7 @@ function failedBranch(branch: Expr, within: Expr): Clause | undefined {
 /** Whether something follows: a message, a timeout or `{:continue, …}`, the end of the process, or a function of the module that may see to it. */
 function goesOn(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'atom') return e.value === 'stop';
-  if (e.kind === 'tuple') return e.items.length === 3 && e.items[0]?.kind === 'atom' && e.items[0].value === 'noreply';
+  if (e.kind === 'tuple') return e.items.length === 3 && tagOf(e) === 'noreply';
   if (e.kind !== 'call') return false;
   return /^(?:send|send_after|raise|exit|throw|reraise)$/.test(e.name) || calledFunction(file, e) !== undefined;
 }

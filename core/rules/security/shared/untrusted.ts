@@ -1,6 +1,7 @@
 /** Data that someone outside of the cluster has written: what arrives at sockets, in requests and from queues. */
 
 import { type Binding, bindingOf, type Path } from '../../../analysis/bindings';
+import { isConnection } from '../../../analysis/summary';
 import { calledFunction, callersOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Clause, type Expr, keywordValue } from '../../../elixir/ir';
@@ -206,10 +207,4 @@ function entryOf(file: FileFacts, { def, clause }: FunctionClause, index: number
   if (def.arity !== 2 || index !== 1 || first?.kind !== 'variable' || !/^_?conn$/.test(first.name) || def.kind !== 'def') return undefined;
   const isController = moduleOf(file, at)?.uses.some(({ module }) => /Web$|Controller/.test(module));
   return isController && def.name !== 'call' ? { from: 'request', at } : undefined;
-}
-
-function isConnection(pattern: Expr | undefined): boolean {
-  if (pattern?.kind === 'match') return isConnection(pattern.pattern) || isConnection(pattern.value);
-  if (pattern?.kind === 'variable') return pattern.name === 'conn';
-  return pattern?.kind === 'map' && pattern.struct?.kind === 'alias' && pattern.struct.name === 'Plug.Conn';
 }
