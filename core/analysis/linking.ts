@@ -252,7 +252,7 @@ export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hop
 export const isRunBy = (code: Code, spot: Spot, what: Doing): boolean => whereRunBy(code, spot, what) !== undefined;
 
 /** The call that is run so: this one, or the one in a function that leads to it. */
-export function whereRunBy(code: Code, spot: Spot, what: Doing, hops = depth): Spot | undefined {
+function whereRunBy(code: Code, spot: Spot, what: Doing, hops = depth): Spot | undefined {
   if (stepAt(spot).under.some((name) => runsIn(code, name, what))) return spot;
   for (const caller of hops > 0 ? callersOf(code, spot) : []) {
     const found = whereRunBy(code, caller, what, hops - 1);

@@ -66,7 +66,7 @@ export function isLocalLock(file: FileFacts, call: Call): boolean {
 }
 
 /** The second element of the lock id, where the id is written as a pair. */
-export function lockRequester(file: FileFacts, call: Call): Expr | undefined {
+function lockRequester(file: FileFacts, call: Call): Expr | undefined {
   const id = call.args[0] && definitionOf(file, call.args[0]);
   return id?.kind === 'tuple' && id.items.length === 2 ? id.items[1] : undefined;
 }

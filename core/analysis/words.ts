@@ -37,7 +37,7 @@ export function enclosingFunctionName(file: FileFacts, e: Expr): string | undefi
 }
 
 /** `def name do … end` around an expression outside of any module. */
-export function looseDefinition(file: FileFacts, e: Expr): Call | undefined {
+function looseDefinition(file: FileFacts, e: Expr): Call | undefined {
   for (const ancestor of ancestorsOf(file, e)) {
     if (ancestor.kind === 'call' && ancestor.local && (ancestor.name === 'def' || ancestor.name === 'defp')) return ancestor;
   }

@@ -19,7 +19,7 @@ export const horde: Library = {
   references: ['https://hexdocs.pm/horde', 'https://github.com/elixir-horde/horde/issues/161'],
 };
 
-export const hordeQuorum: Library = {
+const hordeQuorum: Library = {
   name: 'Horde, quorum distribution',
   packages: [{ name: 'horde', version: '0.10.0' }],
   partition: {

@@ -6,7 +6,7 @@ import { applyEdits, indentationAt, lineEnding, type Range, type TextEdit } from
 import type { Fix } from './rule';
 
 /** The longest line that `mix format` writes. */
-export const lineLength = 98;
+const lineLength = 98;
 
 export const replace = (range: Range, newText: string): TextEdit => ({ range, newText });
 export const insertAt = (offset: number, newText: string): TextEdit => ({ range: { start: offset, end: offset }, newText });

@@ -122,13 +122,3 @@ export function compareVersions(a: string, b: string): number {
   }
   return 0;
 }
-
-/** The name of the application that a file belongs to, or undefined without a project that has it. */
-export function applicationOf(project: ProjectFacts | undefined, path: string): string | undefined {
-  let found: App | undefined;
-  for (const app of project?.apps ?? []) {
-    const holds = app.root === '' || path.startsWith(`${app.root}/`);
-    if (holds && (found === undefined || app.root.length > found.root.length)) found = app;
-  }
-  return found?.name;
-}

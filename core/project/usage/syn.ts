@@ -86,7 +86,7 @@ export function answersOf(file: FileFacts, clause: FunctionClause): readonly Exp
 }
 
 /** The conditions that decide whether this expression is the answer. */
-export function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
+function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   return [...branchesAround(file, e)].flatMap(({ branch, within }): readonly Expr[] => {
     const [first, ...others] = resultsOf(branch);
     // Where every branch ends alike, the condition decides something else.

@@ -19,7 +19,7 @@ const adds = /^(?:add_node|add_nodes|set_nodes)$/;
 const makes = /^(?:new|make|start_link)$/;
 
 /** Whether the module is a hash ring: libring's, `ex_hash_ring`'s, `:hash_ring`, or one of the project that is called so. */
-export function isRingModule(module: string | undefined): boolean {
+function isRingModule(module: string | undefined): boolean {
   return module !== undefined && /(?:^|[.a-z])Ring(?:\.Managed)?$|^:hash_ring$/.test(module);
 }
 
