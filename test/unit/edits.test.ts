@@ -171,7 +171,7 @@ test('a macro is read once, however often other macros use it', () => {
   const sources = edited(counting, texts);
   assert.deepEqual(sources.macros.broughtBy('A', undefined)?.imports, [{ module: 'D' }]);
   assert.ok(read <= 6, `${read} times`);
-  assert.deepEqual(edited(sources, { 'c.ex': macro('C', 'import E') }).macros.broughtBy('A', undefined)?.imports, ['E']);
+  assert.deepEqual(edited(sources, { 'c.ex': macro('C', 'import E') }).macros.broughtBy('A', undefined)?.imports, [{ module: 'E' }]);
 });
 
 test('a macro is found though the documentation of another one shows its module', () => {
