@@ -103,6 +103,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
             root,
             texts.map(({ target }) => target.file),
           );
+    const previous = root === undefined ? undefined : await past?.workspace.projects.factsOf(root);
     const speaking = texts.flatMap(({ target, text }) => {
       const candidates = timings.measure('find candidates', () => linter.candidates(target.settings, text, project));
       if (candidates.length > 0 && target.settings.subject === 'elixir') threads?.announce(text);
@@ -114,7 +115,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       try {
         found.set(
           target.file,
-          timings.measure('run rules', () => linter.lint(target.settings, text, project, candidates)),
+          timings.measure('run rules', () => linter.lint(target.settings, text, project, candidates, previous)),
         );
       } catch (error) {
         notes.push({ path: target.shown, message: `could not be linted: ${error instanceof Error ? error.message : error}`, fatal: true });

@@ -64,6 +64,8 @@ export interface Unparsed {
 
 /** What a rule may know beside the file. */
 export interface Context extends ProjectContext {
+  /** The version that runs beside this one during a deployment: that of `--changed-since`. */
+  readonly previous?: ProjectFacts;
   /** Of the file, in its order; only for rules that run last. */
   readonly suppressions?: readonly Suppression[];
 }

@@ -22,7 +22,13 @@ export interface Linter {
   /** The rules that can speak about a text; none: it need not be linted. */
   candidates(settings: FileSettings, text: string, project?: ProjectFacts): readonly Rule[];
   /** Lints any text that could stand there: what does, and what would after a fix. Without a project nothing is proven by absence. */
-  lint(settings: FileSettings, text: string, project: ProjectFacts | undefined, speaking?: readonly Rule[]): Linted;
+  lint(
+    settings: FileSettings,
+    text: string,
+    project: ProjectFacts | undefined,
+    speaking?: readonly Rule[],
+    previous?: ProjectFacts,
+  ): Linted;
   /** Whether a text cannot be parsed in full. */
   isBroken(settings: FileSettings, text: string): boolean;
 }
@@ -65,12 +71,12 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   return {
     candidates,
     isBroken: (settings, text) => factsOf(settings, text).broken,
-    lint(settings, text, project, speaking = candidates(settings, text, project)) {
+    lint(settings, text, project, speaking = candidates(settings, text, project), previous = undefined) {
       const { subject, rpcWrappers, levelOf, isConfigured, strict } = settings;
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };
-      const context = { rpcWrappers, ...(project && { project }) };
+      const context = { rpcWrappers, ...(project && { project }), ...(previous && { previous }) };
       const options: LintOptions = { rules, context, levelOf, isConfigured, strict };
       const result =
         subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: speaking });

@@ -139,3 +139,29 @@ test('where git cannot tell: status 2, nothing on stdout, and what to do', async
     assert.match(stderr, message);
   }
 });
+
+test('broadcasts that the other version cannot read', async (t) => {
+  const version = (tags: readonly string[], send = 'broadcast') => ({
+    'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.3"}]]\nend\n',
+    'lib/stock.ex': `defmodule Stock do
+${tags.map((tag) => `  def ${tag}(id), do: Phoenix.PubSub.${send}(Shop.PubSub, "stock", {:${tag}, id})`).join('\n')}
+end`,
+    'lib/shelf.ex': `defmodule Shelf do
+  use GenServer
+  def init(_), do: {:ok, Phoenix.PubSub.subscribe(Shop.PubSub, "stock")}
+${tags.map((tag) => `  def handle_info({:${tag}, id}, _), do: {:noreply, id}`).join('\n')}
+end`,
+  });
+  const cwd = repository(t, version(['added', 'moved']));
+  const after = async (texts: Record<string, string>): Promise<string> => {
+    write(cwd, texts);
+    return (await netsplit(['check', '--changed-since', 'HEAD'], { cwd })).stdout;
+  };
+  assert.equal(await after(version(['moved', 'added'])), '');
+  assert.match(
+    await after(version(['added', 'moved', 'sold'])),
+    /^lib\/shelf\.ex:4:7: warning.* old version of this process crashes on `\{:sold/,
+  );
+  assert.equal(await after(version(['added', 'moved', 'sold'], 'local_broadcast')), '');
+  assert.match(await after(version(['added'])), /^lib\/shelf\.ex:4:7: warning.* old nodes still broadcast `\{:moved/);
+});

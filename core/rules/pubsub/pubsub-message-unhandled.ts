@@ -1,12 +1,13 @@
 import type { Code } from '../../analysis/code';
-import { placeOf } from '../../analysis/linking';
+import { placeOf, type Spot } from '../../analysis/linking';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
 import { summaryOf } from '../../analysis/summary';
 import { isRun } from '../../analysis/unused';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
-import { isProcess } from '../../elixir/facts';
-import type { Related, Rule } from '../../lint/rule';
-import { isApplication } from '../../project/evidence';
+import { findFunction, findModule, isProcess } from '../../elixir/facts';
+import type { Finding, Related, Rule } from '../../lint/rule';
+import { evidenceOf, isApplication } from '../../project/evidence';
+import type { ProjectFacts } from '../../project/project';
 import { broadcastsTo, mayTakeMessage, shown, subscriptionsOf } from './shared/broadcasts';
 
 export default {
@@ -17,7 +18,7 @@ export default {
   rationale: `
     PubSub delivers every message of a topic to every subscriber, on all nodes. A process that has clauses for \`handle_info/2\`, and none for this message, ends with a \`FunctionClauseError\`: each open page mounts again and loses what was typed, each server loses its state. One user's click does that to all others who look.
 
-    Add the clause, or a last one that ignores what the process does not need. In a rolling deployment the old version gets the messages of the new one as well, and only a last clause helps there.
+    Add the clause, or a last one that ignores what the process does not need. In a rolling deployment the old version gets the messages of the new one as well, and only a last clause helps there. \`netsplit check --changed-since\` compares both versions in a project with a cluster.
 
     Found by following the topic and the message through the functions around \`subscribe\` and \`broadcast\`. Silent where a \`use\`d module or a hook of the page may take the message.`,
   references: [
@@ -141,41 +142,79 @@ export default {
   ],
   triggers: { words: ['handle_info'] },
 
-  *check(file, { project }) {
-    if (!project || file.broken) return;
+  *check(file, { project, previous }) {
+    if (!project) return;
     for (const module of file.modules) {
-      const handler = module.functions.find(({ name, arity }) => name === 'handle_info' && arity === 2);
-      if (!handler || !isProcess(module) || module.behaviours.includes('Phoenix.LiveComponent')) continue;
-      if (mayHaveHiddenClauses(module, project.code) || hasHooks(module, project.code)) continue;
-      if (handler.clauses.some(({ clause }) => clause.patterns[0]?.kind === 'variable')) continue;
-      const missed = new Map<string, Related>();
-      let subscribed: Related | undefined;
-      for (const subscription of callbacksOf(file, module).flatMap((by) => [...subscriptionsOf(project.code, by)])) {
-        for (const { message, at } of broadcastsTo(project.code, subscription.topic)) {
-          // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
-          const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
-          if (
-            isSentOn ||
-            missed.has(shown(message)) ||
-            handler.clauses.some(({ clause }) => mayTakeMessage(clause, message)) ||
-            (isApplication(project) && !isRun(project.code, at.by))
-          )
-            continue;
-          missed.set(shown(message), { message: `${shown(message)} is broadcast here.`, ...placeOf(at) });
-          subscribed ??= { message: 'The process subscribes here.', ...placeOf(subscription.at) };
-        }
+      const range = findFunction(module, 'handle_info', 2)?.nameRange;
+      if (!range) continue;
+      const missed = missedBy(file, module, project, project);
+      if (missed.length > 0) {
+        const message = `This process crashes on broadcasts that it subscribes to. Add a clause for ${listed(missed)}.`;
+        const subscribed = missed
+          .slice(0, 1)
+          .map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
+        yield { range, message, related: [...missed.map(broadcastOf), ...subscribed] };
+      } else if (previous && evidenceOf(project) === 'signs') {
+        const finding = betweenVersions(file, module, project, previous);
+        // A page mounts again by itself, and this lasts only as long as the deployment.
+        if (finding) yield { range, ...finding, ...(module.behaviours.includes('Phoenix.LiveView') && { severity: 'info' as const }) };
       }
-      const [first, ...others] = missed.keys();
-      if (first === undefined || !subscribed) continue;
-      const more = others.length === 0 ? '' : others.length === 1 ? ` and ${others[0]}` : ` and ${others.length} others`;
-      yield {
-        range: handler.nameRange,
-        message: `This process crashes on broadcasts that it subscribes to. Add a clause for ${first}${more}.`,
-        related: [...missed.values(), subscribed],
-      };
     }
   },
 } satisfies Rule;
+
+function betweenVersions(
+  file: FileFacts,
+  module: ModuleDef,
+  project: ProjectFacts,
+  previous: ProjectFacts,
+): Omit<Finding, 'range'> | undefined {
+  const oldFile = previous.code.homeOf(module.name);
+  const old = oldFile && findModule(oldFile, module.name);
+  if (!old) return undefined;
+  const before = missedBy(oldFile, old, previous, previous);
+  const isNew = ({ what }: Missed): boolean => !before.some((other) => other.what === what);
+  const added = missedBy(oldFile, old, previous, project).filter(isNew);
+  if (added.length > 0) {
+    const message = `In a rolling deployment the old version of this process crashes on ${listed(added)}. Deploy the clause before the broadcast.`;
+    return { message, related: added.map(broadcastOf) };
+  }
+  const dropped = missedBy(file, module, project, previous).filter(isNew);
+  if (dropped.length === 0) return undefined;
+  return {
+    message: `In a rolling deployment old nodes still broadcast ${listed(dropped)}, and this process crashes. Keep the clause for one more release.`,
+  };
+}
+
+interface Missed {
+  readonly what: string;
+  readonly at: Spot;
+  readonly subscription: Spot;
+}
+
+/** The messages of `sending` that a process of `own` subscribes to and has no clause for. They may be two versions of a project. */
+function missedBy(file: FileFacts, module: ModuleDef, own: ProjectFacts, sending: ProjectFacts): readonly Missed[] {
+  const handler = findFunction(module, 'handle_info', 2);
+  if (file.broken || !handler || !isProcess(module) || module.behaviours.includes('Phoenix.LiveComponent')) return [];
+  if (handler.clauses.some(({ clause }) => clause.patterns[0]?.kind === 'variable')) return [];
+  if (mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
+  const missed = new Map<string, Missed>();
+  for (const subscription of callbacksOf(file, module).flatMap((by) => [...subscriptionsOf(own.code, by)])) {
+    for (const { message, at } of broadcastsTo(sending.code, subscription.topic)) {
+      const what = shown(message);
+      // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
+      const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
+      if (isSentOn || missed.has(what) || handler.clauses.some(({ clause }) => mayTakeMessage(clause, message))) continue;
+      if (!isApplication(sending) || isRun(sending.code, at.by)) missed.set(what, { what, at, subscription: subscription.at });
+    }
+  }
+  return [...missed.values()];
+}
+
+const listed = (missed: readonly Missed[]): string =>
+  missed.length > 2 ? `${missed[0]?.what} and ${missed.length - 1} others` : missed.map(({ what }) => what).join(' and ');
+
+const broadcastOf = ({ what, at }: Missed): Related => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
 
 /** `attach_hook(socket, :toasts, :handle_info, …)` takes messages of a page before its own clauses do: which ones, its function decides. */
 const hasHooks = ({ behaviours }: ModuleDef, code: Code): boolean =>
