@@ -95,6 +95,7 @@ const everywhere = {
 const products = [
   { entry: 'cli/src/start.ts', outfile: 'dist/cli.js', options: commonjs, executable: true },
   { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: commonjs },
+  { entry: 'cli/src/parser-thread.ts', outfile: 'dist/parser-thread.js', options: commonjs },
   { entry: 'cli/src/server.ts', outfile: 'dist/server.js', options: { ...everywhere, format: 'iife' } },
   { entry: 'client/src/main.ts', outfile: 'dist/client.js', options: { ...everywhere, external: ['vscode'] } },
   { entry: 'client/webview/main.ts', outfile: 'dist/webview.js', options: { ...browser, format: 'iife' } },

@@ -10,7 +10,7 @@ export interface Host {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Directory of the running bundle. */
   readonly bundles: string;
-  /** File of the running bundle: a thread of its own runs it again. */
+  /** File of the running bundle. */
   readonly program: string;
   readonly stdin: NodeJS.ReadStream;
   readonly stdout: Output;

@@ -1,6 +1,5 @@
 /** The commands of the command line: which one runs, and what it leaves as exit status. */
 import { setFlagsFromString } from 'node:v8';
-import { isMainThread, workerData } from 'node:worker_threads';
 import { describeRows, didYouMean } from './arguments';
 import { check } from './commands/check';
 import type { Command } from './commands/command';
@@ -16,7 +15,6 @@ import { simulate } from './commands/simulate';
 import { Failure } from './failure';
 import type { ExitStatus, Host } from './host';
 import { noteText } from './terminal';
-import { parseFor } from './threads';
 import { readTool } from './tool';
 
 const commands: Readonly<Record<string, Command>> = { check, rules, explain, review, decide, simulate, learn, init, lsp, mcp };
@@ -80,23 +78,20 @@ const host: Host = {
 // The grammar's largest functions take V8 longer to optimise than a small run takes as a whole, and the process would wait for it at its end:
 // only what runs for long is worth it. The flag is one of V8's, known to be there up to Node 24. One character can take the length of the lexer from
 // the budget, 82,000.
-if (isMainThread && Number.parseInt(process.versions.node, 10) <= 24) {
+if (Number.parseInt(process.versions.node, 10) <= 24) {
   setFlagsFromString('--wasm-tiering-budget=200000000');
   // Left alone, V8 lets the heap grow to four times what is alive.
   setFlagsFromString('--heap-growing-percent=20');
 }
 
-// A thread that parses runs this program again.
-if (!isMainThread) void parseFor(workerData);
-else
-  run(process.argv.slice(2), host).then(
-    (status) => {
-      process.exitCode = status;
-    },
-    (error: unknown) => {
-      host.note(
-        error instanceof Failure ? error.message : `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
-      );
-      process.exitCode = 2;
-    },
-  );
+run(process.argv.slice(2), host).then(
+  (status) => {
+    process.exitCode = status;
+  },
+  (error: unknown) => {
+    host.note(
+      error instanceof Failure ? error.message : `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
+    );
+    process.exitCode = 2;
+  },
+);

@@ -1,7 +1,6 @@
 /** Other threads parse the texts that this one is about to need. They know no project and no rule, so their number changes no finding. */
 import { availableParallelism } from 'node:os';
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
-import { loadParser } from '../../core/elixir/parser';
 import type { PackedTree } from '../../core/elixir/read';
 
 export interface Threads {
@@ -13,14 +12,14 @@ export interface Threads {
   forget(): void;
 }
 
-interface Job {
+export interface Job {
   readonly id: number;
   readonly text: string;
   /** Shared by both threads: one of the three below. */
   readonly state: Int32Array;
 }
 
-const [waiting, taken, done] = [0, 1, 2];
+export const [waiting, taken, done] = [0, 1, 2];
 
 /** Characters for which another thread is worth its start. */
 const worthwhile = 400_000;
@@ -72,16 +71,4 @@ function start(program: string): MessagePort {
   // What it leaves undone is parsed here, where a failure is reported with its file.
   worker.on('error', () => undefined).unref();
   return port1;
-}
-
-/** What another thread does. */
-export async function parseFor(port: MessagePort): Promise<void> {
-  const { pack } = await loadParser();
-  port.on('message', ({ id, text, state }: Job) => {
-    if (Atomics.compareExchange(state, 0, waiting, taken) !== waiting) return;
-    const tree = pack(text);
-    port.postMessage({ id, tree }, [tree.nodes.buffer]);
-    Atomics.store(state, 0, done);
-    Atomics.notify(state, 0);
-  });
 }

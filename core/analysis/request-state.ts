@@ -13,12 +13,13 @@ const stem = (template = '') => template.replace(/[{*].*/, '');
 /** Whether no request depends on what another one has put there: one that looks for a key, and has no way to make the entry itself. */
 export function isAskedByNoRequest(code: Code, name: string, fill: Spot): Answer {
   if (fill.by.steps.some(({ calls }) => calls === 'Process.monitor')) return { holds: true, because: 'It is about a process.' };
-  const isOfUser = ({ by }: Spot): boolean => by.name !== 'call' && lifetimeOf({ kind: 'callback', by, through: [] }) !== undefined;
-  if (!waysTo(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request puts it there.' };
   const { touches, refills } = contentsOf(code, name);
   const drawn = isDrawn(code, fill);
+  if (refills && !drawn) return { holds: true, because: 'A request that misses the entry makes it again.' };
+  const isOfUser = ({ by }: Spot): boolean => by.name !== 'call' && lifetimeOf({ kind: 'callback', by, through: [] }) !== undefined;
+  if (!waysTo(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request puts it there.' };
   // What is not drawn counts where a plug decides by it: a ban, an idempotency key.
-  const depends = ({ by }: Spot): boolean => by.behaviour === 'Plug' && (drawn || (by.name === 'call' && !refills));
+  const depends = ({ by }: Spot): boolean => by.behaviour === 'Plug' && (drawn || by.name === 'call');
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const filling = new Set(waysTo(code, fills).map(clauseOf));
   for (const read of touches.filter((touch) => touch.does !== 'fills cache')) {

@@ -41,7 +41,7 @@ export interface Sources {
 }
 
 /** Characters of the files whose IR is kept because they were asked for last. The IR is some thirty times as large. */
-const keptText = 600_000;
+const keptText = 400_000;
 
 /** Edits after which a test that nobody made again is forgotten: each name that is typed makes one, and it holds the files of its time. */
 const keptEdits = 100;

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
+import { MessageChannel, Worker } from 'node:worker_threads';
+import { loadParser } from '../../core/elixir/parser';
 import { directory, elapsed, mix, netsplit, write } from './netsplit';
 
 const timeless = (json: string): string => json.replace(/"durationMs": \d+/, '"durationMs": 0');
@@ -24,6 +27,16 @@ test('the report and the notes are the same for every number of threads', async 
     assert.equal(timeless(together.stdout), timeless(alone.stdout), jobs);
     assert.deepEqual([together.status, together.stderr], [alone.status, alone.stderr], jobs);
   }
+});
+
+// A run would hide it if the thread did nothing: it would only be slower.
+test('the other thread makes the tree that this one would', async (t) => {
+  const { port1, port2 } = new MessageChannel();
+  const worker = new Worker(path.resolve('dist/parser-thread.js'), { workerData: port2, transferList: [port2], execArgv: [] });
+  t.after(() => worker.terminate());
+  port1.postMessage({ id: 7, text: elapsed, state: new Int32Array(new SharedArrayBuffer(4)) });
+  const [answer] = await once(port1, 'message');
+  assert.deepEqual(answer, { id: 7, tree: (await loadParser()).pack(elapsed) });
 });
 
 test('a number of threads that is none', async (t) => {

@@ -25,6 +25,7 @@ test('what npm packs can be installed without a network, and lints with npx', as
     'dist/cli.js',
     'dist/commands.js',
     'dist/licenses.txt',
+    'dist/parser-thread.js',
     'dist/server.js',
     'docs/editors.md',
     'docs/rules/clock-wall-elapsed.md',

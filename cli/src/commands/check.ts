@@ -127,7 +127,7 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   const configuration = parsed.value('config');
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
-  const threads = createThreads(host.program, parsed.has('timings') ? 1 : options.jobs);
+  const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
   const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past, threads });
   const { workspace, disk } = run;
   const request = { ...run, asked, rules, fixing: options.fixing, cwd: host.cwd, timings, threads };
