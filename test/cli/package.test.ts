@@ -35,7 +35,10 @@ test('what npm packs can be installed without a network, and lints with npx', as
     assert.ok(paths.includes(file), file);
   // npm takes along what `main` and `browser` name, which is the extension's.
   const foreign = paths.filter(
-    (file) => !/^(?:dist\/(?:(?:cli|commands|server|client)\.js|licenses\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(file),
+    (file) =>
+      !/^(?:dist\/(?:(?:cli|commands|parser-thread|server|client)\.js|licenses\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
+        file,
+      ),
   );
   assert.deepEqual(foreign, []);
 
