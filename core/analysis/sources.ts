@@ -40,7 +40,7 @@ export interface Sources {
   with(changes: ReadonlyMap<string, string | undefined>): Sources;
 }
 
-/** Characters of the files whose IR is kept because they were asked for last. The IR is some thirty times as large. */
+/** Characters of the files whose IR is kept because they were asked for last. */
 const keptText = 400_000;
 
 /** Edits after which a test that nobody made again is forgotten: each name that is typed makes one, and it holds the files of its time. */
@@ -169,8 +169,10 @@ function opener(extract: Extract): (path: string, text: string, macros: Macros, 
       derived<Data>(derive: Derive<Data>) {
         data ??= new Map();
         if (!data.has(derive)) {
-          const made = apart(() => derive(read()));
-          data.set(derive, made);
+          // A file of a project that is looked at alone has the same data.
+          const facts = read();
+          const origin = sourceOf(facts);
+          data.set(derive, origin === source ? apart(() => derive(facts)) : origin.derived(derive));
         }
         return data.get(derive) as Data;
       },

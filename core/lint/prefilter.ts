@@ -25,10 +25,10 @@ export function createPrefilter(rules: readonly Rule[]): Prefilter {
     const code = withoutProse(text);
     const found = findWords(code);
     const has = (word: string): boolean => found.has(word);
-    const tested = new Map<string, boolean>();
+    const tested = new Map<RegExp, boolean>();
     const matches = (pattern: RegExp): boolean => {
-      if (!tested.has(pattern.source)) tested.set(pattern.source, pattern.test(code));
-      return tested.get(pattern.source) === true;
+      if (!tested.has(pattern)) tested.set(pattern, pattern.test(code));
+      return tested.get(pattern) === true;
     };
     return needs
       .filter(
