@@ -1,6 +1,7 @@
 /** All code of a project, summarised file by file where somebody asks for it. */
 
 import { type FileFacts, findModule, groupBy, onceFor } from '../elixir/facts';
+import { splitName } from '../libraries/functions';
 import type { Place } from '../text/positions';
 import { lastGoodSummary } from './last-good';
 import type { Macros } from './macros';
@@ -83,7 +84,7 @@ export function codeOf(sources: Sources): Code {
     });
   }
   const callingFacts = (name: string): readonly FileFacts[] =>
-    calling(name.slice(0, name.lastIndexOf('.')), lastPart(name)).map((source) => source.facts());
+    calling(splitName(name).module, lastPart(name)).map((source) => source.facts());
 
   const modules = new Map<string, Module | undefined>();
   const find = (name: string): Module | undefined => {
@@ -106,11 +107,8 @@ export function codeOf(sources: Sources): Code {
   return {
     moduleNamed: (name) => find(name)?.module,
     functionsOf: (module) => find(module)?.functions ?? [],
-    functionsNamed(name) {
-      const dot = name.lastIndexOf('.');
-      return find(name.slice(0, dot))?.byName.get(name.slice(dot + 1)) ?? [];
-    },
-    mayReach: (name, word, hops) => homesOf(name.slice(0, name.lastIndexOf('.'))).some((home) => reaches(home, lastPart(name), word, hops)),
+    functionsNamed: (name) => find(splitName(name).module)?.byName.get(lastPart(name)) ?? [],
+    mayReach: (name, word, hops) => homesOf(splitName(name).module).some((home) => reaches(home, lastPart(name), word, hops)),
     mayReachFrom: reaches,
     meaningsOf(name, within) {
       const { byName, module } = find(within) ?? {};

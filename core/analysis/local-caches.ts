@@ -1,6 +1,7 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
+
 import { apart } from '../elixir/step-budget';
-import { isLocalCache, libraryFunctions, modulesThat, usedCaches, wordsFor } from '../libraries/functions';
+import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wordsFor } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import { type Code, onceInCode } from './code';
 import {
@@ -43,7 +44,7 @@ function cacheOf(code: Code, spot: Spot): string | undefined {
   const step = stepAt(spot);
   const library = libraryOf(code, step);
   if (!library || !/cache$/.test(library.does)) return undefined;
-  const module = step.calls.slice(0, step.calls.lastIndexOf('.'));
+  const module = splitName(step.calls).module;
   if (library.store === undefined) return module;
   const given = step.args[library.store];
   const name = library.does === 'starts cache' ? (given?.options?.name ?? given?.constant) : given?.constant;

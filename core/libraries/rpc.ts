@@ -114,6 +114,6 @@ export const parts: readonly PartKind[] = [
     },
     glance: ['Calls to the other side fail', 'Calls to the other side fail', 'Failed calls may have been executed'],
     needs: [],
-    rules: /^(?:rpc|erpc|remote|multicall|node-spawn|node-list)-/,
+    rules: /^(?:rpc|erpc|remote|multicall|node-spawn)-/,
   },
 ];

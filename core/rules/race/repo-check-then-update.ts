@@ -7,6 +7,7 @@ import type { Step } from '../../analysis/summary';
 import { dependenciesOf, precedes } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, keywordValue } from '../../elixir/ir';
+import { splitName } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isLocked, usesOptimisticLock } from './shared/repo';
@@ -218,9 +219,7 @@ const isMail = ({ calls }: Step): boolean => /Mailer\.deliver/.test(calls);
 
 /** Whether the worker whose `new` makes the job says `unique:`. */
 const isUnique = (code: Code, source: string): boolean =>
-  code
-    .moduleNamed(source.slice(0, source.lastIndexOf('.')))
-    ?.uses.some(({ module, options }) => module === 'Oban.Worker' && 'unique' in options) ?? false;
+  code.moduleNamed(splitName(source).module)?.uses.some(({ module, options }) => module === 'Oban.Worker' && 'unique' in options) ?? false;
 
 function whatIs(step: Step): string {
   if (isMail(step)) return 'the mail is sent twice';

@@ -4,6 +4,7 @@ import { moduleHome } from '../../../analysis/homes';
 import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 import table from '../../../libraries/exports.tsv';
+import { splitName } from '../../../libraries/functions';
 import type { Context } from '../../../lint/rule';
 import { compareVersions, type ProjectFacts } from '../../../project/project';
 import { nearest } from '../../../text/nearest';
@@ -68,12 +69,12 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
     found.push({ at, module, name: at.name, arity, library: library.library, versions: versions.map((v) => v.version), exports });
   };
   for (const [name, calls] of file.calls) {
-    const module = name.slice(0, name.lastIndexOf('.'));
+    const module = splitName(name).module;
     const library = known.get(module);
     if (library) for (const call of calls) if (!call.blocks) consider(module, library, call, call.args.length);
   }
   for (const [name, captures] of file.captures) {
-    const module = name.slice(0, name.lastIndexOf('.'));
+    const module = splitName(name).module;
     const library = known.get(module);
     if (library) for (const capture of captures) consider(module, library, capture, capture.arity);
   }

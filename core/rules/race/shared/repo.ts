@@ -42,7 +42,7 @@ function holdsLock(code: Code, file: FileFacts, body: Expr): boolean {
 }
 
 const takesLock = ({ calls, args }: Step): boolean =>
-  isLock(calls.slice(calls.lastIndexOf('.') + 1)) || args.some(({ options }) => options !== undefined && 'lock' in options);
+  isLock(lastPart(calls)) || args.some(({ options }) => options !== undefined && 'lock' in options);
 
 const locking = searchFor(/lock|mutex|for_update/i, (_, step) => takesLock(step));
 

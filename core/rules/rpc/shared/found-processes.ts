@@ -1,4 +1,5 @@
 /** Processes that are found in the whole cluster, and handed on by functions of the project. */
+
 import { bindingOf } from '../../../analysis/bindings';
 import type { Code } from '../../../analysis/code';
 import { callersOfFunction, type Spot, stepAt, summaryAround } from '../../../analysis/linking';
@@ -6,7 +7,7 @@ import { calledFunction, resultsOf } from '../../../analysis/values';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
-import { libraryFunctions } from '../../../libraries/functions';
+import { libraryFunctions, splitName } from '../../../libraries/functions';
 import { lookupOf, tellsNodesApart } from '../../../project/usage/cluster-names';
 
 /** Functions that hand on what their first argument holds. */
@@ -53,7 +54,7 @@ const handingsIn = (file: FileFacts): readonly Handing[] =>
   );
 
 function handingsOf(code: Code, name: string): readonly Handing[] {
-  return code.gatherAt(name.slice(0, name.lastIndexOf('.')), handingsIn).filter((each) => each.name === name);
+  return code.gatherAt(splitName(name).module, handingsIn).filter((each) => each.name === name);
 }
 
 /** Whether the function answers with processes of any node. */
