@@ -74,10 +74,11 @@ export const singletons = modulesThat('starts singleton');
 /** Whether the processes of this registry or supervisor are started again elsewhere when their node goes away. */
 export const takesOver = (module: string): boolean => rows.some(([of, , , how]) => of === module && how?.takesOver);
 
-/** The library of a package that is there to talk to other nodes. */
+/** The library of a package that is there to talk to other nodes; rather one that describes it than one that only lists it. */
 export function clusterLibraryOf(name: string): LibraryFile | undefined {
   const isIt = (known: string): boolean => (known.endsWith('*') ? name.startsWith(known.slice(0, -1)) : name === known);
-  return libraries.find(({ clusterPackages }) => clusterPackages?.some(isIt));
+  const naming = libraries.filter(({ clusterPackages }) => clusterPackages?.some(isIt));
+  return naming.find(({ functions, parts }) => functions ?? parts) ?? naming[0];
 }
 
 /** Clients of other services. */
