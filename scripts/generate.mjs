@@ -63,7 +63,7 @@ function read(file) {
 function libraryIndex() {
   const names = readdirSync(path.join(root, 'core/libraries'))
     .filter((file) =>
-      /^export const (?:functions|hovers|parts|clusterPackages|usualNames|processPer)\b/m.test(read(`core/libraries/${file}`)),
+      /^export const (?:functions|hovers|parts|clusterPackages|usualNames|behaviours|pureModules)\b/m.test(read(`core/libraries/${file}`)),
     )
     .map((file) => path.basename(file, '.ts'))
     .sort();

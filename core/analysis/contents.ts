@@ -2,6 +2,7 @@
 
 import type { FileFacts } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { functionsThat } from '../libraries/functions';
 import { definitionOf, resultsOf } from './values';
 
 const constructors: ReadonlySet<string> = new Set([
@@ -17,7 +18,7 @@ const constructors: ReadonlySet<string> = new Set([
   'Kernel.to_string',
   'Integer.to_string',
   'Enum.concat',
-  'Jason.encode!',
+  ...functionsThat('encodes'),
   ':erlang.term_to_binary',
 ]);
 

@@ -2,6 +2,7 @@
 
 import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { functionsThat, namesOf } from '../libraries/functions';
 import type { Code } from './code';
 
 /** Where a field of the module's process state (or of maps it builds) is set, by name: `%{s | f: v}`, `Map.put`, struct literals, `assign`. */
@@ -28,10 +29,10 @@ const putting: ReadonlySet<string> = new Set([
   'Map.replace!',
   'Map.put_new',
   'Keyword.put',
-  'Phoenix.Component.assign',
-  'Phoenix.LiveView.assign',
-  'Phoenix.Socket.assign',
+  ...functionsThat('sets field'),
 ]);
+
+const imported = namesOf(functionsThat('sets field'));
 
 function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> {
   const found = new Map<string, Expr[]>();
@@ -47,7 +48,7 @@ function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> 
     if (e.kind !== 'call') continue;
     const [, key, value] = e.args;
     const callName = `${e.module}.${e.name}`;
-    const assigns = e.local && e.name === 'assign';
+    const assigns = e.local && imported.includes(e.name);
     if ((putting.has(callName) || assigns) && key?.kind === 'atom' && value) add(key.value, value);
     else if (assigns && key?.kind === 'list')
       for (const pair of key.items) if (pair.kind === 'pair' && pair.key.kind === 'atom') add(pair.key.value, pair.value);

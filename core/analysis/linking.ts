@@ -39,8 +39,6 @@ function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
   const { module, name } = splitName(calls);
   const known = libraryFunctionOf({ module, name });
   if (known) return known;
-  // An alias that another module brings with `use`.
-  if (module === 'Multi' && !code.moduleNamed(module)) return libraryFunctions.get(`Ecto.Multi.${name}`);
   const used = usedCaches.find(
     (cache) => libraryFunctions.has(`${cache}.${name}`) && code.moduleNamed(module)?.uses.some((use) => use.module === cache),
   );

@@ -18,6 +18,7 @@ import {
   schemasOf,
   stepAt,
 } from './linking';
+import { lifetimeOf } from './processes';
 import { lastPart } from './sources';
 import type { Step, Summary, Term } from './summary';
 
@@ -176,7 +177,8 @@ const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.ge
 
 function keepsTime(code: Code, spot: Spot): boolean {
   const { module, names, steps } = spot.by;
-  if (names.includes('ConCache.Item') || steps.some(({ calls }) => calls === 'Cachex.expire')) return true;
+  const used = [...names.map((name) => `${name}.__struct__`), ...steps.map(({ calls }) => calls)];
+  if (used.some((name) => libraryFunctions.get(name)?.does === 'sets expiry')) return true;
   const sources = stepAt(spot).args.flatMap((term) => sourcesOf(code, spot, term, 1).filter(({ by }) => by.module === module));
   // `defp now, do: System.monotonic_time()`
   return sources.some((each) => isClock(each) || calleesOf(code, each).some((by) => by.module === module && by.steps.some(isClock)));
@@ -245,7 +247,7 @@ function heardFrom(code: Code, spot: Spot, what: Doing, cache: Contents, seen: S
   if (what === 'fills cache' && cache.readers.has(by)) return undefined;
   if (by.name === 'handle_info' && by.arity === 2) {
     // A page or a channel is open where its user is.
-    const isEverywhere = !by.callback?.startsWith('Phoenix.');
+    const isEverywhere = lifetimeOf({ kind: 'callback', by, through: [] }) === undefined;
     return isEverywhere && hears(code, by, by.heads[clause]?.[0], what === 'clears cache' && !cache.refills) ? spot : undefined;
   }
   if (seen.has(by) || seen.size > maxFunctions) return undefined;

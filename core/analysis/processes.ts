@@ -2,9 +2,8 @@
 
 import type { FileFacts } from '../elixir/facts';
 import type { Call, Capture, Expr } from '../elixir/ir';
-import { processBehaviours } from '../elixir/kernel';
 import { apart } from '../elixir/step-budget';
-import { libraries } from '../libraries/index';
+import { knownBehaviours } from '../libraries/functions';
 import type { Place } from '../text/positions';
 import { type Code, codeAround, onceInCode } from './code';
 import { type Answer, callersOfFunction, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
@@ -57,15 +56,20 @@ function* findEntries(code: Code, start: Summary): Iterable<Entry> {
   }
 }
 
-const processPer = new Map(libraries.flatMap(({ processPer = {} }) => Object.entries(processPer)));
+const behaviourOf = ({ behaviour = '' }: Summary) => knownBehaviours.get(behaviour);
+
+export const takesRequest = (by: Summary): boolean => behaviourOf(by)?.per === 'request';
 
 /** What the process ends with: `request`, `LiveView`, `connection`, `job`. Undefined for one that may stay. */
-export const lifetimeOf = ({ kind, by }: Entry): string | undefined =>
-  kind === 'callback' && by.callback !== 'Plug.init/1' ? processPer.get(by.behaviour ?? '') : undefined;
+export function lifetimeOf({ kind, by }: Entry): string | undefined {
+  const per = kind === 'callback' ? behaviourOf(by)?.per : undefined;
+  // `init` prepares the options for all requests.
+  return per === 'pool' || (per === 'request' && by.callback?.endsWith('.init/1')) ? undefined : per;
+}
 
 /** Whether it is seen that several processes run the call at once. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
-  entriesOf(code, spotOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || entry.by.behaviour === 'Broadway');
+  entriesOf(code, spotOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.by)?.per === 'pool');
 
 /** The callbacks of its own module that run an expression; none where any other code can get there. */
 export function ownCallbacksOf(file: FileFacts, e: Expr): readonly Summary[] {
@@ -82,8 +86,7 @@ export function ownCallbacksOf(file: FileFacts, e: Expr): readonly Summary[] {
 export function isRunByOneServer(code: Code, call: Spot): Answer {
   const entries = entriesOf(code, call);
   const module = entries[0]?.by.module ?? '';
-  if (!entries.every(({ kind, by }) => kind === 'callback' && by.module === module && processBehaviours.has(by.behaviour ?? '')))
-    return { holds: false };
+  if (!entries.every(({ kind, by }) => kind === 'callback' && by.module === module && behaviourOf(by)?.isProcess)) return { holds: false };
   for (const by of code.functionsOf(module)) {
     const at = by.steps.findIndex(({ calls, args }) => calls.endsWith('.start_link') && args.at(-1)?.options?.name === module);
     if (at >= 0) return { holds: true, because: `Only ${module} gets here, and a node has one process of this name.`, at: { by, at } };
@@ -100,7 +103,7 @@ export interface Waiter extends Place {
 /** Who hangs while a call waits, where that can be seen. */
 export function waiterOf(code: Code, file: FileFacts, call: Call): Waiter | undefined {
   for (const { by } of entriesOf(code, spotOf(file, call)).filter(({ kind }) => kind === 'callback')) {
-    const kind = by.behaviour === 'Plug' ? 'request' : processBehaviours.has(by.behaviour ?? '') ? 'process' : undefined;
+    const kind = takesRequest(by) ? 'request' : behaviourOf(by)?.isProcess ? 'process' : undefined;
     if (kind) return { kind, callback: by.name, path: by.path, range: by.places.name };
   }
   return undefined;

@@ -3,7 +3,7 @@ import type { Doing } from '../libraries/library';
 import type { Code } from './code';
 import { type Answer, callersOf, does, libraryOf, type Spot, stepAt } from './linking';
 import { clauseOf, contentsOf, isRenewedElsewhere, sourcesOf, waysTo } from './local-caches';
-import { lifetimeOf } from './processes';
+import { lifetimeOf, takesRequest } from './processes';
 
 const elsewhere: ReadonlySet<Doing> = new Set(['reads rows', 'reads store', 'runs on other nodes', 'asks another system']);
 const random: ReadonlySet<Doing> = new Set(['draws at random']);
@@ -19,7 +19,7 @@ export function isAskedByNoRequest(code: Code, name: string, fill: Spot): Answer
   const isOfUser = ({ by }: Spot): boolean => by.name !== 'call' && lifetimeOf({ kind: 'callback', by, through: [] }) !== undefined;
   if (!waysTo(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request puts it there.' };
   // What is not drawn counts where a plug decides by it: a ban, an idempotency key.
-  const depends = ({ by }: Spot): boolean => by.behaviour === 'Plug' && (drawn || by.name === 'call');
+  const depends = ({ by }: Spot): boolean => takesRequest(by) && (drawn || by.name === 'call');
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const filling = new Set(waysTo(code, fills).map(clauseOf));
   for (const read of touches.filter((touch) => touch.does !== 'fills cache')) {

@@ -2,8 +2,9 @@
 
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, stringValue } from '../elixir/ir';
-import { callbacks } from '../elixir/kernel';
 import { apart, OutOfSteps } from '../elixir/step-budget';
+import { knownBehaviours, libraryModuleOf, splitName } from '../libraries/functions';
+import { libraries } from '../libraries/index';
 import type { Range } from '../text/positions';
 import { bindingOf, boundTo } from './bindings';
 import { evaluate } from './evaluation/evaluate';
@@ -42,7 +43,7 @@ export interface Summary {
   readonly isPrivate: boolean;
   /** `GenServer.handle_info/2`. */
   readonly callback?: string;
-  /** Whose callback it is; `Plug` for any function that is given a connection. */
+  /** Whose callback it is, or counts as. */
   readonly behaviour?: string;
   /** What each parameter of each clause begins with: `:refresh`, or `:DOWN` of `{:DOWN, ref, …}`; undefined where it may be anything. */
   readonly heads: readonly (readonly (string | undefined)[])[];
@@ -109,7 +110,7 @@ export function summarise(file: FileFacts): FileSummary {
         schema,
         imports,
         inherited,
-        hasUnknownCallbacks: [...uses.map(({ module }) => module), ...behaviours].some((module) => callbacks[module] === undefined),
+        hasUnknownCallbacks: [...uses.map(({ module }) => module), ...behaviours].some((module) => !knownBehaviours.has(module)),
         uses: uses.map(({ module, options }) => ({ module, options: optionsOf(file, options) })),
       })),
       functions: [
@@ -162,19 +163,18 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
 }
 
 function behaviourOf({ def, clause }: FunctionClause): string | undefined {
-  if (clause.patterns.some(isConnection)) return 'Plug';
-  // With `callback_mode: :state_functions` the callbacks bear the names of states.
-  if (def.kind === 'def' && def.arity === 3 && def.module.behaviours.some((b) => /gen_statem|GenStateMachine/.test(b)))
-    return ':gen_statem';
-  return def.callback?.slice(0, def.callback.lastIndexOf('.'));
+  const byArity = def.module.behaviours.find((name) => def.kind === 'def' && knownBehaviours.get(name)?.anyOfArity === def.arity);
+  return clause.patterns.map(behaviourTaking).find(Boolean) ?? byArity ?? (def.callback && splitName(def.callback).module);
 }
 
-/** `conn`, `%Plug.Conn{} = conn`. */
-export function isConnection(pattern: Expr | undefined): boolean {
-  if (pattern?.kind === 'match') return isConnection(pattern.pattern) || isConnection(pattern.value);
-  if (pattern?.kind === 'map') return pattern.struct?.kind === 'alias' && pattern.struct.name === 'Plug.Conn';
-  return pattern?.kind === 'variable' && pattern.name === 'conn';
+/** The behaviour whose callbacks are known by such a parameter: `conn`. */
+export function behaviourTaking(pattern: Expr | undefined): string | undefined {
+  if (pattern?.kind === 'match') return behaviourTaking(pattern.pattern) ?? behaviourTaking(pattern.value);
+  const named = pattern?.kind === 'map' ? pattern.struct : pattern;
+  return named?.kind === 'alias' || named?.kind === 'variable' ? byParameter.get(named.name) : undefined;
 }
+
+const byParameter = new Map([...knownBehaviours].flatMap(([name, { takes }]) => Object.values(takes ?? {}).map((each) => [each, name])));
 
 /** What the file does outside of its functions, as one without a name: in a script, and in `get "/stock" do … end` of a router. */
 function ofScript(file: FileFacts): Summary {
@@ -192,17 +192,17 @@ function ofScript(file: FileFacts): Summary {
 }
 
 /** Modules whose functions do nothing that a rule asks for but to run the functions that they are given. */
-const plain: ReadonlySet<string> = new Set(
-  'Access Atom Base Date DateTime Decimal Enum Float Integer IO Jason Kernel Keyword List Logger Map MapSet NaiveDateTime Path Range Regex Stream String Time Tuple URI Ecto.Query Ecto.Changeset Phoenix.Component Plug.Conn'.split(
-    ' ',
-  ),
-);
+const plain: ReadonlySet<string> = new Set([
+  ...'Access Atom Base Date DateTime Enum Float Integer IO Kernel Keyword List Logger Map MapSet NaiveDateTime'.split(' '),
+  ...'Path Range Regex Stream String Time Tuple URI'.split(' '),
+  ...libraries.flatMap(({ pureModules = [] }) => pureModules),
+]);
 
 /** `App.Store.get`; `repo.get` of a variable, `endpoint.subscribe` of `socket.endpoint`, and `?.get` of what has no name. */
 function nameOf({ module, receiver, name }: Call): string {
   if (module !== undefined) return `${module}.${name}`;
   if (!receiver) return name;
-  const isNamed = receiver.kind === 'variable' || (receiver.kind === 'field' && receiver.name === 'endpoint');
+  const isNamed = receiver.kind === 'variable' || (receiver.kind === 'field' && libraryModuleOf(receiver.name) !== receiver.name);
   return `${isNamed ? receiver.name : '?'}.${name}`;
 }
 

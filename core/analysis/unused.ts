@@ -2,6 +2,7 @@
 
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
+import { libraryFunctions } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { callersOfFunction, keyOf } from './linking';
@@ -47,15 +48,13 @@ function findsWay(code: Code, by: Summary): boolean {
 function isEntered(code: Code, { module, name, callback, behaviour }: Summary): boolean {
   // An application needs no `use Application`: its `mix.exs` names it.
   if (name === 'start' && code.filesWith(['use Mix.Project', `mod: {${module},`]).length > 0) return true;
-  if (code.functionsOf(module).some(({ steps }) => steps.some(({ calls }) => preparing.test(calls)))) return true;
-  // A plug needs no `@behaviour`.
-  const isPlug = name === 'call' && behaviour === 'Plug';
-  const mayBeCallback = callback !== undefined || isPlug || startedWith.has(name) || code.moduleNamed(module)?.hasUnknownCallbacks === true;
+  if (code.functionsOf(module).some(({ steps }) => steps.some(({ calls }) => libraryFunctions.get(calls)?.does === 'prepares a command')))
+    return true;
+  // What takes requests needs no `@behaviour`.
+  const isCallback = callback !== undefined || (name === 'call' && behaviour !== undefined);
+  const mayBeCallback = isCallback || startedWith.has(name) || code.moduleNamed(module)?.hasUnknownCallbacks === true;
   return mayBeCallback ? code.isNamedElsewhere(module) : code.isNamedAsValue(module, name);
 }
-
-/** What only the commands of a release do, because no application runs there: `bin/shop eval Shop.Release.migrate`. */
-const preparing = /^(?:Application\.(?:load|ensure_loaded)|Ecto\.Migrator\.with_repo)$/;
 
 /** What a supervisor calls of a child that is only named: `children = [App.Counter]`. */
 const startedWith: ReadonlySet<string> = new Set(['start_link', 'child_spec']);

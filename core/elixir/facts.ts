@@ -1,8 +1,8 @@
 /** The facts of one file: plain data that rules read. Questions about where values come from are in `origins.ts` and `values.ts`. */
 
+import { knownBehaviours } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import type { Call, Capture, Clause, Expr } from './ir';
-import { processBehaviours } from './kernel';
 import type { Brought } from './scope';
 import { step } from './step-budget';
 
@@ -52,7 +52,7 @@ export interface ModuleDef extends Part {
   readonly functions: readonly FunctionDef[];
   /** Keys of `defstruct`, with their default where one is written. */
   readonly struct?: ReadonlyMap<string, Expr | undefined>;
-  /** An Ecto schema or another module whose fields are rows of a database. */
+  /** Its fields are rows of a database. */
   readonly schema: boolean;
   readonly imports: Brought['imports'];
   /** The aliases that its own body makes. */
@@ -167,7 +167,7 @@ const placesOf = onceFor((file: FileFacts): Places => {
 
 /** Whether the functions of the module are callbacks of a process. */
 export function isProcess(module: ModuleDef): boolean {
-  return module.behaviours.some((behaviour) => processBehaviours.has(behaviour));
+  return module.behaviours.some((behaviour) => knownBehaviours.get(behaviour)?.isProcess);
 }
 
 /** The innermost module that holds `e`. */

@@ -30,6 +30,7 @@ export const functions: Functions = [
   ['Cachex', 'fills cache', 'get_and_update', { store: 0, value: 2 }],
   ['Cachex', 'fills cache', 'fetch', { store: 0, value: 2, onMiss: true }],
   ['Cachex', 'isolates', 'transaction'],
+  ['Cachex', 'sets expiry', 'expire'],
 ];
 
 export const parts: readonly PartKind[] = [{ ...cachex, ...unaffected, id: 'local-cache', heading: 'Local caches' }];

@@ -9,4 +9,5 @@ export const functions: Functions = [
   ['ConCache', 'fills cache', 'insert_new update update_existing', { store: 0, value: 2 }],
   ['ConCache', 'fills cache', 'get_or_store fetch_or_store dirty_get_or_store', { store: 0, value: 2, onMiss: true }],
   ['ConCache', 'isolates', 'isolated try_isolated'],
+  ['ConCache.Item', 'sets expiry', '__struct__'],
 ];

@@ -14,7 +14,11 @@ export const functions: Functions = [
   ['Ecto.Multi', 'inserts rows', 'insert insert_all'],
   ['Ecto.Multi', 'changes rows', 'update delete insert_or_update update_all delete_all'],
   ['Ecto.Multi', 'transaction', 'run merge'],
+  ['Ecto.Schema', 'declares rows', 'schema embedded_schema typed_schema typed_embedded_schema'],
+  ['Ecto.Migrator', 'prepares a command', 'with_repo'],
 ];
+
+export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };
 

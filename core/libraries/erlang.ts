@@ -1,6 +1,6 @@
 /** Distributed Erlang itself: its limits, and its nodes, processes and messages. */
 import type { Hover } from './hover';
-import type { Functions } from './library';
+import type { Behaviours, Functions } from './library';
 import type { PartKind } from './part';
 import { isSize } from './quorum';
 
@@ -46,6 +46,7 @@ export const functions: Functions = [
   [':net_kernel', 'needs a cluster', 'start monitor_nodes connect_node'],
   [':net_adm', 'needs a cluster', 'ping ping_list world world_list'],
   [':erlang', 'needs a cluster', 'monitor_node'],
+  ['Application', 'prepares a command', 'load ensure_loaded'],
 ];
 
 export const hovers: readonly Hover[] = [
@@ -104,3 +105,14 @@ export const parts: readonly PartKind[] = [
     calls: [':net_kernel.monitor_nodes', 'Node.monitor', ':erlang.monitor_node'],
   },
 ];
+
+export const serverCallbacks = 'init/1 handle_call/3 handle_cast/2 handle_info/2 handle_continue/2 terminate/2 code_change/3';
+
+export const behaviours: Behaviours = {
+  GenServer: { callbacks: serverCallbacks, isProcess: true },
+  ':gen_server': { callbacks: serverCallbacks, isProcess: true },
+  ':gen_statem': { callbacks: 'init/1 callback_mode/0 handle_event/4 terminate/3 code_change/4', isProcess: true, anyOfArity: 3 },
+  Supervisor: { callbacks: 'init/1' },
+  DynamicSupervisor: { callbacks: 'init/1' },
+  Application: { callbacks: 'start/2 stop/1 prep_stop/1 config_change/3 start_phase/3' },
+};

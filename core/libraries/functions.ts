@@ -1,5 +1,4 @@
 /** The functions of all libraries, by their name and by what they do. */
-import type { Call, Expr } from '../elixir/ir';
 import { libraries } from './index';
 import type { Doing, LibraryFile, LibraryFunction } from './library';
 
@@ -7,6 +6,8 @@ export type Named = { readonly module?: string | undefined; readonly name: strin
 
 const rows = libraries.flatMap(({ functions = [] }) => functions);
 const usualNames = libraries.flatMap(({ usualNames = {} }) => Object.entries(usualNames));
+
+export const knownBehaviours = new Map(libraries.flatMap(({ behaviours = {} }) => Object.entries(behaviours)));
 
 export const libraryFunctions: ReadonlyMap<string, LibraryFunction> = new Map(
   rows.flatMap(([module, does, names, how]) => {
@@ -26,10 +27,10 @@ export const libraryFunctionOf = ({ module, name }: Named): LibraryFunction | un
 export const doesAny = (call: Named, ...doings: Doing[]): boolean => doings.includes(libraryFunctionOf(call)?.does as Doing);
 
 /** The argument of the call that plays this part. */
-export const argumentOf = (
-  call: Call,
+export const argumentOf = <Argument>(
+  call: Named & { readonly args: readonly Argument[] },
   part: 'store' | 'key' | 'value' | 'name' | 'process' | 'resolver' | 'node' | 'runs',
-): Expr | undefined => call.args[libraryFunctionOf(call)?.[part] ?? call.args.length];
+): Argument | undefined => call.args[libraryFunctionOf(call)?.[part] ?? call.args.length];
 
 /** As `Module.function`. */
 export const functionsWhere = (holds: (known: LibraryFunction) => unknown): readonly string[] =>

@@ -1,6 +1,6 @@
 /** A registry and a supervisor over several nodes. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Behaviours, Functions, Library } from './library';
 import { copyPerSide, namePerSide, type PartKind } from './part';
 
 export const horde: Library = {
@@ -84,3 +84,5 @@ export const parts: readonly PartKind[] = [
     registries: ['Horde.Registry'],
   },
 ];
+
+export const behaviours: Behaviours = { 'Horde.DynamicSupervisor': { callbacks: 'init/1' }, 'Horde.Registry': { callbacks: 'init/1' } };

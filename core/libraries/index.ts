@@ -14,9 +14,11 @@ import * as global from './global';
 import * as highlander from './highlander';
 import * as horde from './horde';
 import * as httpClients from './http-clients';
+import * as jason from './jason';
 import * as khepri from './khepri';
 import * as libcluster from './libcluster';
 import type { LibraryFile } from './library';
+import * as mailers from './mailers';
 import * as mentat from './mentat';
 import * as mnesia from './mnesia';
 import * as mutex from './mutex';
@@ -33,6 +35,7 @@ import * as quantum from './quantum';
 import * as ra from './ra';
 import * as redis from './redis';
 import * as rpc from './rpc';
+import * as servers from './servers';
 import * as singleton from './singleton';
 import * as stripe from './stripe';
 import * as swarm from './swarm';
@@ -55,8 +58,10 @@ export const libraries: readonly LibraryFile[] = [
   highlander,
   horde,
   httpClients,
+  jason,
   khepri,
   libcluster,
+  mailers,
   mentat,
   mnesia,
   mutex,
@@ -73,6 +78,7 @@ export const libraries: readonly LibraryFile[] = [
   ra,
   redis,
   rpc,
+  servers,
   singleton,
   stripe,
   swarm,

@@ -26,8 +26,27 @@ export interface LibraryFile {
   readonly clusterPackages?: readonly string[];
   /** By module of the library, what projects call their modules that have its functions. */
   readonly usualNames?: Readonly<Record<string, RegExp>>;
-  /** Behaviours whose callbacks many processes run at once, and what there is a process for. */
-  readonly processPer?: Readonly<Record<string, string>>;
+  readonly behaviours?: Behaviours;
+  /** Modules that only compute values. Summaries leave their calls out. */
+  readonly pureModules?: readonly string[];
+}
+
+/** By the module that `use` or `@behaviour` names. */
+export type Behaviours = Readonly<Record<string, Behaviour>>;
+
+export interface Behaviour {
+  /** Separated by spaces: `init/1 handle_call/3`. */
+  readonly callbacks: string;
+  /** They run in one process, which keeps its state in their last argument. */
+  readonly isProcess?: true;
+  /** Many processes run them at once: one for each `request`, `job`, … that ends with it, or a `pool` that stays. */
+  readonly per?: string;
+  /** `use MyAppWeb, :live_view` brings it too. */
+  readonly usedAs?: string;
+  /** Any function counts as a callback that takes this struct, or a variable of this name. */
+  readonly takes?: { readonly struct: string; readonly variable: string };
+  /** So does any public function of this arity in its module. */
+  readonly anyOfArity?: number;
 }
 
 /**
@@ -37,7 +56,7 @@ export interface LibraryFile {
 export type Functions = readonly (readonly [module: string, does: Doing, names: string, how?: Omit<LibraryFunction, 'does'>])[];
 
 export type Doing =
-  | `${'reads' | 'inserts' | 'changes'} rows`
+  | `${'reads' | 'inserts' | 'changes' | 'declares'} rows`
   | 'transaction'
   /** Runs the function that it is given for one caller at a time. */
   | 'isolates'
@@ -60,6 +79,14 @@ export type Doing =
   | 'starts singleton'
   | 'starts child'
   | 'draws at random'
+  | 'sends mail'
+  | 'sets expiry'
+  /** Like `Map.put/3`. */
+  | 'sets field'
+  /** Answers its argument as text or bytes. */
+  | 'encodes'
+  /** Only needed where no application runs: `bin/shop eval Shop.Release.migrate`. */
+  | 'prepares a command'
   | 'sends'
   | 'repeats'
   | 'another process'
@@ -88,6 +115,8 @@ export interface LibraryFunction {
   readonly leaves?: string;
   /** The arguments behind `value` stay here. */
   readonly onlyValue?: true;
+  /** Its `value` is a command, `[verb, key, …]`: the verbs that read the key, and of those that overwrite it the index of the new value. */
+  readonly commands?: { readonly reads: readonly string[]; readonly writes: Readonly<Record<string, number>> };
 
   readonly topic?: number;
   /** Subscribers get a struct whose `event` is the `value`. */

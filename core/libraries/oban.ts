@@ -1,5 +1,5 @@
 /** Jobs in the database. */
-import type { Library } from './library';
+import type { Behaviours, Library } from './library';
 import { needsDatabase, type PartKind } from './part';
 
 export const oban: Library = {
@@ -17,6 +17,6 @@ export const oban: Library = {
   references: ['https://hexdocs.pm/oban/periodic_jobs.html', 'https://hexdocs.pm/oban/Oban.Peer.html'],
 };
 
-export const processPer = { 'Oban.Worker': 'job' };
-
 export const parts: readonly PartKind[] = [{ ...oban, ...needsDatabase, id: 'oban', heading: 'Oban jobs', purpose: 'jobs' }];
+
+export const behaviours: Behaviours = { 'Oban.Worker': { callbacks: 'perform/1 timeout/1 backoff/1', per: 'job' } };

@@ -1,5 +1,5 @@
 /** `Phoenix.Endpoint` stands for each endpoint of the project. A token may come back to any node, with the pid that it holds. */
-import type { Functions } from './library';
+import type { Behaviours, Functions } from './library';
 
 export const functions: Functions = [
   ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast', { topic: 1, value: 2, isEvent: true, locally: 'local_broadcast' }],
@@ -9,14 +9,24 @@ export const functions: Functions = [
   ['Phoenix.Endpoint', 'listens', 'subscribe', { topic: 0 }],
   ['Phoenix.Token', 'finds processes', 'verify decrypt'],
   ['Phoenix.Presence', 'writes store', 'track update', { value: 2, leaves: 'is replicated to other nodes' }],
+  ['Phoenix.Component', 'sets field', 'assign'],
+  ['Phoenix.LiveView', 'sets field', 'assign'],
+  ['Phoenix.Socket', 'sets field', 'assign'],
 ];
 
 export const usualNames = { 'Phoenix.Endpoint': /\bEndpoint$|^endpoint$/, 'Phoenix.Presence': /\bPresence$/ };
 
-export const processPer = {
-  Plug: 'request',
-  'Phoenix.LiveView': 'LiveView',
-  'Phoenix.LiveComponent': 'LiveView',
-  'Phoenix.Channel': 'connection',
-  'Phoenix.Socket.Transport': 'connection',
+export const pureModules = ['Phoenix.Component', 'Plug.Conn'];
+
+const server = 'handle_info/2 handle_call/3 handle_cast/2 terminate/2';
+const live = { isProcess: true, per: 'LiveView' } as const;
+
+export const behaviours: Behaviours = {
+  Plug: { callbacks: 'init/1 call/2', per: 'request', takes: { struct: 'Plug.Conn', variable: 'conn' } },
+  'Phoenix.LiveView': { ...live, callbacks: `mount/3 handle_params/3 handle_event/3 handle_async/3 ${server}`, usedAs: 'live_view' },
+  'Phoenix.LiveComponent': { ...live, callbacks: 'mount/1 update/2 handle_event/3 handle_async/3', usedAs: 'live_component' },
+  'Phoenix.Channel': { callbacks: `join/3 handle_in/3 handle_out/3 ${server}`, isProcess: true, per: 'connection', usedAs: 'channel' },
+  'Phoenix.Socket.Transport': { callbacks: 'init/1 connect/1 handle_in/2 handle_info/2 terminate/2', isProcess: true, per: 'connection' },
+  'Phoenix.Tracker': { callbacks: 'init/1 handle_diff/2 handle_info/2', isProcess: true },
+  'Phoenix.Presence': { callbacks: 'init/1 handle_metas/4 fetch/2', isProcess: true },
 };

@@ -1,6 +1,6 @@
 /** Raft groups with `:ra`. */
 import { functionsOf, type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Behaviours, Functions, Library } from './library';
 import { needsMajority, type PartKind } from './part';
 
 export const ra: Library = {
@@ -70,3 +70,10 @@ export const hovers: readonly Hover[] = [
 ];
 
 export const parts: readonly PartKind[] = [{ ...ra, ...needsMajority, id: 'ra', heading: '`:ra` state machines', rules: /^ra-/ }];
+
+export const behaviours: Behaviours = {
+  ':ra_machine': {
+    callbacks:
+      'init/1 apply/3 state_enter/2 tick/2 snapshot_installed/4 init_aux/1 handle_aux/5 handle_aux/6 overview/1 live_indexes/1 snapshot_module/0 version/0 which_module/1',
+  },
+};

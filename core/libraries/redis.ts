@@ -19,7 +19,10 @@ export const redis: Library = {
   ],
 };
 
+const commands = { reads: ['GET', 'HGET'], writes: { SET: 2, SETEX: 3, HSET: 3 } };
+const atomic = '`INCRBY`, a Lua script, or `WATCH` with `MULTI`';
+
 export const functions: Functions = [
-  ['Redix', 'writes store', 'command pipeline transaction_pipeline', { value: 1, leaves: 'is sent to Redis' }],
-  ['Redix', 'writes store', 'noreply_command noreply_pipeline', { value: 1, leaves: 'is sent to Redis' }],
+  ['Redix', 'writes store', 'command noreply_command', { store: 0, commands, atomic, value: 1, leaves: 'is sent to Redis' }],
+  ['Redix', 'writes store', 'pipeline transaction_pipeline noreply_pipeline', { value: 1, leaves: 'is sent to Redis' }],
 ];

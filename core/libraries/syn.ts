@@ -1,7 +1,7 @@
 /** Names and groups over several nodes. */
 import { downAfter } from './erlang';
 import { functionsOf, type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Behaviours, Functions, Library } from './library';
 import { namePerSide, type PartKind } from './part';
 
 export const syn: Library = {
@@ -48,3 +48,9 @@ export const hovers: readonly Hover[] = [
 export const parts: readonly PartKind[] = [
   { ...syn, ...namePerSide, id: 'syn', heading: '`:syn` names and groups', rules: /^syn-/, registries: [':syn'] },
 ];
+
+export const behaviours: Behaviours = {
+  ':syn_event_handler': {
+    callbacks: 'on_process_registered/5 on_process_unregistered/5 resolve_registry_conflict/4 on_registry_process_updated/5',
+  },
+};

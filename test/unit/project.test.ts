@@ -65,7 +65,7 @@ test('only the parser and the lowering know the tree', () => {
 });
 
 test('no folder of core imports one that stands above it', () => {
-  const order = ['text', 'elixir', 'libraries', 'analysis', 'project', 'lint', 'teach', 'review', 'workspace', 'rules'];
+  const order = ['text', 'libraries', 'elixir', 'analysis', 'project', 'lint', 'teach', 'review', 'workspace', 'rules'];
   const level = (file: string) => order.indexOf(file.split('/')[1] ?? '');
   assert.deepEqual(
     sources('core').filter((file) => level(file) < 0),

@@ -1,4 +1,6 @@
 /** Calls: of functions and of macros that are not special forms, also through `|>` and `apply/3`. */
+
+import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import type { Block, Expr } from '../ir';
 import type { SyntaxNode } from '../node';
@@ -8,7 +10,7 @@ import { type IrBuilder, rangeOf } from './ir-builder';
 import { functionName, receiverModule } from './names';
 import { specialForm } from './special-forms';
 
-const schemaMacros: ReadonlySet<string> = new Set(['schema', 'embedded_schema', 'typed_schema', 'typed_embedded_schema']);
+const schemaMacros = new Set(namesOf(functionsThat('declares rows')));
 
 export function lowerCall(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope, piped: Expr | undefined): Expr | undefined {
   const target = node.kids[0];

@@ -1,6 +1,8 @@
 /** `alias`, `require`, `import` and `use`: they change the scope, and are no code themselves. */
+
+import { knownBehaviours } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
-import { callbacks, usedAs } from '../kernel';
+import { isAtom } from '../ir';
 import type { SyntaxNode } from '../node';
 import { addAlias, addImport, type Brought, type Scope } from '../scope';
 import type { IrBuilder, OpenModule } from './ir-builder';
@@ -53,12 +55,10 @@ export function useDirective(ir: IrBuilder, argsNode: SyntaxNode, range: Range, 
   if (module === undefined || !ir.module) return undefined;
   const lowered = options ? ir.value(options, scope) : undefined;
   ir.module.uses.push({ module, range, ...(lowered && { options: lowered }) });
-  if (callbacks[module]) ir.module.behaviours.push(module);
-  if (lowered?.kind === 'atom') {
-    const behaviour = usedAs[lowered.value];
-    if (behaviour !== undefined) ir.module.behaviours.push(behaviour);
+  for (const [behaviour, { usedAs }] of knownBehaviours) {
+    if (behaviour === module || (usedAs && isAtom(lowered, usedAs))) ir.module.behaviours.push(behaviour);
   }
-  if (module === 'Ecto.Schema' || module.endsWith('.Schema')) ir.module.schema = true;
+  if (module.endsWith('.Schema')) ir.module.schema = true;
   if (ir.expanded >= mostExpanded) return undefined;
   const brought = ir.expanding.broughtBy?.(module, lowered?.kind === 'atom' ? lowered.value : undefined);
   if (!brought) return undefined;

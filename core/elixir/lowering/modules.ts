@@ -1,7 +1,8 @@
 /** Modules, protocols and structs, and what stands outside of them. */
+
+import { knownBehaviours } from '../../libraries/functions';
 import type { Range } from '../../text/positions';
 import type { Expr } from '../ir';
-import { callbacks } from '../kernel';
 import type { SyntaxNode } from '../node';
 import { addAlias, expandAlias, rootScope, type Scope } from '../scope';
 import type { WrittenCall } from './blocks';
@@ -134,11 +135,11 @@ function collectLocals(ir: IrBuilder, nodes: readonly SyntaxNode[], locals: Map<
 }
 
 function nameCallbacks(own: OpenModule): void {
-  for (const def of own.functions) {
-    if (def.kind !== 'def') continue;
-    for (const behaviour of own.behaviours) {
+  for (const behaviour of own.behaviours) {
+    const callbacks = knownBehaviours.get(behaviour)?.callbacks.split(' ');
+    for (const def of own.functions.filter(({ kind }) => kind === 'def')) {
       for (let arity = def.minArity; arity <= def.arity; arity++) {
-        if (callbacks[behaviour]?.has(`${def.name}/${arity}`)) def.callback ??= `${behaviour}.${def.name}/${arity}`;
+        if (callbacks?.includes(`${def.name}/${arity}`)) def.callback ??= `${behaviour}.${def.name}/${arity}`;
       }
     }
   }

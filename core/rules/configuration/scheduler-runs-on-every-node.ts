@@ -1,4 +1,4 @@
-import { addsUp } from '../../analysis/effects';
+import { hasEffect } from '../../analysis/effects';
 import { findInFunction, placeOf, searchFor } from '../../analysis/linking';
 import { exprsAt, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
 import { descendants, type Expr, keywordPair } from '../../elixir/ir';
@@ -168,7 +168,8 @@ const schedulersOf = onceFor((project: ProjectFacts): ReadonlySet<string> => {
 const onEachNode =
   'Each node starts this scheduler, so every job runs once per node. Start it on one node, with `Highlander` or Oban’s cron.';
 
-const addingUp = searchFor(/./, (_, step) => addsUp(step));
+/** A row more, a mail more, a request more. */
+const addingUp = searchFor(/./, (_, step) => hasEffect(step) && !/\.(?:update|delete|put|patch)/.test(step.calls));
 
 /** What shows that a job of the scheduler should run once in the cluster. */
 function jobForOne(project: ProjectFacts, scheduler: string): Related | undefined {

@@ -2,7 +2,8 @@ import { originsOf } from '../../analysis/origins';
 import { type Api, isShared, lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { descendants, type Expr, isAtom } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
 const writing = ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async'];
@@ -64,16 +65,13 @@ export default {
 } satisfies Rule;
 
 function deltaCrdtApi(file: FileFacts): Api {
-  const placeOf = (call: Call) => ({ call, store: call.args[0], key: undefined });
-  return {
-    reads: callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read']).map(placeOf),
-    writes: callsTo(file, writing).flatMap((call) => {
-      const [, second, third] = call.args;
-      const added = second?.kind === 'atom' && second.value === 'add' && third?.kind === 'list' ? third.items[1] : undefined;
-      const value = call.name === 'put' ? third : call.name === 'merge' ? second : added;
-      return value ? [{ ...placeOf(call), value }] : [];
-    }),
-  };
+  return callsTo(file, ['DeltaCrdt.get', 'DeltaCrdt.take', 'DeltaCrdt.to_map', 'DeltaCrdt.read', ...writing]).flatMap((call): Api => {
+    const [store, second, third] = call.args;
+    if (doesAny(call, 'reads store')) return [{ call, store }];
+    const added = isAtom(second, 'add') && third?.kind === 'list' ? third.items[1] : undefined;
+    const value = call.name === 'put' ? third : call.name === 'merge' ? second : added;
+    return value ? [{ call, store, value }] : [];
+  });
 }
 
 function namesWriter(file: FileFacts, arg: Expr): boolean {

@@ -1,9 +1,11 @@
-import { effectOf } from '../../analysis/effects';
+import { codeAround } from '../../analysis/code';
+import { hasEffect } from '../../analysis/effects';
+import { placeOf, type Spot, searchFor, spotOf, spotsIn, stepAt } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { hasRealRequester } from '../../analysis/protection';
 import { definitionOf, precedes } from '../../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { callsIn, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -74,27 +76,24 @@ export default {
   ],
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 
-  *check(file) {
+  *check(file, { project }) {
+    const code = codeAround(file, project);
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       if (!hasRealRequester(file, call) || !asksAllVisible(file, call)) continue;
-      const effect = firstEffect(file, underLock(file, call));
+      const at = underLock(file, call).find((spot) => effects(code, spot, 1));
+      const effect = at && effects(code, at, 1);
       if (!effect) continue;
       yield {
         range: call.callee,
-        message: `Both sides of a netsplit get this lock, and both reach \`${effect.name}\`. Add a lock in the database, a unique key or a fencing token.`,
-        related: [{ message: 'This is done on both sides.', range: effect.at.range }],
+        message: `Both sides of a netsplit get this lock, and both reach \`${stepAt(effect).calls}\`. Add a lock in the database, a unique key or a fencing token.`,
+        related: [{ message: 'This is done on both sides.', range: placeOf(at).range }],
       };
     }
   },
 } satisfies Rule;
 
-function firstEffect(file: FileFacts, exprs: Iterable<Expr>): ReturnType<typeof effectOf> {
-  for (const e of exprs) {
-    const effect = effectOf(file, e);
-    if (effect) return effect;
-  }
-  return undefined;
-}
+const onMachine = /^(?:File\.(?:write|rm|rename|cp)!?|System\.(?:cmd|shell))$/;
+const effects = searchFor(/./, (_, step) => hasEffect(step) || onMachine.test(step.calls));
 
 /** No nodes are given, or those that are visible. */
 function asksAllVisible(file: FileFacts, call: Call): boolean {
@@ -103,18 +102,8 @@ function asksAllVisible(file: FileFacts, call: Call): boolean {
 }
 
 /** What runs while the lock is held: the function that it is given, or what follows in the same function. */
-function* underLock(file: FileFacts, call: Call): Iterable<Expr> {
-  if (call.name === 'trans') {
-    const fun = call.args[1] && definitionOf(file, call.args[1]);
-    if (fun) yield* descendants(fun);
-    const def =
-      fun?.kind === 'capture' ? moduleOf(file, fun)?.functions.find((f) => f.name === fun.name && f.arity === fun.arity) : undefined;
-    for (const { clause } of def?.clauses ?? []) yield* descendants(clause.body);
-    return;
-  }
-  const end = functionClauseOf(file, call)?.ids.end ?? 0;
-  for (let id = call.id + 1; id < end; id++) {
-    const e = file.byId[id];
-    if (e?.kind === 'call' && precedes(file, call, e)) yield e;
-  }
+function underLock(file: FileFacts, call: Call): readonly Spot[] {
+  if (call.name === 'trans') return call.args[1] ? spotsIn(file, definitionOf(file, call.args[1])) : [];
+  const clause = functionClauseOf(file, call);
+  return (clause ? callsIn(file, clause) : []).flatMap((e) => (precedes(file, call, e) && spotOf(file, e)) || []);
 }

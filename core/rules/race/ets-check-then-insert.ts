@@ -1,7 +1,7 @@
 import { bindingOf } from '../../analysis/bindings';
 import { clockOf } from '../../analysis/known-functions';
 import { protectionOf } from '../../analysis/protection';
-import { isOwnKey, isShared, isWritableByMany, mayBeCallback } from '../../analysis/stores';
+import { isOwnKey, isShared, mayBeCallback } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -10,6 +10,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { type ConditionalInsert, conditionalInserts, harmOf } from './shared/ets-conditional-inserts';
+import { isWritableByMany } from './shared/stores';
 import { unlessOneWriter } from './shared/writers';
 
 const harms = {

@@ -3,12 +3,13 @@ import { clientOr } from '../../analysis/effects';
 import { callersOfFunction, findIn, libraryOf, searchFor, spotsIn } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { singleProcess } from '../../analysis/protection';
-import { isShared, tableOf } from '../../analysis/stores';
+import { isShared } from '../../analysis/stores';
 import type { Summary } from '../../analysis/summary';
 import { calledFunction, callersOf, definitionOf, precedes } from '../../analysis/values';
 import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { tableOf } from './shared/stores';
 
 const reads = [
   'lookup',

@@ -1,5 +1,5 @@
 import { type Binding, bindingOf, usesOf } from '../../analysis/bindings';
-import { etsApi, isShared, isWritableByMany, type LostUpdate, lostUpdates } from '../../analysis/stores';
+import { isShared, type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -7,6 +7,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
 import type { TextEdit } from '../../text/positions';
+import { etsApi, isWritableByMany } from './shared/stores';
 import { unlessOneWriter } from './shared/writers';
 
 export default {

@@ -2,11 +2,12 @@ import type { Code } from '../../analysis/code';
 import { type Spot, spotOf, stepAt } from '../../analysis/linking';
 import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes';
 import { lastPart } from '../../analysis/sources';
-import { etsApi, lostUpdates } from '../../analysis/stores';
+import { lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import { type Call, descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { etsApi } from './shared/stores';
 
 const controller = `
   defmodule ShopWeb.LoginController do

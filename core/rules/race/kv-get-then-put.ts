@@ -1,23 +1,14 @@
 import { allOrigins, originsOf } from '../../analysis/origins';
-import {
-  agentApi,
-  isShared,
-  type LostUpdate,
-  libraryStores,
-  lostUpdates,
-  mayBeCallback,
-  overwriting,
-  ownStores,
-  redisApi,
-} from '../../analysis/stores';
+import { isShared, type LostUpdate, lostUpdates, mayBeCallback } from '../../analysis/stores';
 import { dependsOn } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
+import { agentApi, libraryStores, overwriting, ownStores } from './shared/stores';
 
 /** A write to something that is named like a store, or may be renamed by an alias. */
-const writesOwn = /(?:Store|Storage|Cache|Agent|Redix)\.(?:put|update|cast|command|noreply|dirty)|\bas: [A-Z]|@\w+\.put/;
+const writesOwn = /(?:Store|Storage|Cache|Agent)\.(?:put|update|cast|dirty)|\bas: [A-Z]|@\w+\.put/;
 const writesStore = new RegExp([writesOwn.source, ...overwriting.map((name) => name.split('.').slice(-2).join('\\.'))].join('|'));
 
 /** Modules that keep something. */
@@ -161,7 +152,6 @@ export default {
       lostUpdates(file, agentApi(file)).filter((update) => !isOwnAgent(file, update)),
       '`Agent.update/2` with a function of the current value',
     );
-    yield* findings(file, lostUpdates(file, redisApi(file)), '`INCRBY`, a Lua script, or `WATCH` with `MULTI`');
     for (const [module, api] of ownStores(file)) {
       if (isPureData(module, context)) continue;
       const updates = lostUpdates(file, api).filter((update) => !isConditional(file, update) && !isOfOneProcess(file, update));

@@ -1,7 +1,7 @@
 /** Data that someone outside of the cluster has written: what arrives at sockets, in requests and from queues. */
 
 import { type Binding, bindingOf, type Path } from '../../../analysis/bindings';
-import { isConnection } from '../../../analysis/summary';
+import { behaviourTaking } from '../../../analysis/summary';
 import { calledFunction, callersOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Clause, type Expr, keywordValue } from '../../../elixir/ir';
@@ -201,7 +201,7 @@ function entryOf(file: FileFacts, { def, clause }: FunctionClause, index: number
   const entry = entries[def.callback ?? ''];
   if (entry) return entry.index === index && (entry.key ?? key) === key ? { from: entry.from, at } : undefined;
   if (index === 0 && /^(?:websocket_handle|handle_in)$/.test(def.name) && def.arity === 2) return { from: 'socket', at };
-  if (key !== undefined && requestFields.test(key) && isConnection(clause.patterns[index])) return { from: 'request', at };
+  if (key !== undefined && requestFields.test(key) && behaviourTaking(clause.patterns[index])) return { from: 'request', at };
   // An action of a controller: `def show(conn, %{"id" => id})`. The second argument of a plug is its options.
   const [first] = clause.patterns;
   if (def.arity !== 2 || index !== 1 || first?.kind !== 'variable' || !/^_?conn$/.test(first.name) || def.kind !== 'def') return undefined;

@@ -1,0 +1,7 @@
+/** JSON. */
+
+import type { Functions } from './library';
+
+export const functions: Functions = [['Jason', 'encodes', 'encode']];
+
+export const pureModules = ['Jason'];
