@@ -106,7 +106,14 @@ function startsOf({ kind, by }: Entry, project: ProjectFacts | undefined): reado
   const file = kind === 'callback' ? project?.code.homeOf(by.module) : undefined;
   if (!project || !file) return [];
   const name = namedStartsIn(file, project).find(({ clause }) => clause.def.module.name === by.module)?.name;
-  if (name) return [{ message: 'the cluster has one process of this name, on any node', path: name.file.path, range: name.at.range }];
+  if (name)
+    return [
+      {
+        message: 'the cluster has one process of this name, on any node',
+        path: (name.made ?? file).path,
+        range: (name.made ?? name.at).range,
+      },
+    ];
   return [
     ...(project.children.get(by.module) ?? []).map((at) => ({
       ...at,

@@ -170,7 +170,7 @@ const escaped = (name: string): string => name.replace(/\W/g, '\\$&');
 const runs = ({ role }: SourceFile): boolean => role !== 'test';
 
 /** However a name is written, through aliases or imports, its parts stand in the file. */
-const partsOf = (name: string): Words => [lastPart(name), ...name.split('.').slice(0, -1)];
+export const partsOf = (name: string): Words => [lastPart(name), ...name.split('.').slice(0, -1)];
 
 /**
  * Atoms, keys and modules that the file mentions; atoms of Erlang modules without their colon. In quoted code, which has no facts,

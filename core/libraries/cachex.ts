@@ -33,4 +33,14 @@ export const functions: Functions = [
   ['Cachex', 'sets expiry', 'expire'],
 ];
 
-export const parts: readonly PartKind[] = [{ ...cachex, ...unaffected, id: 'local-cache', heading: 'Local caches' }];
+export const parts: readonly PartKind[] = [
+  {
+    ...cachex,
+    ...unaffected,
+    id: 'local-cache',
+    heading: 'Local caches',
+    onlyInCluster: true,
+    // A router may spread the keys over nodes.
+    found: [{ child: 'Cachex', name: ['{name}', '{0}'], unless: [{ given: 'router' }, { given: 'nodes' }] }],
+  },
+];

@@ -37,4 +37,32 @@ export const hovers: readonly Hover[] = [
   hoverOf(deltaCrdt, 'DeltaCrdt', 'set_neighbours', 'crdt-one-way-neighbours', 'crdt-neighbours-overwrite'),
 ];
 
-export const parts: readonly PartKind[] = [{ ...deltaCrdt, ...merges, id: 'delta-crdt', heading: 'Delta CRDTs', rules: /^crdt-/ }];
+export const parts: readonly PartKind[] = [
+  {
+    ...deltaCrdt,
+    ...merges,
+    id: 'delta-crdt',
+    heading: 'Delta CRDTs',
+    rules: /^crdt-/,
+    found: [{ child: 'DeltaCrdt', name: 'replica in {module}' }],
+  },
+];
+
+/** Modules below `DeltaCrdt` that exist; the first is the only type. */
+export const crdtModules: ReadonlySet<string> = new Set([
+  'DeltaCrdt.AWLWWMap',
+  'DeltaCrdt.AWLWWMap.Dots',
+  'DeltaCrdt.CausalCrdt',
+  'DeltaCrdt.CausalCrdt.Diff',
+  'DeltaCrdt.Storage',
+]);
+
+/** Types that papers and other libraries have, and those that `delta_crdt` had once. */
+export const typeNames =
+  /^(?:AWLWWMap|[GP]?NCounter|PNCounter|GCounter|[GPU]Set|TwoPSet|ORSet|ORSWOT|AWSet|RWSet|LWWSet|LWWMap|LWWRegister|MVRegister|ORMap|AWMap|(?:AddWins|RemoveWins|ObservedRemove|Causal|EnableWins|DisableWins)\w*)$/;
+
+/** What `DeltaCrdt.AWLWWMap` can be told through `mutate`, with the number of arguments that each takes. */
+export const mapOperations: ReadonlyMap<string, number> = new Map([
+  ['add', 2],
+  ['remove', 1],
+]);

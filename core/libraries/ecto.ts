@@ -29,7 +29,7 @@ export const parts: readonly PartKind[] = [
     id: 'repo',
     heading: 'Ecto databases',
     rules: /^repo-/,
-    uses: ['Ecto.Repo'],
-    adapter: 'Ecto.Adapters.Postgres',
+    onlyInCluster: true,
+    found: [{ use: 'Ecto.Repo', when: { given: 'adapter', is: 'Ecto.Adapters.Postgres' } }],
   },
 ];

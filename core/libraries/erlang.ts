@@ -102,7 +102,7 @@ export const parts: readonly PartKind[] = [
     glance: ['Receives `:nodedown`', 'Receives `:nodedown`', 'Receives `:nodeup` when reconnected'],
     needs: [],
     rules: /^(?:monitor-nodes|nodedown|node-connect)-/,
-    calls: [':net_kernel.monitor_nodes', 'Node.monitor', ':erlang.monitor_node'],
+    found: [{ calls: [':net_kernel.monitor_nodes', 'Node.monitor', ':erlang.monitor_node'] }],
   },
 ];
 

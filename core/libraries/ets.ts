@@ -39,5 +39,7 @@ export const parts: readonly PartKind[] = [
     glance: unaffected.glance,
     needs: ['Do not keep data here that must be the same on all nodes, such as a cluster-wide limit or counter.'],
     rules: /^ets-/,
+    onlyInCluster: true,
+    found: [{ calls: [':ets.new'], name: '{0}', when: { given: 1, is: ':named_table' } }],
   },
 ];

@@ -2,39 +2,57 @@
 import { libraries } from './index';
 import type { Doing, LibraryFile, LibraryFunction } from './library';
 
-export type Named = { readonly module?: string | undefined; readonly name: string };
+/** A function, with its arity or the arguments of a call where these are known. */
+export type Named = {
+  readonly module?: string | undefined;
+  readonly name: string;
+  readonly arity?: number;
+  readonly args?: readonly unknown[];
+};
+
+/** Whether the project has a package in a version before this one. */
+export type Versions = (name: string, version: string) => boolean | undefined;
 
 const rows = libraries.flatMap(({ functions = [] }) => functions);
 const usualNames = libraries.flatMap(({ usualNames = {} }) => Object.entries(usualNames));
 
 export const knownBehaviours = new Map(libraries.flatMap(({ behaviours = {} }) => Object.entries(behaviours)));
 
-export const libraryFunctions: ReadonlyMap<string, LibraryFunction> = new Map(
-  rows.flatMap(([module, does, names, how]) => {
-    const marks = module.startsWith(':') ? [''] : ['', '!'];
-    return names.split(' ').flatMap((name) => marks.map((mark) => [`${module}.${name}${mark}`, { does, ...how }] as const));
+const variants = rows.flatMap(([module, does, names, how]) =>
+  names.split(' ').flatMap((written) => {
+    const [name, arity] = written.split('/');
+    return (module.startsWith(':') ? [''] : ['', '!']).map((mark) => ({ full: `${module}.${name}${mark}`, arity, row: { does, ...how } }));
   }),
 );
+const byName = new Map<string, typeof variants>();
+for (const variant of variants) byName.set(variant.full, [...(byName.get(variant.full) ?? []), variant]);
 
 /** The module of a library that one is named after: `Ecto.Repo` for `Shop.Repo`. Any other is itself. */
 export const libraryModuleOf = (module = ''): string => usualNames.find(([, usual]) => usual.test(module))?.[0] ?? module;
 
-export const libraryFunctionOf = ({ module, name }: Named): LibraryFunction | undefined =>
-  allNames.has(name)
-    ? (libraryFunctions.get(`${module}.${name}`) ?? libraryFunctions.get(`${libraryModuleOf(module)}.${name}`))
-    : undefined;
+/** The row of a function. Without `isBefore`, the newest version that has the arity is assumed. */
+export function libraryFunctionOf({ module, name, args, arity = args?.length }: Named, isBefore?: Versions): LibraryFunction | undefined {
+  const all = allNames.has(name) && (byName.get(`${module}.${name}`) ?? byName.get(`${libraryModuleOf(module)}.${name}`));
+  if (!all) return undefined;
+  const fitting = all.flatMap((each) => (arity === undefined || arity === Number(each.arity ?? arity) ? each.row : []));
+  return fitting.find(({ before }) => before && isBefore?.(...before)) ?? fitting.find(({ before }) => !before) ?? fitting[0];
+}
+
+/** The first row of each function, where only its name is known. */
+export const libraryFunctions: ReadonlyMap<string, LibraryFunction> = new Map([...variants].reverse().map(({ full, row }) => [full, row]));
 
 export const doesAny = (call: Named, ...doings: Doing[]): boolean => doings.includes(libraryFunctionOf(call)?.does as Doing);
 
 /** The argument of the call that plays this part. */
 export const argumentOf = <Argument>(
-  call: Named & { readonly args: readonly Argument[] },
-  part: 'store' | 'key' | 'value' | 'name' | 'process' | 'resolver' | 'node' | 'runs',
-): Argument | undefined => call.args[libraryFunctionOf(call)?.[part] ?? call.args.length];
+  call: Omit<Named, 'args'> & { readonly args: readonly Argument[] },
+  part: 'store' | 'key' | 'value' | 'name' | 'process' | 'resolver' | 'node' | 'runs' | 'members',
+  versions?: Versions,
+): Argument | undefined => call.args[libraryFunctionOf(call, versions)?.[part] ?? call.args.length];
 
 /** As `Module.function`. */
 export const functionsWhere = (holds: (known: LibraryFunction) => unknown): readonly string[] =>
-  [...libraryFunctions].flatMap(([name, known]) => (holds(known) ? name : []));
+  [...byName].flatMap(([name, all]) => (all.some(({ row }) => holds(row)) ? name : []));
 
 export const functionsThat = (what: Doing): readonly string[] => functionsWhere(({ does }) => does === what);
 
@@ -43,7 +61,7 @@ export function splitName(full: string): { readonly module: string; readonly nam
   return { module: full.slice(0, Math.max(dot, 0)), name: full.slice(dot + 1) };
 }
 
-const allNames = new Set([...libraryFunctions.keys()].map((full) => splitName(full).name));
+const allNames = new Set([...byName.keys()].map((full) => splitName(full).name));
 
 /** Words of which one stands in each file that calls such a function: `broadcast`. */
 export const namesOf = (functions: readonly string[]): readonly string[] => [

@@ -54,6 +54,6 @@ export const parts: readonly PartKind[] = [
     },
     glance: ['Calls to the other side fail', 'Calls to the other side fail', 'The next call connects again'],
     needs: ['Callers that handle `{:badtcp, reason}` as well as `{:badrpc, reason}`.'],
-    calls: functionsOf(':gen_rpc', 'call cast ordered_cast async_call multicall eval_everywhere abcast sbcast'),
+    found: [{ calls: functionsOf(':gen_rpc', 'call cast ordered_cast async_call multicall eval_everywhere abcast sbcast') }],
   },
 ];

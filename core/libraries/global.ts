@@ -29,7 +29,7 @@ export const functions: Functions = [
   [':global', 'needs a cluster', 'trans set_lock del_lock sync disconnect random_exit_name random_notify_name notify_all_name'],
 ];
 
-export const nameHover = hoverOf(
+const nameHover = hoverOf(
   global,
   ':global',
   'register_name re_register_name unregister_name whereis_name send',
@@ -38,15 +38,24 @@ export const nameHover = hoverOf(
 );
 
 /** What `:global` does with two processes of one name when the sides meet, by resolver. */
-export const globalResolvers: Readonly<Record<string, string>> = {
+const resolvers: Readonly<Record<string, string>> = {
   random_exit_name: global.partition.heal,
   random_notify_name:
     'One process keeps the name. The other one receives `{:global_name_conflict, name}` and continues until it stops itself.',
   notify_all_name: 'The name is unregistered, and both processes receive `{:global_name_conflict, name, other}`.',
 };
 
+const resolved: Hover = {
+  ...nameHover,
+  when: { given: 2 },
+  heal: 'The resolver that is passed here decides which process keeps the name and what happens to the other one.',
+  rules: ['global-conflict-message-unhandled', 'global-singleton-no-takeover'],
+};
+
 export const hovers: readonly Hover[] = [
   nameHover,
+  ...Object.entries(resolvers).map(([name, heal]) => ({ ...resolved, heal, when: { given: 2, is: `&:global.${name}/3` } })),
+  resolved,
   {
     functions: functionsOf(':global', 'trans set_lock'),
     split: 'Only connected nodes are asked, so both sides get the same lock.',
@@ -65,7 +74,14 @@ export const parts: readonly PartKind[] = [
     heading: '`:global` names',
     needs: global.needs.filter((need) => !isAboutLocks(need)),
     rules: /^global-(?!lock)/,
-    registries: [':global'],
+    found: [{ registry: ':global' }],
+    cases: [
+      {
+        when: { given: 2 },
+        note: 'Conflicts are resolved by {2}.',
+        heal: ['The resolver above decides which process keeps the name.', 'The resolver decides'],
+      },
+    ],
   },
   {
     id: 'global-lock',
@@ -84,5 +100,6 @@ export const parts: readonly PartKind[] = [
     ],
     alternatives: [advisoryLock, etcd, ra],
     rules: /^global-lock-/,
+    found: [{ calls: [':global.trans', ':global.set_lock'], name: '{0}' }],
   },
 ];

@@ -26,13 +26,13 @@ export const clusterPackages = ['highlander', 'highlander_pg'];
 export const hovers: readonly Hover[] = [hoverOf(highlander, 'Highlander', 'child_spec', 'global-singleton-no-takeover')];
 
 export const parts: readonly PartKind[] = [
-  { ...highlander, ...copyPerSide, id: 'highlander', heading: '`Highlander` singletons', children: ['Highlander'] },
+  { ...highlander, ...copyPerSide, id: 'highlander', heading: '`Highlander` singletons', found: [{ child: 'Highlander', name: '{0}' }] },
   {
     ...advisoryLock,
     ...needsDatabase,
     id: 'highlander-pg',
     heading: '`HighlanderPG` singletons',
     purpose: 'one holder',
-    children: ['HighlanderPG'],
+    found: [{ child: 'HighlanderPG', name: ['{name}', '{0}'] }],
   },
 ];

@@ -31,6 +31,11 @@ const hordeQuorum: Library = {
   references: ['https://hexdocs.pm/horde', 'https://github.com/elixir-horde/horde/issues/45'],
 };
 
+export const quorumStrategy = 'Horde.UniformQuorumDistribution';
+
+/** The first and the last version in which a node without a quorum keeps its children. */
+export const quorumDefect = { since: '0.8.4', until: '0.10.0' };
+
 const leaves = 'is replicated to other nodes';
 const taken = '{:error, {:already_registered, pid}}';
 
@@ -51,13 +56,31 @@ export const functions: Functions = [
 
 export const clusterPackages = ['horde'];
 
+const withQuorum: PartKind = {
+  ...hordeQuorum,
+  ...copyPerSide,
+  id: 'horde-quorum',
+  heading: 'Horde supervisors with a quorum',
+  glance: ['Starts the missing children', 'Keeps its children, starts none', 'One copy is stopped'],
+  rules: /^horde-quorum/,
+};
+
+const supervisors: PartKind = {
+  ...horde,
+  ...copyPerSide,
+  id: 'horde-supervisor',
+  heading: 'Horde supervisors',
+  rules: /^horde-(?!name|quorum)/,
+  found: [{ child: 'Horde.DynamicSupervisor' }],
+  variants: [{ ...withQuorum, when: { given: 'distribution_strategy', is: quorumStrategy } }],
+};
+
 const supervising = ['Horde.DynamicSupervisor', 'child_spec start_child terminate_child which_children count_children'] as const;
-export const uniformHover = hoverOf(horde, ...supervising, 'horde-name-conflict-swallowed', 'horde-members-missing');
-export const quorumHover = hoverOf(hordeQuorum, ...supervising, 'horde-quorum-not-enforced', 'horde-quorum-with-auto-members');
 const naming = 'child_spec register unregister lookup whereis_name send select';
 
 export const hovers: readonly Hover[] = [
-  uniformHover,
+  hoverOf(supervisors, ...supervising, 'horde-name-conflict-swallowed', 'horde-members-missing'),
+  hoverOf(withQuorum, ...supervising, 'horde-quorum-not-enforced', 'horde-quorum-with-auto-members'),
   {
     ...hoverOf(horde, 'Horde.Registry', naming, 'horde-name-conflict-swallowed', 'registry-check-then-act'),
     split: 'Each side registers and looks up names on its own, so one name may have a process on each side.',
@@ -65,15 +88,7 @@ export const hovers: readonly Hover[] = [
 ];
 
 export const parts: readonly PartKind[] = [
-  { ...horde, ...copyPerSide, id: 'horde-supervisor', heading: 'Horde supervisors', rules: /^horde-(?!name|quorum)/ },
-  {
-    ...hordeQuorum,
-    ...copyPerSide,
-    id: 'horde-quorum',
-    heading: 'Horde supervisors with a quorum',
-    glance: ['Starts the missing children', 'Keeps its children, starts none', 'One copy is stopped'],
-    rules: /^horde-quorum/,
-  },
+  supervisors,
   {
     ...horde,
     ...namePerSide,
@@ -81,8 +96,24 @@ export const parts: readonly PartKind[] = [
     heading: 'Horde registries',
     partition: { ...horde.partition, majority: 'Registers names on its side.', minority: 'Registers the same names on its side.' },
     rules: /^horde-name/,
-    registries: ['Horde.Registry'],
+    found: [{ child: 'Horde.Registry' }, { registry: 'Horde.Registry' }],
   },
 ];
 
 export const behaviours: Behaviours = { 'Horde.DynamicSupervisor': { callbacks: 'init/1' }, 'Horde.Registry': { callbacks: 'init/1' } };
+
+const common = ['name', 'members', 'delta_crdt_options', 'distribution_strategy'];
+const ofSupervisors = ['max_restarts', 'max_seconds', 'max_children', 'extra_arguments'];
+
+/** Options that are read, by module; the first is required. */
+export const hordeOptions: ReadonlyMap<string, readonly string[]> = new Map([
+  ['Horde.Registry', ['keys', ...common, 'listeners', 'meta']],
+  ['Horde.DynamicSupervisor', ['strategy', ...common, 'process_redistribution', 'proxy_message_ttl', ...ofSupervisors]],
+]);
+
+/** Options that similar modules have, with what to do instead. */
+export const ignoredOptions: Readonly<Record<string, string>> = {
+  partitions: 'Horde has no partitions: remove it.',
+  shutdown: 'Set it in the child specification of the Horde, or in `delta_crdt_options`.',
+  restart: 'Set it in the child specification of the Horde.',
+};

@@ -33,5 +33,5 @@ export const hovers: readonly Hover[] = [
 ];
 
 export const parts: readonly PartKind[] = [
-  { ...khepri, ...needsMajority, id: 'khepri', heading: 'Khepri', calls: [':khepri.start', ':khepri_cluster.join'] },
+  { ...khepri, ...needsMajority, id: 'khepri', heading: 'Khepri', found: [{ calls: [':khepri.start', ':khepri_cluster.join'] }] },
 ];

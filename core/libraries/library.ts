@@ -50,8 +50,8 @@ export interface Behaviour {
 }
 
 /**
- * One row for a function, of any arity. Names are separated by spaces, and each also stands for itself with `!`. A child `{Module, options}` counts
- * as `start_link`. Where a project says `use Nebulex.Cache`, the row of a cache holds for the module that says so.
+ * Names are separated by spaces, and each also stands for itself with `!`. `join` holds for any arity, `join/3` for one; the first row that fits
+ * counts. A child `{Module, options}` counts as `start_link`. Where a project says `use Nebulex.Cache`, the row holds for the module that says so.
  */
 export type Functions = readonly (readonly [module: string, does: Doing, names: string, how?: Omit<LibraryFunction, 'does'>])[];
 
@@ -77,7 +77,10 @@ export type Doing =
   | 'finds processes'
   /** Runs the child that it is given on one node of the cluster. */
   | 'starts singleton'
+  /** Like `DynamicSupervisor.start_child/2`: the second argument is the child. */
   | 'starts child'
+  /** Forms a group that decides by majority. */
+  | 'starts voters'
   | 'draws at random'
   | 'sends mail'
   | 'sets expiry'
@@ -99,6 +102,12 @@ export type Doing =
 /** A number is the index of an argument, from 0. A rule that needs what is left out says nothing about the function. */
 export interface LibraryFunction {
   readonly does: Doing;
+  /** The row is for older versions of a package. It wins where the project has such a one, or where no other row has the arity. */
+  readonly before?: readonly [name: string, version: string];
+  /** It needs a cluster only where its first argument is this atom. */
+  readonly onlyFor?: string;
+  /** The list of the voters that it starts. */
+  readonly members?: number;
 
   /** The cache or store; absent where the module itself is one. */
   readonly store?: number;

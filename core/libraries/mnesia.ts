@@ -36,18 +36,45 @@ export const mnesiaMajority: Library = {
 export const functions: Functions = [
   [':mnesia', 'isolates', 'transaction sync_transaction'],
   [':mnesia', 'finds processes', 'read wread dirty_read match_object dirty_match_object'],
+  [':mnesia', 'needs a cluster', 'add_table_copy'],
+  [':mnesia', 'needs a cluster', 'change_config', { onlyFor: 'extra_db_nodes' }],
   ['Memento', 'isolates', 'transaction'],
   [':mnesia', 'writes store', 'write dirty_write dirty_update_counter', { leaves: 'is written to Mnesia' }],
   ['Memento.Query', 'writes store', 'write', { leaves: 'is written to Mnesia' }],
 ];
 
+export const tableCreations = [':mnesia.create_table/2', 'Memento.Table.create/2', 'Memento.Table.create!/2'];
+export const copyTypes = ['ram_copies', 'disc_copies', 'disc_only_copies'];
+
+const withMajority: PartKind = {
+  ...mnesiaMajority,
+  id: 'mnesia-majority',
+  heading: 'Mnesia tables with `majority: true`',
+  purpose: 'tables',
+  consistency: 'majority',
+  glance: ['Available', 'Unavailable', 'Needs a restart of the minority'],
+};
+
+const copied: PartKind = {
+  ...mnesia,
+  id: 'mnesia',
+  heading: 'Mnesia tables on several nodes',
+  purpose: 'tables',
+  consistency: 'unmerged',
+  glance: ['Accepts writes', 'Accepts writes', 'Stays inconsistent'],
+  rules: /^mnesia-/,
+  alternatives: [postgres, khepri, mnesiaMajority],
+};
+
+const unhandled =
+  'Both sides keep their own data, and no code here handles `:inconsistent_database`. They stay inconsistent until the nodes of one side are restarted.';
+
 const onTables =
   'create_table add_table_copy transaction sync_transaction activity write delete delete_object read wread index_read match_object select';
-export const tableHover = hoverOf(mnesia, ':mnesia', onTables, 'mnesia-no-partition-strategy');
-export const majorityHover = hoverOf(mnesiaMajority, ':mnesia', onTables, 'mnesia-no-partition-strategy');
 
 export const hovers: readonly Hover[] = [
-  tableHover,
+  hoverOf(copied, ':mnesia', onTables, 'mnesia-no-partition-strategy'),
+  hoverOf(withMajority, ':mnesia', onTables, 'mnesia-no-partition-strategy'),
   {
     ...hoverOf(
       mnesia,
@@ -62,24 +89,6 @@ export const hovers: readonly Hover[] = [
 
 export const parts: readonly PartKind[] = [
   {
-    ...mnesiaMajority,
-    id: 'mnesia-majority',
-    heading: 'Mnesia tables with `majority: true`',
-    purpose: 'tables',
-    consistency: 'majority',
-    glance: ['Available', 'Unavailable', 'Needs a restart of the minority'],
-  },
-  {
-    ...mnesia,
-    id: 'mnesia',
-    heading: 'Mnesia tables on several nodes',
-    purpose: 'tables',
-    consistency: 'unmerged',
-    glance: ['Accepts writes', 'Accepts writes', 'Stays inconsistent'],
-    rules: /^mnesia-/,
-    alternatives: [postgres, khepri, mnesiaMajority],
-  },
-  {
     id: 'mnesia-local',
     heading: 'Mnesia tables without known copies',
     purpose: 'tables',
@@ -90,5 +99,28 @@ export const parts: readonly PartKind[] = [
     },
     glance: unaffected.glance,
     needs: ['If copies are added elsewhere, by hand or by a library, treat it as a table on several nodes.'],
+    found: [
+      { calls: tableCreations, name: '{0}' },
+      { calls: [':mnesia.add_table_copy'], name: 'copies added in {module}', likeTheOthers: true },
+      {
+        calls: [':mnesia.change_config'],
+        name: 'nodes joined in {module}',
+        when: { given: 0, is: ':extra_db_nodes' },
+        likeTheOthers: true,
+      },
+    ],
+    variants: [
+      { ...withMajority, when: { given: 'majority', isNot: 'false' } },
+      {
+        ...copied,
+        when: [
+          ...copyTypes.map((given) => ({ given, is: 'several nodes' })),
+          { calls: ':mnesia.add_table_copy' },
+          { mentions: 'extra_db_nodes' },
+        ],
+        partition: { ...mnesia.partition, heal: unhandled },
+        cases: [{ when: { mentions: 'inconsistent_database' }, heal: [mnesia.partition.heal, 'The handler decides'] }],
+      },
+    ],
   },
 ];

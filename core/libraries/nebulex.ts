@@ -33,7 +33,6 @@ export const parts: readonly PartKind[] = [
     heading: 'Distributed caches',
     purpose: 'database',
     glance: ['Serves its own side', 'Serves its own side', 'May return old values'],
-    uses: ['Nebulex.Cache'],
-    adapter: 'Nebulex.Adapters.Partitioned',
+    found: [{ use: 'Nebulex.Cache', when: { given: 'adapter', is: 'Nebulex.Adapters.Partitioned' } }],
   },
 ];

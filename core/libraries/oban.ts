@@ -17,6 +17,21 @@ export const oban: Library = {
   references: ['https://hexdocs.pm/oban/periodic_jobs.html', 'https://hexdocs.pm/oban/Oban.Peer.html'],
 };
 
-export const parts: readonly PartKind[] = [{ ...oban, ...needsDatabase, id: 'oban', heading: 'Oban jobs', purpose: 'jobs' }];
-
 export const behaviours: Behaviours = { 'Oban.Worker': { callbacks: 'perform/1 timeout/1 backoff/1', per: 'job' } };
+
+export const parts: readonly PartKind[] = [
+  {
+    ...oban,
+    ...needsDatabase,
+    id: 'oban',
+    heading: 'Oban jobs',
+    purpose: 'jobs',
+    found: [{ child: 'Oban', name: 'started with {0}' }],
+    cases: [
+      {
+        when: { setting: 'peer', is: 'Oban.Peers.Global' },
+        note: 'With `Oban.Peers.Global`, each side of a partition elects its own leader.',
+      },
+    ],
+  },
+];

@@ -14,7 +14,9 @@ export type AtAGlance = readonly [majority: string, minority: string, heal: stri
 export type Consistency = 'majority' | 'outside' | 'merged' | 'one-per-side' | 'unmerged';
 
 export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
+  /** Any word that no other kind has. */
   readonly id: string;
+  readonly references?: readonly string[];
   /** In the plural where there may be several. */
   readonly heading: string;
   readonly purpose: (typeof purposes)[number];
@@ -23,17 +25,51 @@ export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
   readonly consistency?: Consistency;
   /** What guarantees more. For `one-per-side` the review knows some by itself. */
   readonly alternatives?: readonly Library[];
-  /** Ids of the rules whose findings belong to it. Where it is not there, a kind whose id begins with the same word shows them. */
+  /** Ids of the rules about this library, if there are any. Their findings stand under its heading, or that of a kind with the same first word. */
   readonly rules?: RegExp;
+  /** It is shown only where there may be several nodes. */
+  readonly onlyInCluster?: true;
 
-  /** A part is each child of these modules, each name in these registries, and each module that calls these functions. */
-  readonly children?: readonly string[];
-  readonly registries?: readonly string[];
-  readonly calls?: readonly string[];
-  /** So is each module that uses one of these; with this `adapter:`, where one is named. */
-  readonly uses?: readonly string[];
-  readonly adapter?: string;
+  readonly found?: readonly Trace[];
+  /** Kinds that the same parts are of under a condition. The first that fits counts. */
+  readonly variants?: readonly (PartKind & { readonly when: When })[];
+  /** Smaller differences: a note beside the part, or another end of the partition. `{definer}` in `heal` is the module that `defines` found. */
+  readonly cases?: readonly { readonly when: When; readonly note?: string; readonly heal?: readonly [full: string, brief: string] }[];
 }
+
+/** How code shows a part: by one of the first five. */
+export interface Trace {
+  /** The module is started, as a child or by `start_link`. */
+  readonly child?: string;
+  /** A module says `use` of this one, or has its behaviour. */
+  readonly use?: string;
+  /** A process gets a name in this module, by a function that `registers name` or by `{:via, module, name}`. */
+  readonly registry?: string;
+  /** As `Module.function` or `Module.function/2`. */
+  readonly calls?: readonly string[];
+  /** A message goes to `{name, node}`. */
+  readonly toOtherNode?: true;
+
+  /** `scope {0}`: `{0}` is an argument, `{name}` an option, `{module}` the module around it. Of several, the first that can be filled in. */
+  readonly name?: string | readonly string[];
+  readonly when?: When;
+  readonly unless?: When;
+  /** It adds to the parts of the traces before it, and is of their variant where they agree. */
+  readonly likeTheOthers?: true;
+}
+
+/** Of several conditions one must hold. */
+export type When = Condition | readonly Condition[];
+
+/** Without `is` and `isNot`, that the thing is there. docs/libraries.md has an example of each. */
+export type Condition = { readonly is?: string; readonly isNot?: string } & (
+  | { readonly given: string | number }
+  | { readonly setting: string }
+  | { readonly calls: string }
+  | { readonly mentions: string }
+  | { readonly defines: string }
+  | { readonly underSingleton: true }
+);
 
 const usual = (purpose: PartKind['purpose'], consistency: Consistency | undefined, ...glance: AtAGlance) => ({
   purpose,
@@ -42,8 +78,10 @@ const usual = (purpose: PartKind['purpose'], consistency: Consistency | undefine
 });
 const reachable = 'Available if the database is reachable';
 
-// How most libraries behave: `{ ...library, ...copyPerSide, id, heading, children }` is a whole kind.
+// How most libraries behave: `{ ...library, ...copyPerSide, id, heading, found }` is a whole kind.
+/** The library starts the process, and starts it again on the side that has lost it. */
 export const copyPerSide = usual('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
+/** The library only keeps names: each side lets the project register the same one. */
 export const namePerSide = usual('one holder', 'one-per-side', 'Registers the name', 'Registers the same name', 'One process is stopped');
 export const needsMajority = usual('consensus', 'majority', 'Available', 'Unavailable', 'Catches up');
 export const needsDatabase = usual('database', 'outside', reachable, reachable, 'Nothing to repair');

@@ -68,7 +68,7 @@ export function partisanManagerFor(name: string): string | undefined {
 
 export const functions: Functions = [
   [':partisan', 'lists nodes', 'nodes', { visible: 'others' }],
-  [':partisan_peer_service', 'lists nodes', 'members', { visible: 'others' }],
+  [':partisan_peer_service', 'lists nodes', 'members', { visible: 'with this node' }],
 ];
 
 export const clusterPackages = ['partisan'];

@@ -32,5 +32,10 @@ export const parts: readonly PartKind[] = [
     glance: ['Sees its own side', 'Sees its own side', 'Merges both sides'],
     needs: ['Treat the members as the processes that can be reached now, not as all processes. Do not elect a leader from them.'],
     rules: /^pg-/,
+    found: [
+      { calls: functionsOf(':pg', 'start_link/0 join/2 get_members/1 monitor_scope/0'), name: 'default scope' },
+      { calls: functionsOf(':pg', 'start_link/1 start/1 join/3 get_members/2 monitor_scope/1'), name: 'scope {0}' },
+      { calls: functionsOf(':pg2', 'join create'), name: '`:pg2`' },
+    ],
   },
 ];

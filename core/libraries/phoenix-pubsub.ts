@@ -51,6 +51,20 @@ export const hovers: readonly Hover[] = [
   hoverOf(tracker, 'Phoenix.Presence', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
 ];
 
+const withAdapter: PartKind = {
+  id: 'pubsub-adapter',
+  heading: '`Phoenix.PubSub` with a custom adapter',
+  purpose: 'messages',
+  partition: {
+    majority: 'Nodes that reach the service behind the adapter deliver to each other.',
+    minority: 'Nodes that cannot reach it deliver to themselves at most.',
+    heal: 'Missed messages are lost unless the adapter stores them.',
+  },
+  glance: ['Depends on the adapter', 'Depends on the adapter', 'Depends on the adapter'],
+  needs: [],
+  cases: [{ when: { given: 'adapter' }, note: 'Uses the adapter {adapter}.' }],
+};
+
 export const parts: readonly PartKind[] = [
   {
     ...tracker,
@@ -59,19 +73,15 @@ export const parts: readonly PartKind[] = [
     heading: 'Phoenix Presence and trackers',
     glance: ['Lists its own side', 'Lists its own side', 'Merges both sides'],
     rules: /^tracker-/,
-    uses: ['Phoenix.Presence', 'Phoenix.Tracker'],
+    found: [{ use: 'Phoenix.Presence' }, { use: 'Phoenix.Tracker' }],
   },
-  { ...pubsub, ...delivers, id: 'pubsub', heading: '`Phoenix.PubSub`', rules: /^pubsub-/ },
   {
-    id: 'pubsub-adapter',
-    heading: '`Phoenix.PubSub` with a custom adapter',
-    purpose: 'messages',
-    partition: {
-      majority: 'Nodes that reach the service behind the adapter deliver to each other.',
-      minority: 'Nodes that cannot reach it deliver to themselves at most.',
-      heal: 'Missed messages are lost unless the adapter stores them.',
-    },
-    glance: ['Depends on the adapter', 'Depends on the adapter', 'Depends on the adapter'],
-    needs: [],
+    ...pubsub,
+    ...delivers,
+    id: 'pubsub',
+    heading: '`Phoenix.PubSub`',
+    rules: /^pubsub-/,
+    found: [{ child: 'Phoenix.PubSub', name: ['{name}', '`Phoenix.PubSub`'] }],
+    variants: [{ ...withAdapter, when: { given: 'adapter', isNot: 'Phoenix.PubSub.PG2' } }],
   },
 ];

@@ -18,5 +18,7 @@ export const parts: readonly PartKind[] = [
     needs: ['For jobs that must run once, start a single scheduler or take a lock outside the cluster for each run.'],
     alternatives: [oban, advisoryLock, highlander],
     rules: /^scheduler-/,
+    found: [{ use: 'Quantum' }, { use: 'Quantum.Scheduler' }],
+    cases: [{ when: { underSingleton: true }, note: 'Runs under a singleton: on one node per side of a partition.' }],
   },
 ];

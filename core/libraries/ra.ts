@@ -1,4 +1,3 @@
-/** Raft groups with `:ra`. */
 import { functionsOf, type Hover, hoverOf } from './hover';
 import type { Behaviours, Functions, Library } from './library';
 import { needsMajority, type PartKind } from './part';
@@ -23,6 +22,9 @@ export const functions: Functions = [
   [':ra', 'writes store', 'process_command', { value: 1, onlyValue: true, leaves: 'goes into the Raft log', waits: true }],
   [':ra', 'writes store', 'pipeline_command', { value: 1, onlyValue: true, leaves: 'goes into the Raft log' }],
   [':ra', 'reads store', 'consistent_query leader_query local_query members', { waits: true }],
+  [':ra', 'starts voters', 'start_cluster/3 start_or_restart_cluster/3', { members: 2 }],
+  [':ra', 'starts voters', 'start_cluster start_or_restart_cluster', { members: 3 }],
+  [':ra', 'starts voters', 'start_server/5', { members: 4 }],
 ];
 
 export const clusterPackages = ['ra'];
@@ -69,11 +71,39 @@ export const hovers: readonly Hover[] = [
   },
 ];
 
-export const parts: readonly PartKind[] = [{ ...ra, ...needsMajority, id: 'ra', heading: '`:ra` state machines', rules: /^ra-/ }];
-
 export const behaviours: Behaviours = {
   ':ra_machine': {
     callbacks:
       'init/1 apply/3 state_enter/2 tick/2 snapshot_installed/4 init_aux/1 handle_aux/5 handle_aux/6 overview/1 live_indexes/1 snapshot_module/0 version/0 which_module/1',
   },
 };
+
+export const parts: readonly PartKind[] = [
+  {
+    ...ra,
+    ...needsMajority,
+    id: 'ra',
+    heading: '`:ra` state machines',
+    rules: /^ra-/,
+    found: [
+      { use: ':ra_machine' },
+      { calls: functionsOf(':ra', 'start_cluster start_or_restart_cluster start_server'), name: 'cluster started in {module}' },
+    ],
+  },
+];
+
+/** `{:module, Machine, config}` or `{:simple, fun, state}`. */
+export const machineTags = ['module', 'simple'];
+
+/**
+ * Calls in the form that they had before 2.0, when there was no system to name. `since` is the version that no longer has the function. Where
+ * the arity still exists, the old form has a `machine` at this index, or only server ids.
+ */
+export const withoutSystem = [
+  { calls: 'start_cluster/3 start_cluster/4 start_or_restart_cluster/3 start_or_restart_cluster/4', since: 2, machine: 1 },
+  { calls: 'start_server/4', since: 2, machine: 2 },
+  { calls: 'force_delete_server/1 leave_and_terminate/1', since: 2 },
+  { calls: 'leave_and_terminate/2', since: 2, serverIds: true },
+  // In 2.x these stand for the default system.
+  { calls: 'restart_server/1 stop_server/1', since: 3 },
+];

@@ -115,5 +115,6 @@ export const parts: readonly PartKind[] = [
     glance: ['Calls to the other side fail', 'Calls to the other side fail', 'Failed calls may have been executed'],
     needs: [],
     rules: /^(?:rpc|erpc|remote|multicall|node-spawn)-/,
+    found: [{ toOtherNode: true }],
   },
 ];

@@ -21,6 +21,8 @@ export const functions = modules.flatMap(
   (module): Functions => [
     [module, 'finds processes', 'whereis_name', { absent: 'undefined' }],
     [module, 'finds processes', 'members'],
+    // Given a module instead of a process, it starts one, and answers like `start_link`.
+    [module, 'registers name', 'register_name/4 register_name/5', { name: 0, process: 1, taken: '{:error, reason}', takesOver: true }],
     [module, 'registers name', 'register_name', { name: 0, process: 1, taken: ':no', takesOver: true }],
   ],
 );
@@ -32,5 +34,5 @@ const naming = 'register_name unregister_name whereis_name whereis_or_register_n
 export const hovers = modules.map((module) => hoverOf(swarm, module, naming, 'swarm-static-quorum-misconfigured'));
 
 export const parts: readonly PartKind[] = [
-  { ...swarm, ...namePerSide, id: 'swarm', heading: 'Swarm names', rules: /^swarm-/, registries: modules },
+  { ...swarm, ...namePerSide, id: 'swarm', heading: 'Swarm names', rules: /^swarm-/, found: modules.map((registry) => ({ registry })) },
 ];

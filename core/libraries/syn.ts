@@ -19,17 +19,18 @@ export const syn: Library = {
   references: ['https://hexdocs.pm/syn'],
 };
 
+const leaves = 'is replicated to other nodes';
+const taken = '{:error, :taken}';
+
 export const functions: Functions = [
   [':syn', 'finds processes', 'lookup whereis_name whereis', { absent: 'undefined' }],
-  [':syn', 'finds processes', 'members', { visible: 'others' }],
+  [':syn', 'finds processes', 'members', { visible: 'with this node' }],
   [':syn', 'lists nodes', 'subcluster_nodes', { visible: 'others' }],
-  [
-    ':syn',
-    'registers name',
-    'register',
-    { name: 1, process: 2, value: 3, taken: '{:error, :taken}', leaves: 'is replicated to other nodes' },
-  ],
-  [':syn', 'listens', 'join', { value: 3, leaves: 'is replicated to other nodes' }],
+  [':syn', 'registers name', 'register/3 register/4', { name: 1, process: 2, value: 3, taken, leaves }],
+  [':syn', 'listens', 'join/3 join/4', { value: 3, leaves }],
+  // Before version 3 there were no scopes.
+  [':syn', 'registers name', 'register/2 register/3', { before: ['syn', '3'], name: 0, process: 1, value: 2, taken, leaves }],
+  [':syn', 'listens', 'join/2 join/3', { before: ['syn', '3'], value: 2, leaves }],
 ];
 
 export const clusterPackages = ['syn'];
@@ -45,8 +46,22 @@ export const hovers: readonly Hover[] = [
   },
 ];
 
+const resolved = '`{definer}.resolve_registry_conflict/4` chooses the process that keeps the name. It must also stop the other one.';
+
 export const parts: readonly PartKind[] = [
-  { ...syn, ...namePerSide, id: 'syn', heading: '`:syn` names and groups', rules: /^syn-/, registries: [':syn'] },
+  {
+    ...syn,
+    ...namePerSide,
+    id: 'syn',
+    heading: '`:syn` names and groups',
+    rules: /^syn-/,
+    found: [
+      { registry: ':syn' },
+      { calls: [':syn.add_node_to_scopes'], name: 'scopes {0}' },
+      { calls: [':syn.join/3', ':syn.join/4'], name: 'groups in scope {0}' },
+    ],
+    cases: [{ when: { defines: 'resolve_registry_conflict/4' }, heal: [resolved, 'The resolver decides'] }],
+  },
 ];
 
 export const behaviours: Behaviours = {

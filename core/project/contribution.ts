@@ -6,9 +6,9 @@ import { textOf } from '../analysis/evaluation/value';
 import { isLocalLock } from '../analysis/protection';
 import { isBeside } from '../analysis/role';
 import { lastPart } from '../analysis/sources';
-import { type FileFacts, groupBy } from '../elixir/facts';
-import type { Call } from '../elixir/ir';
-import { functionsThat, splitName } from '../libraries/functions';
+import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
+import { type Call, isAtom } from '../elixir/ir';
+import { functionsThat, libraryFunctionOf, namesOf, splitName } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { childrenIn } from './children';
 import type { MixFacts } from './mix';
@@ -45,7 +45,7 @@ function placedTopologies(file: FileFacts): readonly Topology[] {
 export const signsInCode = (code: Code): ProjectFacts['signs'] => code.gather([signWords], signsIn);
 
 /** How many nodes or voting members literals name. */
-export const sizesInCode = (code: Code): readonly Size[] => code.gather([/\bhosts:|start_cluster/], sizesIn);
+export const sizesInCode = (code: Code): readonly Size[] => code.gather([sizeWords], sizesIn);
 
 type Size = Place & { readonly size: number };
 
@@ -58,26 +58,25 @@ function waysToWrite(full: string): readonly string[] {
   return [`${lastPart(module)}\\.${name}`, `${module.replace(/^\b/, '\\b')},`, `import ${module}`];
 }
 
-const signWords = new RegExp([...new Set([...distributed].flatMap(waysToWrite)), ':mnesia'].join('|'));
+const signWords = new RegExp([...new Set([...distributed].flatMap(waysToWrite))].join('|'));
 
 function signsIn(file: FileFacts): ProjectFacts['signs'] {
   if (isBeside(file.path)) return [];
   const signs: ProjectFacts['signs'][number][] = [];
   for (const [name, calls] of file.calls) {
-    const first = distributed.has(name) ? calls.find((call) => !isLocalLock(file, call)) : calls.find((call) => joinsMnesia(name, call));
+    const first = distributed.has(name) && calls.find((call) => needsOthers(file, call));
     if (first) signs.push({ what: name, path: file.path, range: first.callee });
   }
   return signs;
 }
 
-/** Mnesia is told of other nodes. */
-function joinsMnesia(name: string, call: Call): boolean {
-  if (name === ':mnesia.add_table_copy') return true;
-  const [option] = call.args;
-  return name === ':mnesia.change_config' && option?.kind === 'atom' && option.value === 'extra_db_nodes';
+function needsOthers(file: FileFacts, call: Call): boolean {
+  const only = libraryFunctionOf(call)?.onlyFor;
+  return only === undefined ? !isLocalLock(file, call) : isAtom(call.args[0], only);
 }
 
-const clusterStarts = ['start_cluster', 'start_or_restart_cluster'] as const;
+const voterStarts = functionsThat('starts voters');
+const sizeWords = new RegExp([String.raw`\bhosts:`, ...namesOf(voterStarts)].join('|'));
 
 function sizesIn(file: FileFacts): readonly Size[] {
   if (isBeside(file.path)) return [];
@@ -90,7 +89,7 @@ function sizesIn(file: FileFacts): readonly Size[] {
   for (const topology of topologiesIn(file)) {
     if (topology.environment === undefined || topology.environment === 'prod') add(hostsOf(file, topology));
   }
-  for (const name of clusterStarts) for (const call of file.calls.get(`:ra.${name}`) ?? []) add(membersOf(file, call));
+  for (const call of callsTo(file, voterStarts)) add(membersOf(file, call));
   return sizes;
 }
 

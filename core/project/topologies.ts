@@ -10,7 +10,7 @@ import { nearest } from '../text/nearest';
 import type { Range } from '../text/positions';
 import { configIn } from './config';
 import { bitOf, type Environments, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
-import { compareVersions, type Environment, type ProjectFacts, versionOf } from './project';
+import { type Environment, isBefore, type ProjectFacts } from './project';
 
 /** A topology as it is written: `name: [strategy: Module, config: [...]]`. */
 export interface TopologyExpr {
@@ -63,7 +63,7 @@ export function isUnread(file: FileFacts, { options }: TopologyExpr, project: Pr
   const isOfLibcluster = [...ancestorsOf(file, options)].some(
     (e) => e.kind === 'call' && e.name === 'config' && e.args[0]?.kind === 'atom' && e.args[0].value === 'libcluster',
   );
-  if (!project || !isOfLibcluster || compareVersions(versionOf(project, 'libcluster') ?? '3', '3') < 0) return false;
+  if (!project || !isOfLibcluster || isBefore(project, 'libcluster', '3')) return false;
   return !project.code.filesWith([':libcluster']).some(({ path }) => roleOf(path) === 'production');
 }
 

@@ -2,8 +2,8 @@
 import { fullMeshLimit, nodeDownSeconds } from '../libraries/erlang';
 import type { Consistency } from '../libraries/part';
 import type { Severity } from '../lint/rule';
-import { continued } from '../text/markdown';
-import { code, counted, enumerated } from './prose';
+import { code, continued } from '../text/markdown';
+import { counted, enumerated } from './prose';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding, Spot } from './review';
 
 export interface Answer {

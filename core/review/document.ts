@@ -1,7 +1,9 @@
 /** A review as a document: the five answers, what each side of a partition has, and the evidence. The terminal and the editor show the same. */
+
 import { signsThatCount } from '../project/evidence';
+import { code } from '../text/markdown';
 import { type Answer, countedFindings, type Point, placeOf, pointOf } from './answers';
-import { code, enumerated } from './prose';
+import { enumerated } from './prose';
 import type { Review, ReviewedCluster, ReviewedPart, ReviewFinding } from './review';
 
 export interface ReviewDocument {

@@ -1,10 +1,5 @@
 /** Sentences of a review: prose in which back ticks enclose code. Whatever shows them shows everything else as plain text. */
 
-/** A name from the project as code. A back tick within it would end the code. */
-export function code(name: string): string {
-  return `\`${name.replaceAll('`', "'").replace(/\s+/g, ' ')}\``;
-}
-
 /** `a, b and c`. */
 export function enumerated(names: readonly string[]): string {
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;

@@ -1,18 +1,19 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
+
 import { fullMeshLimit, meshConnections } from '../libraries/erlang';
 import { clusterLibraryOf } from '../libraries/functions';
+import { declaredKinds, partKinds } from '../libraries/kinds';
 import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import type { Rule, Severity } from '../lint/rule';
 import { settingOf } from '../project/config';
 import { type Evidence, evidenceOf } from '../project/evidence';
+import { findParts, type Part } from '../project/parts';
 import type { Environment, ProjectFacts } from '../project/project';
 import type { Place } from '../text/positions';
 import { lineStarts, positionAt, type Range } from '../text/positions';
 import { type Answer, answersOf, bySeverity } from './answers';
-import { partKinds } from './kinds';
-import { inPartition } from './partition';
-import { type Item, itemsOf } from './parts';
+import { inPartition, itemsOf } from './parts';
 
 /** A place as people see it; the line counts from 1. `path` is relative to the project's root. */
 export interface Spot {
@@ -118,15 +119,16 @@ const clusterRules = /^(?:libcluster|partisan|full-mesh|overlapping-partitions|n
 /** Reviews a project. Total; what is not known is not there. */
 export function reviewProject({ project, name, findings, textOf }: ReviewInput): Review {
   const spotOf = spots(textOf);
-  const items = itemsOf(project).filter((item) => isShown(item, project));
-  const present = new Set(items.map(({ kind }) => kind));
-  const placed = findings.map((finding) => ({ home: homeOf(finding.rule.id, present), finding: reviewed(finding, spotOf) }));
+  const shown = declaredKinds.filter(({ onlyInCluster }) => !onlyInCluster || evidenceOf(project) !== 'none');
+  const parts = shown.flatMap((kind) => findParts(kind, { project }));
+  const present = new Set(parts.map(({ kind }) => kind.id));
+  const placed = findings.map((finding) => ({ home: sectionOf(finding.rule.id, present), finding: reviewed(finding, spotOf) }));
   const at = (home: string): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));
   const [app] = project.apps;
   const facts: ReviewFacts = {
     cluster: clusterOf(project, spotOf),
     parts: partKinds.flatMap((kind): ReviewedPart[] => {
-      const own = items.filter((item) => item.kind === kind.id);
+      const own = parts.filter((part) => part.kind.id === kind.id);
       const told = at(kind.id);
       return own.length === 0 && told.length === 0 ? [] : [partOf(kind, own, told, project, spotOf)];
     }),
@@ -142,7 +144,7 @@ export function reviewProject({ project, name, findings, textOf }: ReviewInput):
 }
 
 /** Where a finding is shown: with the `cluster`, with a kind of part, or with all `other` ones. */
-function homeOf(rule: string, present: ReadonlySet<string>): string {
+function sectionOf(rule: string, present: ReadonlySet<string>): string {
   if (clusterRules.test(rule)) return 'cluster';
   const kind = partKinds.find(({ rules }) => rules?.test(rule))?.id;
   // Decisions of its own have no other trace than what is found in them.
@@ -154,14 +156,9 @@ function reviewed(finding: ProjectFinding, spotOf: (place: Place) => Spot): Revi
   return { ...spotOf(finding), rule: finding.rule.id, severity: finding.severity, message: finding.message };
 }
 
-/** What is each node's own is only worth a word where there may be several nodes. */
-function isShown(item: Item, project: ProjectFacts): boolean {
-  return !/^(?:ets|local-cache|repo)$/.test(item.kind) || evidenceOf(project) !== 'none';
-}
-
 function partOf(
   kind: PartKind,
-  items: readonly Item[],
+  parts: readonly Part[],
   findings: readonly ReviewFinding[],
   project: ProjectFacts,
   spotOf: (place: Place) => Spot,
@@ -169,8 +166,8 @@ function partOf(
   return {
     kind: kind.id,
     heading: kind.heading,
-    items: items.map(({ name, places, note }) => ({ name, places: places.map(spotOf), ...(note !== undefined && { note }) })),
-    ...inPartition(kind, items, project),
+    items: itemsOf(parts, project).map((item) => ({ ...item, places: item.places.map(spotOf) })),
+    ...inPartition(kind, parts, project),
     ...(kind.consistency && { consistency: kind.consistency }),
     needs: kind.needs,
     alternatives: kind.alternatives?.map(({ name }) => name) ?? [],

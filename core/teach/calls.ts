@@ -2,27 +2,22 @@
 
 import { countOf } from '../analysis/replica-lists';
 import { definitionOf } from '../analysis/values';
-import { type FileFacts, moduleOf, parentOf } from '../elixir/facts';
+import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Call, Expr, Tuple } from '../elixir/ir';
-import { isUsed, splitName } from '../libraries/functions';
-import { globalResolvers, nameHover } from '../libraries/global';
-import { quorumHover, uniformHover } from '../libraries/horde';
+import { argumentOf, isUsed, splitName } from '../libraries/functions';
 import type { Hover } from '../libraries/hover';
 import { libraries } from '../libraries/index';
-import { majorityHover, tableHover } from '../libraries/mnesia';
+import { declaredKinds } from '../libraries/kinds';
 import { majority, toleratedFailures } from '../libraries/quorum';
 import { remoteCall, remoteSend } from '../libraries/rpc';
+import { findParts, holds } from '../project/parts';
 import type { ProjectFacts } from '../project/project';
+import { type Site, siteOf } from '../project/sites';
 import { clusterNameOf, registrars } from '../project/usage/cluster-names';
-import { type HordePart, hordeOption, hordesIn, usesQuorum } from '../project/usage/horde';
-import { areSeveralNodes, isOn, tablesIn } from '../project/usage/mnesia';
-import { raStarts } from '../project/usage/ra';
 import type { Range } from '../text/positions';
 import type { Lesson } from './lesson';
 
-const byFunction: ReadonlyMap<string, Hover> = new Map(
-  libraries.flatMap(({ hovers = [] }) => hovers.flatMap((hover) => hover.functions.map((name) => [name, hover] as const))),
-);
+const hovers = libraries.flatMap((library) => library.hovers ?? []);
 
 /** What the file and its project say about a place. */
 interface Place {
@@ -33,23 +28,23 @@ interface Place {
 /** The lesson about the call, child or name at `offset`; undefined where there is nothing to teach. */
 export function callLessonAt(file: FileFacts, offset: number, project: ProjectFacts | undefined): Lesson | undefined {
   const place = { file, project };
-  const holds = ({ start, end }: Range): boolean => start <= offset && offset <= end;
+  const isHere = ({ start, end }: Range): boolean => start <= offset && offset <= end;
   for (const calls of file.calls.values()) {
     for (const call of calls) {
-      if (!holds(call.callee)) continue;
+      if (!isHere(call.callee)) continue;
       const primitive = primitiveOf(place, call);
       if (primitive) return lesson(`\`${call.module}.${call.name}\``, wrote(file, call), primitive, membersOf(file, call));
     }
   }
   for (const captures of file.captures.values()) {
-    const capture = captures.find(({ range }) => holds(range));
+    const capture = captures.find(({ range }) => isHere(range));
     const name = `${capture?.module}.${capture?.name}`;
-    const primitive = byFunction.get(name);
+    const primitive = capture && hoverAt(place, name, capture.range);
     if (capture && primitive) return lesson(`\`${name}\``, capture.range, primitive);
   }
   for (const e of file.exprs) {
-    if (e.kind !== 'tuple' || !holds(e.range)) continue;
-    const found = childAt(place, e, offset) ?? nameAt(file, e, offset);
+    if (e.kind !== 'tuple' || !isHere(e.range)) continue;
+    const found = childAt(place, e, offset) ?? nameAt(place, e, offset);
     if (found) return found;
   }
   return undefined;
@@ -70,10 +65,7 @@ function wrote(file: FileFacts, { callee, range }: Call): Range {
 function primitiveOf(place: Place, call: Call): Hover | undefined {
   const { file } = place;
   const name = `${call.module}.${call.name}`;
-  const known = byFunction.get(name) ?? ofOwnModule(place, call);
-  if (known === tableHover) return mnesiaOf(place, call);
-  if (known === uniformHover) return hordeOf(place, call.args[0]);
-  if (known === nameHover) return globalOf(file, call);
+  const [known] = [name, ...usedAs(place, call)].flatMap((full) => hoverAt(place, full, call.callee, call.args) ?? []);
   if (known) return known;
   const [target] = call.args;
   if (!target) return undefined;
@@ -82,10 +74,9 @@ function primitiveOf(place: Place, call: Call): Hover | undefined {
 }
 
 /** Functions that a module of the project has because it uses one of a library: `MyApp.Presence.track`, `MyAppWeb.Endpoint.broadcast`. */
-function ofOwnModule({ file, project }: Place, { module, name }: Call): Hover | undefined {
-  if (module === undefined) return undefined;
+function usedAs({ file, project }: Place, { module = '', name }: Call): readonly string[] {
   const uses = (file.modules.find((def) => def.name === module) ?? project?.code.moduleNamed(module))?.uses ?? [];
-  return uses.flatMap((use) => (isUsed(use.module) && byFunction.get(`${use.module}.${name}`)) || [])[0];
+  return uses.flatMap((use) => (isUsed(use.module) ? `${use.module}.${name}` : []));
 }
 
 /** `{name, node}` of another node, or a name in the whole cluster. */
@@ -97,58 +88,31 @@ function isRemote(file: FileFacts, target: Expr): boolean {
   return value.items.length === 2 && !(node?.kind === 'call' && node.name === 'node' && node.args.length === 0);
 }
 
-/**
- * By the tables of the project, or the one that is created here: those with copies on several nodes, and whether they ask for a majority. Nothing
- * where no table has; a project that creates none is taken to share those of somebody else.
- */
-function mnesiaOf({ file, project }: Place, call: Call): Hover | undefined {
-  const files = filesOf(file, project, /:mnesia|Memento/);
-  const own = tablesIn(file).filter(({ created }) => created === call);
-  const tables =
-    own.length > 0 ? own.map((table) => ({ table, at: file })) : files.flatMap((at) => tablesIn(at).map((table) => ({ table, at })));
-  const copiedLater = files.some((at) => at.calls.has(':mnesia.add_table_copy'));
-  const shared = tables.filter(({ table, at }) => copiedLater || table.copies.some(({ value }) => areSeveralNodes(at, value)));
-  if (tables.length > 0 && shared.length === 0) return undefined;
-  return shared.length > 0 && shared.every(({ table, at }) => isOn(at, table, 'majority')) ? majorityHover : tableHover;
-}
-
-/** By the strategy of the supervisor that is named, or of all supervisors where they agree. */
-function hordeOf({ file, project }: Place, supervisor: Expr | undefined): Hover {
-  const name = supervisor && definitionOf(file, supervisor);
-  const all = filesOf(file, project, /Horde|Supervisor/).flatMap((other) =>
-    hordesIn(other, project).filter((parts) => parts.some(({ start }) => start.module === 'Horde.DynamicSupervisor')),
+/** Of the hovers of a function, the one for these arguments in this project. */
+function hoverAt(place: Place, name: string, range: Range, args: readonly Expr[] = []): Hover | undefined {
+  const all = hovers.filter(({ functions }) => functions.includes(name));
+  if (all.length === 0) return undefined;
+  const site = siteOf(place.file, name, range, args);
+  const plain = all.filter(({ when }) => !when);
+  const kinds = plain.length > 1 ? kindsAt(place, site, plain[0]?.part) : [];
+  return (
+    all.find(({ when }) => when && holds(when, site, place)) ?? plain.find(({ part = '' }) => kinds.length === 0 || kinds.includes(part))
   );
-  const named = all.filter((parts) => parts.some((part) => name?.kind === 'alias' && isNamed(part, name.name)));
-  const asked = named.length > 0 ? named : all;
-  return asked.length > 0 && asked.every(usesQuorum) ? quorumHover : uniformHover;
 }
 
-function isNamed({ file, start }: HordePart, name: string): boolean {
-  const given = hordeOption(file, start, 'name');
-  const value = given && definitionOf(file, given.value);
-  const module = moduleOf(file, start.options);
-  return value?.kind === 'alias' ? value.name === name : module?.name === name;
+/** The kinds of the parts that a site is about: the one that is made there, else those that its first argument names, else all. */
+function kindsAt(place: Place, { path, range, given }: Site, id: string | undefined): readonly string[] {
+  const kind = declaredKinds.find((each) => [each, ...(each.variants ?? [])].some((variant) => variant.id === id));
+  const parts = kind ? findParts(kind, place) : [];
+  const here = parts.filter((part) => part.path === path && part.range.start === range.start);
+  const named = parts.filter(({ name }) => name === given[0]?.shown);
+  return ([here, named].find(({ length }) => length > 0) ?? parts).map((part) => part.kind.id);
 }
 
-function filesOf(file: FileFacts, project: ProjectFacts | undefined, word: RegExp): readonly FileFacts[] {
-  return [file, ...(project?.code.factsWith([word]) ?? []).filter((other) => other.path !== file.path)];
-}
-
-/** `:global` with the resolver that this registration names. */
-function globalOf(file: FileFacts, call: Call): Hover {
-  const resolver = /register_name$/.test(call.name) && call.name !== 'unregister_name' ? call.args[2] : undefined;
-  if (!resolver) return nameHover;
-  const value = definitionOf(file, resolver);
-  const known = value.kind === 'capture' && value.module === ':global' ? globalResolvers[value.name] : undefined;
-  const heal = known ?? 'The resolver that is passed here decides which process keeps the name and what happens to the other one.';
-  const rules = ['global-conflict-message-unhandled', 'global-singleton-no-takeover'];
-  return { ...nameHover, heal, rules };
-}
-
-/** The members that a cluster of `:ra` is formed of, where they are written out. */
+/** The voters that a call starts, where they are written out. */
 function membersOf(file: FileFacts, call: Call): readonly string[] {
-  const start = raStarts(file).find((candidate) => candidate.call === call);
-  const count = start && countOf(file, start.members);
+  const members = argumentOf(call, 'members');
+  const count = members && countOf(file, members);
   if (!count) return [];
   const tolerated = toleratedFailures(count);
   return [`**${count} members:** a majority is ${majority(count)}, so ${tolerated === 0 ? 'none' : tolerated} can fail.`];
@@ -158,18 +122,16 @@ function membersOf(file: FileFacts, call: Call): readonly string[] {
 function childAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
   const [module, options] = tuple.items;
   if (module?.kind !== 'alias' || !options || tuple.items.length !== 2 || module.range.end < offset) return undefined;
-  const primitive = byFunction.get(`${module.name}.child_spec`);
-  if (!primitive) return undefined;
-  if (primitive !== uniformHover) return lesson(`\`${module.name}\``, module.range, primitive);
-  const own = hordesIn(place.file, place.project).find((parts) => parts.some(({ start }) => start.at.start === module.range.start));
-  return lesson(`\`${module.name}\``, module.range, own && usesQuorum(own) ? quorumHover : uniformHover);
+  const primitive = hoverAt(place, `${module.name}.child_spec`, module.range, [options]);
+  return primitive && lesson(`\`${module.name}\``, module.range, primitive);
 }
 
 /** `{:global, name}` or `{:via, Horde.Registry, term}` where it names a process, up to the term. */
-function nameAt(file: FileFacts, tuple: Tuple, offset: number): Lesson | undefined {
+function nameAt(place: Place, tuple: Tuple, offset: number): Lesson | undefined {
+  const { file } = place;
   const name = clusterNameOf(file, tuple);
   if (!name || name.at !== tuple || name.term.range.start < offset || !isName(file, tuple)) return undefined;
-  const primitive = byFunction.get(registrars.find((full) => splitName(full).module === name.registry) ?? '');
+  const primitive = hoverAt(place, registrars.find((full) => splitName(full).module === name.registry) ?? '', tuple.range);
   return primitive && lesson(`A name of \`${name.registry}\``, tuple.range, primitive);
 }
 

@@ -85,3 +85,8 @@ const properNames: readonly string[] = [
 function cell(text: string): string {
   return text.replace(/[\r\n]+/g, ' ').replace(/(?<!\\)\|/g, '\\|');
 }
+
+/** A name from the project as code. A back tick within it would end the code. */
+export function code(name: string): string {
+  return `\`${name.replaceAll('`', "'").replace(/\s+/g, ' ')}\``;
+}

@@ -197,7 +197,7 @@ test('every kind of part is found with its place, and told by what the code deci
   });
   const part = (kind: string) => parts.find((each) => each.kind === kind)!;
   assert.match(part('oban').items[0]?.note ?? '', /Oban\.Peers\.Global/);
-  assert.match(part('global-name').partition.heal, /resolver above decides which process keeps the name\. For names without a resolver: /);
+  assert.match(part('global-name').partition.heal, /resolver above decides which process keeps the name\. For the others: /);
   assert.match(part('syn').partition.heal, /later registration wins/);
   assert.deepEqual([cluster.size?.nodes, cluster.size?.majority, cluster.size?.split], [4, 3, [2, 2]]);
   assert.deepEqual(

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
+import { partKinds } from '../../core/libraries/kinds';
 import { splitBrainRules } from '../../core/review/answers';
 import { documentOf } from '../../core/review/document';
-import { partKinds } from '../../core/review/kinds';
 import { reviewMarkdown } from '../../core/review/markdown';
 import { reviewMermaid } from '../../core/review/mermaid';
 import { type Review, reviewProject } from '../../core/review/review';

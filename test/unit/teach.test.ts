@@ -6,10 +6,10 @@ import { textOf } from '../../core/elixir/facts';
 import { deltaCrdt } from '../../core/libraries/delta-crdt';
 import { global } from '../../core/libraries/global';
 import { highlander } from '../../core/libraries/highlander';
-import { horde, quorumHover } from '../../core/libraries/horde';
+import { horde } from '../../core/libraries/horde';
 import { libraries } from '../../core/libraries/index';
 import type { Library } from '../../core/libraries/library';
-import { majorityHover, mnesia } from '../../core/libraries/mnesia';
+import { mnesia } from '../../core/libraries/mnesia';
 import { pubsub, tracker } from '../../core/libraries/phoenix-pubsub';
 import { visibleNodesCaveat } from '../../core/libraries/quorum';
 import { ra } from '../../core/libraries/ra';
@@ -147,7 +147,7 @@ function linesOf({ text }: Taught): readonly string[] {
 
 test('every primitive is told in two lines, with a page that says more', () => {
   const ids = new Set(rules.map(({ id }) => id));
-  for (const primitive of [...primitives, remoteCall, remoteSend, quorumHover, majorityHover]) {
+  for (const primitive of [...primitives, remoteCall, remoteSend]) {
     const { functions, split, heal, rules: pages, reference } = primitive;
     assert.ok(pages.length > 0 || reference?.startsWith('https://'), functions[0]);
     for (const id of pages) assert.ok(ids.has(id), `${functions[0]}: there is no rule ${id}`);
@@ -156,7 +156,7 @@ test('every primitive is told in two lines, with a page that says more', () => {
       assert.ok(line.length < 300, `${functions[0]}: ${line.length} characters`);
     }
   }
-  const named = primitives.flatMap(({ functions }) => functions);
+  const named = primitives.flatMap(({ functions, when, part }) => functions.map((name) => JSON.stringify([name, when, part])));
   assert.equal(new Set(named).size, named.length, 'a function is told about twice');
 });
 

@@ -1,7 +1,6 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
 import { containedIn } from '../../analysis/contents';
-import { functionHome } from '../../analysis/homes';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
@@ -10,28 +9,35 @@ import {
   exprsIn,
   type FileFacts,
   type FunctionClause,
+  type FunctionDef,
   functionClauseOf,
   type ModuleDef,
   moduleOf,
   onceFor,
 } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere, libraryFunctionOf, modulesThat, registries } from '../../libraries/functions';
-import type { ProjectFacts } from '../project';
+import type { Place } from '../../text/positions';
+import { type ProjectFacts, versionsOf } from '../project';
+import { optionsIn } from '../sites';
 import { answerWhenTaken, type TakenAnswer } from './already-started';
 
 /** A name such as `{:global, name}` or `{:via, Horde.Registry, {registry, name}}`. */
 export interface ClusterName {
   /** `:global`, `Horde.Registry`, `Swarm`, `:syn`. */
   readonly registry: string;
-  /** What is registered there. */
+  /** What is registered there, and the whole tuple. Where another module makes the name, both are the call of its function. */
   readonly term: Expr;
-  /** The whole tuple. */
   readonly at: Expr;
-  /** The file in which both stand. */
-  readonly file: FileFacts;
-  /** The call of another file's function that makes the name, in the file that was asked about. */
-  readonly by?: Call;
+  readonly made?: MadeName;
+}
+
+/** A name that is the only answer of a function, with the place of its tuple. */
+interface MadeName extends Place, Pick<FunctionDef, 'arity' | 'minArity'> {
+  readonly by: string;
+  readonly registry: string;
+  readonly shared: ReturnType<typeof isSharedName>;
+  readonly isOfThisNode: boolean;
 }
 
 /**
@@ -40,12 +46,14 @@ export interface ClusterName {
  */
 export function clusterNameOf(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
   const at = definitionOf(file, e);
-  if (at.kind === 'tuple') return writtenName(file, at);
+  if (at.kind === 'tuple') return writtenName(at);
   const otherwise = defaultOf(at);
   if (otherwise) return clusterNameOf(file, otherwise, project);
-  const made = at.kind === 'call' && project ? madeElsewhere(file, at, project) : undefined;
-  const name = made && clusterNameOf(made.file, made.result);
-  return name && at.kind === 'call' ? { ...name, by: at } : undefined;
+  if (at.kind !== 'call' || at.module === undefined) return undefined;
+  const made = project?.code
+    .gatherAt(at.module, madeNamesIn)
+    .find(({ by, minArity, arity }) => by === `${at.module}.${at.name}` && minArity <= at.args.length && at.args.length <= arity);
+  return made && { registry: made.registry, term: at, at, made };
 }
 
 /** What stands for an option that is not given: `Keyword.get(options, :name, default)`, `options[:name] || default`. */
@@ -54,25 +62,30 @@ function defaultOf(e: Expr): Expr | undefined {
   return e.kind === 'call' && e.module === 'Keyword' && /^(?:get|pop)$/.test(e.name) ? e.args[2] : undefined;
 }
 
-/** What a call of another file's function answers, where it has one clause and one result. */
-function madeElsewhere(
-  from: FileFacts,
-  call: Call,
-  project: ProjectFacts,
-): { readonly file: FileFacts; readonly result: Expr } | undefined {
-  const { file, def } = functionHome(from, call, project.code) ?? {};
-  const [clause, ...others] = def?.clauses ?? [];
-  const [result, ...more] = clause && others.length === 0 ? resultsOf(clause.clause.body) : [];
-  return file && result && more.length === 0 ? { file, result } : undefined;
+function madeNamesIn(file: FileFacts): readonly MadeName[] {
+  const functions = file.modules.flatMap((module) => module.functions);
+  return functions.flatMap(({ module, name, arity, minArity, clauses }) => {
+    const [result, ...more] = clauses.flatMap(({ clause }) => resultsOf(clause.body));
+    const made = result && more.length === 0 && clusterNameOf(file, result);
+    if (!made) return [];
+    const about = { registry: made.registry, shared: isSharedName(file, made.term), isOfThisNode: isOfThisNode(file, made) };
+    return { by: `${module.name}.${name}`, arity, minArity, path: file.path, range: made.at.range, ...about };
+  });
 }
 
-function writtenName(file: FileFacts, at: Expr & { readonly kind: 'tuple' }): ClusterName | undefined {
+/** Whether the name holds something that no other node has. */
+export function isOfThisNode(file: FileFacts, { term, made }: ClusterName): boolean {
+  const isOwn = (part: Expr) => originsOf(file, part).some(({ kind }) => /^(?:this-node|self|reference)$/.test(kind));
+  return made?.isOfThisNode ?? containedIn(file, term).some(isOwn);
+}
+
+function writtenName(at: Expr & { readonly kind: 'tuple' }): ClusterName | undefined {
   const [tag, second, third] = at.items;
   if (tag?.kind !== 'atom' || !second) return undefined;
-  if (tag.value === 'global' && at.items.length === 2) return { registry: ':global', term: second, at, file };
+  if (tag.value === 'global' && at.items.length === 2) return { registry: ':global', term: second, at };
   if (tag.value !== 'via' || !third) return undefined;
   const registry = second.kind === 'alias' ? second.name : second.kind === 'atom' ? `:${second.value}` : '';
-  return registries.includes(registry) ? { registry, term: third, at, file } : undefined;
+  return registries.includes(registry) ? { registry, term: third, at } : undefined;
 }
 
 const starters = ['GenServer', 'Agent', 'GenStage', 'GenStateMachine', 'PartitionSupervisor', ...modulesThat('starts child')];
@@ -84,29 +97,8 @@ export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts)
   if (module === ':gen_statem' || module === ':gen_server')
     return args.length === 4 && args[0] ? clusterNameOf(file, args[0], project) : undefined;
   const last = starters.includes(module) ? args.at(-1) : undefined;
-  const name = last && optionIn(file, last, 'name');
+  const name = last && optionsIn(file, last).get('name');
   return name && clusterNameOf(file, name, project);
-}
-
-/** The value of an option in a keyword list, also where it is put into one: `[name: n]`, `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
-export function optionIn(file: FileFacts, e: Expr, option: string): Expr | undefined {
-  const options = definitionOf(file, e);
-  const written = keywordValue(options, option);
-  if (written) return written;
-  if (options.kind === 'list') {
-    for (const item of options.items) {
-      const [key, value] = item.kind === 'tuple' ? item.items : [];
-      if (key?.kind === 'atom' && key.value === option) return value;
-    }
-    return options.tail && optionIn(file, options.tail, option);
-  }
-  if (options.kind === 'binary' && options.operator === '++')
-    return optionIn(file, options.left, option) ?? optionIn(file, options.right, option);
-  if (options.kind !== 'call' || options.module !== 'Keyword') return undefined;
-  const [first, second, third] = options.args;
-  if (/^put(?:_new)?$/.test(options.name) && second?.kind === 'atom' && second.value === option) return third;
-  if (options.name === 'merge' && first && second) return optionIn(file, second, option) ?? optionIn(file, first, option);
-  return /^(?:put|put_new|delete|drop)$/.test(options.name) && first ? optionIn(file, first, option) : undefined;
 }
 
 /** A `start_link` that gives its process a name in the whole cluster. */
@@ -147,10 +139,10 @@ export function isSharedName(file: FileFacts, term: Expr): 'same' | 'given' | un
 }
 
 /** The same of a whole name, which a function of another file may make of what it is given here. */
-export function isSharedClusterName(file: FileFacts, { file: home, term, by }: ClusterName): 'same' | 'given' | undefined {
-  const shared = isSharedName(home, term);
-  if (!by || shared !== 'given') return shared;
-  const given = by.args.map((arg) => isSharedName(file, arg));
+export function isSharedClusterName(file: FileFacts, { term, made }: ClusterName): 'same' | 'given' | undefined {
+  const shared = made ? made.shared : isSharedName(file, term);
+  if (!made || term.kind !== 'call' || shared !== 'given') return shared;
+  const given = term.args.map((arg) => isSharedName(file, arg));
   if (given.includes(undefined)) return undefined;
   return given.every((each) => each === 'same') ? 'same' : 'given';
 }
@@ -170,9 +162,9 @@ export interface Registration {
 export const registrars = functionsThat('registers name');
 
 /** Registrations of the file, in the order of the text; not those that a `name:` option makes. */
-export function registrationsIn(file: FileFacts, within?: ModuleDef): readonly Registration[] {
+export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: ProjectFacts): readonly Registration[] {
   return callsTo(file, registrars, within).flatMap((call): Registration[] => {
-    const [name, process, resolver] = [argumentOf(call, 'name'), argumentOf(call, 'process'), argumentOf(call, 'resolver')];
+    const [name, process, resolver] = (['name', 'process', 'resolver'] as const).map((part) => argumentOf(call, part, versionsOf(project)));
     return name ? [{ call, registry: call.module ?? '', name, ...(process && { process }), ...(resolver && { resolver }) }] : [];
   });
 }
@@ -194,13 +186,13 @@ interface OwnRegistration {
 const knownOwn = new WeakMap<ModuleDef, { readonly project: ProjectFacts | undefined; readonly found: OwnRegistration | undefined }>();
 
 function findOwnRegistration(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): OwnRegistration | undefined {
-  for (const { call, registry, process } of registrationsIn(file, module)) {
+  for (const { call, registry, process } of registrationsIn(file, module, project)) {
     if (moduleOf(file, call) === module && (!process || isSelf(file, process))) return { registry, at: call };
   }
   for (const call of exprsIn(file, module)) {
     if (call.kind !== 'call' || moduleOf(file, call) !== module || !startsOwnModule(call, module)) continue;
     const name = nameOfStart(file, call, project);
-    if (name) return { registry: name.registry, at: name.by ?? name.at };
+    if (name) return { registry: name.registry, at: name.at };
   }
   return undefined;
 }

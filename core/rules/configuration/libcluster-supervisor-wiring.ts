@@ -7,7 +7,7 @@ import { connectionFunctions } from '../../libraries/libcluster';
 import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
-import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
+import { type ConfigEntry, isBefore, type ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 
 export default {
@@ -452,7 +452,7 @@ function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
   )
     return undefined;
   // Before 3.0 the application started them itself.
-  if (compareVersions(versionOf(project, 'libcluster') ?? '3', '3') < 0 || project.code.names('Cluster.Supervisor')) return undefined;
+  if (isBefore(project, 'libcluster', '3') || project.code.names('Cluster.Supervisor')) return undefined;
   return project.config.find(({ app, keys, environment, value }) => {
     if (app !== 'libcluster' || keys.length !== 1 || keys[0] !== 'topologies') return false;
     return (environment === undefined || environment === 'prod') && value.kind === 'list' && value.items.length > 0;

@@ -10,7 +10,7 @@ import {
 import { replace } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
-import { type ConfigEntry, compareVersions, isUnreleased, type ProjectFacts, versionOf } from '../../project/project';
+import { type ConfigEntry, isBefore, isUnreleased, type ProjectFacts, versionOf } from '../../project/project';
 import { nearest } from '../../text/nearest';
 import { contains, type TextEdit } from '../../text/positions';
 
@@ -218,8 +218,7 @@ function unreadBelow(entry: ConfigEntry, name: string): Finding {
 
 /** The atom or module that is the value. */
 /** Partisan 4 or older, or what no version describes. */
-const isOther = (project: ProjectFacts | undefined): boolean =>
-  compareVersions(versionOf(project, 'partisan') ?? '5', '5') < 0 || isUnreleased(project, 'partisan');
+const isOther = (project: ProjectFacts | undefined): boolean => isBefore(project, 'partisan', '5') || isUnreleased(project, 'partisan');
 
 const valueName = ({ value }: ConfigEntry): string | undefined =>
   value.kind === 'atom' ? value.value : value.kind === 'alias' ? value.name : undefined;

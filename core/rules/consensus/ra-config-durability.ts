@@ -2,8 +2,8 @@ import { visibleNodesBehind } from '../../analysis/visible-nodes';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { firstMembers, isScript } from '../../project/usage/ra';
 import type { Place } from '../../text/positions';
+import { firstMembers, isScript } from './shared/ra';
 
 /** What brings members of a cluster to life on this node. */
 const servers = [

@@ -1,7 +1,7 @@
 import { definitionOf } from '../../analysis/values';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { machineArguments } from '../../project/usage/ra';
+import { machineArguments } from './shared/ra';
 
 export default {
   id: 'ra-machine-config-not-map',

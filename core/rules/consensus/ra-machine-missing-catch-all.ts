@@ -2,8 +2,8 @@ import { type FileFacts, type FunctionClause, findFunction } from '../../elixir/
 import type { Expr } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { machinesIn } from '../../project/usage/ra';
 import { indentationAt, lineEnding } from '../../text/positions';
+import { machinesIn } from './shared/ra';
 
 export default {
   id: 'ra-machine-missing-catch-all',

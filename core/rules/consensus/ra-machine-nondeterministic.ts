@@ -7,7 +7,7 @@ import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { appliedCallsBy, machinesIn } from '../../project/usage/ra';
+import { appliedCallsBy, machinesIn } from './shared/ra';
 
 const changing = 'can answer differently on every node, and again on replay';
 

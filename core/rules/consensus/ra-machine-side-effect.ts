@@ -1,7 +1,7 @@
 import type { Call } from '../../elixir/ir';
 import { clients, doesAny } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
-import { appliedCallsBy, machinesIn } from '../../project/usage/ra';
+import { appliedCallsBy, machinesIn } from './shared/ra';
 
 const modCall = 'Return `{:mod_call, module, function, arguments}`';
 

@@ -2,7 +2,7 @@ import { definitionOf } from '../../analysis/values';
 import { callsTo } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { raBefore } from '../../project/usage/ra';
+import { isBefore } from '../../project/project';
 
 export default {
   id: 'ra-pipeline-correlation-atom',
@@ -70,7 +70,7 @@ export default {
   triggers: { calls: [':ra.pipeline_command/3', ':ra.pipeline_command/4'] },
 
   *check(file, context) {
-    if (raBefore(context, '2.14')) return;
+    if (isBefore(context.project, 'ra', '2.14')) return;
     for (const call of callsTo(file, [':ra.pipeline_command/3', ':ra.pipeline_command/4'])) {
       const [, , correlation] = call.args;
       if (!correlation || !neverAnswered(definitionOf(file, correlation))) continue;

@@ -3,7 +3,7 @@ import { branchesAround, dependsOn, precedes } from '../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
-import { raMajor } from '../../project/usage/ra';
+import { isBefore } from '../../project/project';
 
 const reads = [':ra.local_query', ':ra.leader_query'] as const;
 const commands = [':ra.process_command', ':ra.pipeline_command'] as const;
@@ -135,5 +135,7 @@ function whatItAnswers(read: Call): string {
 
 /** From 3.0 on a query is no anonymous function. */
 function consistentQuery(context: Context): string {
-  return (raMajor(context) ?? 2) >= 3 ? ':ra.consistent_query(server, {module, function, arguments})' : ':ra.consistent_query/2';
+  return isBefore(context.project, 'ra', '3') === false
+    ? ':ra.consistent_query(server, {module, function, arguments})'
+    : ':ra.consistent_query/2';
 }

@@ -1,8 +1,8 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isUnreleased, type ProjectFacts } from '../../project/project';
-import { isScript, raMajor } from '../../project/usage/ra';
+import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
+import { isScript } from './shared/ra';
 
 const servers = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'] as const;
 
@@ -82,7 +82,7 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    if (raMajor(context) === 1 || isUnreleased(project, 'ra')) return;
+    if (isBefore(context.project, 'ra', '2') || isUnreleased(project, 'ra')) return;
     for (const call of callsTo(file, [':ra.start/0'])) {
       if (isScript(file.path)) continue;
       yield {

@@ -3,7 +3,7 @@ import { inputsOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { neighboursIn } from '../../project/usage/crdt';
+import { neighboursIn } from './shared/neighbours';
 
 export default {
   id: 'crdt-neighbours-overwrite',

@@ -2,8 +2,8 @@ import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../
 import type { Expr } from '../../elixir/ir';
 import { insertAt, insertLinesAfter } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { localReplica, type Neighbours, neighboursIn } from '../../project/usage/crdt';
 import { indentationAt, type TextEdit } from '../../text/positions';
+import { localReplica, type Neighbours, neighboursIn } from './shared/neighbours';
 
 export default {
   id: 'crdt-one-way-neighbours',

@@ -1,9 +1,11 @@
 import { definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import { type Expr, keywordPair, type List } from '../../elixir/ir';
 import { appendItem, makesLineTooLong, replace } from '../../lint/fix';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { crdtChildren, deltaCrdtBefore } from '../../project/usage/crdt';
+import { isBefore } from '../../project/project';
+import { startsIn } from '../../project/sites';
+import type { Range } from '../../text/positions';
 
 export default {
   id: 'crdt-sync-size-limited',
@@ -66,29 +68,20 @@ export default {
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, context) {
-    if (deltaCrdtBefore(context, '0.5.0') || !setsNeighbours(file, context)) return;
-    for (const { at, options } of startsOf(file)) {
-      const finding = limited(file, at, options);
+    if (isBefore(context.project, 'delta_crdt', '0.5.0') || !setsNeighbours(file, context)) return;
+    for (const { module, at, options } of startsIn(file)) {
+      const finding = module === 'DeltaCrdt' && limited(file, at, options);
       if (finding) yield finding;
     }
   },
 } satisfies Rule;
 
-/** Replicas that are started here, with their options where they are written out. */
-function startsOf(file: FileFacts): readonly { readonly at: Expr; readonly options: Expr | undefined }[] {
-  const started = callsTo(file, ['DeltaCrdt.start_link']).map((call) => ({ at: call as Expr, options: call.args[1] }));
-  const children = crdtChildren(file).flatMap(({ child, options }) =>
-    child.kind === 'tuple' && child.items[0] ? [{ at: child.items[0], options }] : [],
-  );
-  return [...started, ...children];
-}
-
-function limited(file: FileFacts, at: Expr, given: Expr | undefined): Finding | undefined {
-  const range = at.kind === 'call' ? at.callee : at.range;
+function limited(file: FileFacts, range: Range, given: Expr): Finding | undefined {
   const message =
     'When two nodes differ in more than `max_sync_size` keys (200), both lose all the other keys. Set `max_sync_size: :infinite`.';
-  if (!given) return { range, message };
   const options = definitionOf(file, given);
+  // Only the type is given.
+  if (options.kind === 'alias') return { range, message };
   if (!isWrittenOut(options)) return undefined;
   const size = keywordPair(options, 'max_sync_size')?.value;
   if (size && size.kind !== 'integer') return undefined;

@@ -3,10 +3,10 @@ import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, type ModuleDef } from '../../elixir/facts';
 import { type Call, type Expr, keywordPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { workersIn } from '../../project/oban';
 import type { ProjectFacts } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import { startCallbackOf } from '../../project/usage/startup';
+import { workersIn } from './shared/oban';
 
 export default {
   id: 'job-inserted-at-every-boot',

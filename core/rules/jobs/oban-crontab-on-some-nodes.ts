@@ -4,8 +4,8 @@ import { definitionOf, inputsOf } from '../../analysis/values';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { cron, hasCrontab, isProduction, optionsOfPlugin } from '../../project/oban';
 import type { ProjectFacts } from '../../project/project';
+import { cron, hasCrontab, isProduction, optionsOfPlugin } from './shared/oban';
 
 export default {
   id: 'oban-crontab-on-some-nodes',

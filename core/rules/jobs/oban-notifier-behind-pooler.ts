@@ -1,7 +1,7 @@
 import type { Alias } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { hasCrontab } from '../../project/oban';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
+import { hasCrontab } from './shared/oban';
 
 const mix =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n';

@@ -3,9 +3,9 @@ import type { Value } from '../../analysis/evaluation/value';
 import { ancestorsOf, exprsAt, type FileFacts, groupBy, type ModuleDef, textOf } from '../../elixir/facts';
 import { descendants, type Expr, isAtom, keywordValue, stringValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { hasCrontab, hasOneAttempt, isProduction, workersIn } from '../../project/oban';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
+import { hasCrontab, hasOneAttempt, isProduction, workersIn } from './shared/oban';
 
 const application = {
   'lib/mail.ex':

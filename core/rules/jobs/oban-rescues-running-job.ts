@@ -1,8 +1,8 @@
 import { lookUp } from '../../analysis/evaluation/value';
 import type { ModuleDef } from '../../elixir/facts';
 import type { Related, Rule } from '../../lint/rule';
-import { hasOneAttempt, lifeline, obanOptionsIn, optionsOfPlugin, periodOf, timeoutOf, workersIn } from '../../project/oban';
 import type { ProjectFacts } from '../../project/project';
+import { hasOneAttempt, lifeline, obanOptionsIn, optionsOfPlugin, periodOf, timeoutOf, workersIn } from './shared/oban';
 
 const hour = 3_600_000;
 

@@ -1,9 +1,8 @@
 import type { FileFacts } from '../../elixir/facts';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { isUnknownCrdtCall } from '../../project/usage/crdt';
-import { callsWithoutSystem } from '../../project/usage/ra';
 import { meantFunction, type UnknownFunction, unknownFunctions } from './shared/exports';
+import { callsWithoutSystem, isUnknownCrdtCall } from './shared/known-mistakes';
 
 /** What to call instead of functions that many believe to exist, or that existed once. */
 const instead: Readonly<Record<string, string>> = {

@@ -7,7 +7,8 @@ import { type Call, descendants, type Expr, stringValue, type Tuple } from '../.
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { clusterNameOf, optionIn } from '../../project/usage/cluster-names';
+import { optionsIn } from '../../project/sites';
+import { clusterNameOf } from '../../project/usage/cluster-names';
 import { contains, type TextEdit } from '../../text/positions';
 
 export default {
@@ -150,7 +151,7 @@ function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
 
 function hasClusterName(file: FileFacts, { args }: Call): boolean {
   const options = args.at(-1);
-  const name = options && optionIn(file, options, 'name');
+  const name = options && optionsIn(file, options).get('name');
   return name !== undefined && clusterNameOf(file, name) !== undefined;
 }
 

@@ -2,7 +2,7 @@ import { codeAround } from '../../analysis/code';
 import { isRunByMany } from '../../analysis/processes';
 import { isShared } from '../../analysis/stores';
 import type { Rule } from '../../lint/rule';
-import { isAlone, rowUpdates } from '../../project/usage/mnesia';
+import { isAlone, rowUpdates } from './shared/mnesia';
 
 export default {
   id: 'mnesia-dirty-read-modify-write',

@@ -1,8 +1,9 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { areSeveralNodes, isOn, tablesIn } from '../../project/usage/mnesia';
+import { areSeveralNodes } from '../../project/sites';
 import type { Range } from '../../text/positions';
+import { isOn, tablesIn } from './shared/mnesia';
 
 /** Atoms, keys and modules of which one shows that somebody thought of partitions. */
 const strategies = [

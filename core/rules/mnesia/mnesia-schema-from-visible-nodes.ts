@@ -3,8 +3,8 @@ import { visibleNodesBehind } from '../../analysis/visible-nodes';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { tablesIn } from '../../project/usage/mnesia';
 import { startCallbackOf } from '../../project/usage/startup';
+import { tablesIn } from './shared/mnesia';
 
 export default {
   id: 'mnesia-schema-from-visible-nodes',

@@ -1,9 +1,9 @@
+import { quorumDefect, quorumStrategy } from '../../libraries/horde';
 import type { Rule } from '../../lint/rule';
 import { compareVersions, versionOf } from '../../project/project';
-import { effectiveOption, followsNodes, hordesIn, usesQuorum } from '../../project/usage/horde';
+import { startsOf } from '../../project/sites';
 
-/** The first and the last version of Horde with the defect. */
-const [since, until] = ['0.8.4', '0.10.0'];
+const { since, until } = quorumDefect;
 
 export default {
   id: 'horde-quorum-not-enforced',
@@ -58,10 +58,10 @@ export default {
   *check(file, context) {
     const version = versionOf(context.project, 'horde');
     if (version === undefined || compareVersions(version, since) < 0 || compareVersions(version, until) > 0) return;
-    for (const parts of hordesIn(file, context.project)) {
-      const strategy = usesQuorum(parts) ? effectiveOption(parts, 'distribution_strategy') : undefined;
-      const members = effectiveOption(parts, 'members');
-      if (strategy?.file !== file || (members && followsNodes(members))) continue;
+    for (const { given } of startsOf('Horde.DynamicSupervisor', { file, project: context.project })) {
+      const { distribution_strategy: strategy, members } = given;
+      if (strategy?.path !== file.path || !strategy.constants.includes(quorumStrategy)) continue;
+      if (members?.visibleNodes || members?.constants.includes(':auto')) continue;
       yield {
         range: strategy.range,
         message: `Horde ${version} keeps the children of a node running after it has lost its quorum. Instead use a lease with fencing, \`:ra\` or a lock in the database.`,

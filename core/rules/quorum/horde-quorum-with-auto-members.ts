@@ -1,16 +1,10 @@
-import { definitionOf } from '../../analysis/values';
-import type { FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { calledFunction, definitionOf } from '../../analysis/values';
+import { visibleNodesBehind } from '../../analysis/visible-nodes';
+import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { quorumStrategy } from '../../libraries/horde';
 import type { Finding, Rule } from '../../lint/rule';
-import {
-  effectiveOption,
-  followsNodes,
-  type HordePart,
-  hordesIn,
-  membersSetOnNodedown,
-  usesQuorum,
-  visibleNodesIn,
-} from '../../project/usage/horde';
+import { constantsOf, startsOf } from '../../project/sites';
 
 export default {
   id: 'horde-quorum-with-auto-members',
@@ -148,22 +142,18 @@ export default {
   *check(file, { project }) {
     // Horde itself has to offer what its users should not ask for.
     if (project?.apps.some((app) => app.name === 'horde')) return;
-    for (const parts of hordesIn(file, project)) {
-      const members = usesQuorum(parts) ? effectiveOption(parts, 'members') : undefined;
-      const nodes = members && followsNodes(members);
-      if (members?.file !== file || !nodes) continue;
-      yield finding(
-        members.range,
-        nodes.kind === 'call' ? [{ message: 'Only nodes that are visible now.', range: nodes.range }] : undefined,
-      );
+    const supervisors = startsOf('Horde.DynamicSupervisor', { file, project });
+    const quorate = supervisors.filter(({ given }) => given.distribution_strategy?.constants.includes(quorumStrategy));
+    for (const { path, range, constants, visibleNodes } of quorate.flatMap(({ given }) => given.members ?? [])) {
+      if (path === file.path && (visibleNodes || constants.includes(':auto')))
+        yield finding(range, visibleNodes && [{ message: 'Only nodes that are visible now.', range: visibleNodes }]);
     }
-    const calls = membersSetOnNodedown(file);
-    const files = calls.length > 0 ? [file, ...(project?.code.factsWith([/Horde|Supervisor/]) ?? [])] : [];
-    const quorate = files.flatMap((other) => hordesIn(other, project)).filter(usesQuorum);
-    for (const call of calls) {
-      const [name, members] = call.args;
-      const nodes = members && visibleNodesIn(file, members);
-      if (name && nodes && hasQuorum(file, name, quorate)) {
+    const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
+    for (const call of membersSetOnNodedown(file)) {
+      const [supervisor, members] = call.args;
+      const [name] = constantsOf(supervisor && definitionOf(file, supervisor));
+      const nodes = members && visibleNodesBehind(file, members);
+      if (nodes && names.some((other) => !name || !other || name === other)) {
         yield finding(call.callee, [{ message: 'The node that went down is no longer among these.', range: nodes.range }]);
       }
     }
@@ -179,17 +169,18 @@ function finding(range: Finding['range'], related: Finding['related']): Finding 
   };
 }
 
-/** Whether the supervisor of this name is among those that count a quorum. */
-function hasQuorum(file: FileFacts, name: Expr, quorate: readonly (readonly HordePart[])[]): boolean {
-  return quorate.some((parts) => {
-    const named = effectiveOption(parts, 'name');
-    return parts[0]?.start.callback || named === undefined || isSameName(file, name, named.file, named.value);
+/** Calls of `Horde.Cluster.set_members` that run when a node goes down: in the clause for `:nodedown`, or a function that it calls. */
+function membersSetOnNodedown(file: FileFacts): readonly Call[] {
+  const downs = file.exprs.filter((e) => e.kind === 'clause' && e.patterns.some(isNodedown));
+  const reached = new Set<unknown>();
+  for (const e of downs.flatMap((down) => [...descendants(down)])) if (e.kind === 'call') reached.add(e).add(calledFunction(file, e));
+  return callsTo(file, ['Horde.Cluster.set_members']).filter((call) => {
+    const def = functionClauseOf(file, call)?.def;
+    return reached.has(call) || (def !== undefined && reached.has(def));
   });
 }
 
-function isSameName(file: FileFacts, a: Expr, other: FileFacts, b: Expr): boolean {
-  const [left, right] = [definitionOf(file, a), definitionOf(other, b)];
-  return (
-    (left.kind === 'alias' && right.kind === 'alias' && left.name === right.name) || left.kind === 'variable' || right.kind === 'variable'
-  );
+function isNodedown(pattern: Expr): boolean {
+  if (pattern.kind === 'match') return isNodedown(pattern.pattern) || isNodedown(pattern.value);
+  return tagOf(pattern) === 'nodedown';
 }

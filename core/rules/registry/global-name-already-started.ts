@@ -1,6 +1,4 @@
-import { containedIn } from '../../analysis/contents';
 import { type ModuleHome, moduleHome } from '../../analysis/homes';
-import { originsOf } from '../../analysis/origins';
 import { roleOf } from '../../analysis/role';
 import { callersOf, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
@@ -10,16 +8,16 @@ import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { runsSeveral } from '../../project/evidence';
 import { restartIn, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import type { ProjectFacts } from '../../project/project';
+import { optionsIn } from '../../project/sites';
 import type { TakenAnswer } from '../../project/usage/already-started';
 import {
-  type ClusterName,
   clusterNameOf,
+  isOfThisNode,
   isSharedClusterName,
   isSharedName,
   lookupOf,
   type NamedStart,
   namedStartsIn,
-  optionIn,
 } from '../../project/usage/cluster-names';
 import type { Place } from '../../text/positions';
 import { contains } from '../../text/positions';
@@ -391,15 +389,16 @@ export default {
 function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { project }: Context): Finding | undefined {
   const module = start.clause.def.module.name;
   // That the pid of another process is taken says that the name is no process’s own, however it is made.
-  const shared = isSharedClusterName(file, start.name) ?? (taken.kind === 'foreign' && !isOfThisNode(start.name) ? 'given' : undefined);
+  const shared =
+    isSharedClusterName(file, start.name) ?? (taken.kind === 'foreign' && !isOfThisNode(file, start.name) ? 'given' : undefined);
   if (shared === undefined) return undefined;
   const children = project ? staticChildren(project, module) : [];
   const [everywhere] = shared === 'same' ? children : children.filter((place) => project && isGivenTheSame(project, place));
   const related: Related[] = [
     {
       message: 'The whole cluster has one process of this name.',
-      range: start.name.at.range,
-      ...(start.name.file !== file && { path: start.name.file.path }),
+      range: (start.name.made ?? start.name.at).range,
+      ...(start.name.made && { path: start.name.made.path }),
     },
   ];
   if (everywhere) related.push({ message: 'Every node starts it here.', range: everywhere.range, path: everywhere.path });
@@ -433,11 +432,6 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
 }
 
 const foreign = 'This pid may be of another node: a supervisor that stops here then stops the process there. Answer `:ignore`.';
-
-/** Whether the name holds something that no other node has. */
-function isOfThisNode({ file, term }: ClusterName): boolean {
-  return containedIn(file, term).some((part) => originsOf(file, part).some(({ kind }) => /^(?:this-node|self|reference)$/.test(kind)));
-}
 
 /** What becomes of a supervisor that starts the process on demand, when two nodes have started it. */
 function dies({ kind }: Pick<TakenAnswer, 'kind'>, { horde }: StartedChild, registry: string): Pick<Finding, 'message' | 'severity'> {
@@ -515,7 +509,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
   for (const e of file.exprs) {
     const [module, options] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
     if (module?.kind !== 'alias' || options?.kind !== 'list') continue;
-    const value = optionIn(file, options, 'name');
+    const value = optionsIn(file, options).get('name');
     const name = value && clusterNameOf(file, value, project);
     const shared = name && isSharedClusterName(file, name);
     const child = shared && moduleHome(file, module.name, project.code);
@@ -544,7 +538,7 @@ function passesName({ file, module }: ModuleHome): boolean {
 function isGivenName(file: FileFacts, call: Call): boolean {
   const last = call.name === 'start_link' ? call.args.at(-1) : undefined;
   if (!last || last.kind === 'variable') return last !== undefined;
-  const name = optionIn(file, last, 'name');
+  const name = optionsIn(file, last).get('name');
   const given = name && definitionOf(file, name);
   if (given?.kind === 'access') return given.key.kind === 'atom' && given.key.value === 'name';
   const [, key] = given?.kind === 'call' && given.module === 'Keyword' ? given.args : [];

@@ -1,37 +1,13 @@
-import { moduleHome } from '../../analysis/homes';
-import { definitionOf } from '../../analysis/values';
+import { codeAround } from '../../analysis/code';
 import type { FileFacts } from '../../elixir/facts';
-import { type Expr, type Pair, pairsOf } from '../../elixir/ir';
+import type { Expr } from '../../elixir/ir';
+import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { replace } from '../../lint/fix';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { compareVersions, isUnreleased, versionOf } from '../../project/project';
-import { type HordeModule, hordeKeys, hordeOption, hordeStartsIn } from '../../project/usage/horde';
+import { isBefore, isUnreleased } from '../../project/project';
+import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
 import type { Range } from '../../text/positions';
-
-/** Options that are read, by module; the first is required. */
-const options: Readonly<Record<HordeModule, readonly string[]>> = {
-  'Horde.Registry': ['keys', 'name', 'members', 'delta_crdt_options', 'listeners', 'meta', 'distribution_strategy'],
-  'Horde.DynamicSupervisor': [
-    'strategy',
-    'name',
-    'members',
-    'delta_crdt_options',
-    'distribution_strategy',
-    'process_redistribution',
-    'proxy_message_ttl',
-    'max_restarts',
-    'max_seconds',
-    'max_children',
-    'extra_arguments',
-  ],
-};
-/** Options that similar modules have, with what to do instead. */
-const ignored: Readonly<Record<string, string>> = {
-  partitions: 'Horde has no partitions: remove it.',
-  shutdown: 'Set it in the child specification of the Horde, or in `delta_crdt_options`.',
-  restart: 'Set it in the child specification of the Horde.',
-};
 
 export default {
   id: 'horde-invalid-option',
@@ -124,45 +100,32 @@ export default {
   triggers: { words: ['Horde'] },
 
   *check(file, context) {
-    const version = versionOf(context.project, 'horde');
-    if ((version !== undefined && compareVersions(version, '0.7') < 0) || isUnreleased(context.project, 'horde')) return;
-    for (const start of hordeStartsIn(file)) {
-      const [required = '', ...others] = options[start.module];
-      const keys = hordeOption(file, start, 'keys');
-      if (start.module === 'Horde.Registry' && keys?.value.kind === 'atom' && keys.value.value !== 'unique') {
-        yield { range: keys.range, message: 'Horde raises when it starts: it has only `keys: :unique`.' };
-      }
-      const written = hordeKeys(file, start);
-      if (written && written.length > 0 && !hordeOption(file, start, required)) {
-        yield { range: start.at, message: `Horde raises when it starts: \`${required}\` is required.` };
-      }
-      for (const pair of pairsIn(file, start.options)) {
-        const name = pair.key.kind === 'atom' ? pair.key.value : '';
-        const unread = name === required || others.includes(name) ? undefined : adviceFor(name, options[start.module]);
-        if (unread !== undefined)
-          yield { range: pair.range, severity: 'info', message: `\`${start.module}\` does not read \`${name}\`. ${unread}` };
+    if (isBefore(context.project, 'horde', '0.7') || isUnreleased(context.project, 'horde')) return;
+    for (const start of startsIn(file)) {
+      const known = hordeOptions.get(start.module);
+      if (!known?.[0]) continue;
+      const { given, isComplete } = startSiteOf(file, start);
+      if (start.module === 'Horde.Registry' && given.keys?.constants.some((keys) => keys.startsWith(':') && keys !== ':unique'))
+        yield { range: given.keys.range, message: 'Horde raises when it starts: it has only `keys: :unique`.' };
+      if (isComplete && !given[known[0]]) yield { range: start.at, message: `Horde raises when it starts: \`${known[0]}\` is required.` };
+      for (const [name, { range }] of Object.entries(given)) {
+        const unread = known.includes(name) ? undefined : adviceFor(name, known);
+        if (unread !== undefined) yield { range, severity: 'info', message: `\`${start.module}\` does not read \`${name}\`. ${unread}` };
       }
     }
     yield* renamed(file, context);
   },
 } satisfies Rule;
 
-/** The options that are written here, also where others are added to them. */
-function pairsIn(file: FileFacts, options: Expr): readonly Pair[] {
-  const value = definitionOf(file, options);
-  if (value.kind === 'call' && value.module === 'Keyword') return value.args[0] ? pairsIn(file, value.args[0]) : [];
-  return value.kind === 'list' ? pairsOf(value) : [];
-}
-
 function adviceFor(name: string, known: readonly string[]): string | undefined {
-  const meant = name in ignored ? undefined : nearest(name, known);
-  return meant === undefined ? ignored[name] : `Write \`${meant}\`.`;
+  const meant = name in ignoredOptions ? undefined : nearest(name, known);
+  return meant === undefined ? ignoredOptions[name] : `Write \`${meant}\`.`;
 }
 
 /** Every mention of `Horde.Supervisor`: in calls, children and `use`. */
 function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
-  if (moduleHome(file, old, project?.code)) return;
+  if (codeAround(file, project).moduleNamed(old)) return;
   const places: Range[] = file.exprs.filter((e) => e.kind === 'alias' && e.name === old).map((e) => e.range);
   places.push(...file.exprs.flatMap((e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);

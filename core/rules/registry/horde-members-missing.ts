@@ -1,10 +1,7 @@
 import { roleOf } from '../../analysis/role';
-import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
 import type { Related, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
-import { type HordeModule, type HordeStart, hordeKeys, hordeOption, hordeStartsIn } from '../../project/usage/horde';
+import { type Around, gatherAround, siteOf, startsOf } from '../../project/sites';
 
 export default {
   id: 'horde-members-missing',
@@ -114,13 +111,17 @@ export default {
   *check(file, context) {
     const { project } = context;
     if (!project || (project.children.get('Horde.NodeListener') ?? []).length > 0) return;
-    for (const start of hordeStartsIn(file)) {
-      const keys = start.callback ? undefined : hordeKeys(file, start);
-      if (!keys || keys.length === 0 || hordeOption(file, start, 'members') || areMembersSet(file, start, project)) continue;
-      const isRegistry = start.module === 'Horde.Registry';
-      const other = withMembers(file, project, isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry');
+    const around = { file, project };
+    const set = gatherAround(around, ['Horde', /set_members|join_hordes/], settersIn).map(({ given }) => given[0]?.constants[0]);
+    for (const start of [...startsOf('Horde.Registry', around), ...startsOf('Horde.DynamicSupervisor', around)]) {
+      if (start.path !== file.path || start.callback || !start.isComplete || start.given.members) continue;
+      const name = start.given.name?.constants[0];
+      // Somewhere the members of this name, or of one that is not known, are set.
+      if (set.some((other) => !name || !other || name === other)) continue;
+      const isRegistry = start.what === 'Horde.Registry';
+      const other = withMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around);
       yield {
-        range: start.at,
+        range: start.range,
         message: (other ? halfJoined : alone)[isRegistry ? 'registry' : 'supervisor'],
         ...(other && { severity: 'warning', related: [other] }),
       };
@@ -141,33 +142,15 @@ const halfJoined = {
 };
 
 /** Where a Horde of this kind follows the nodes. */
-function withMembers(file: FileFacts, project: ProjectFacts, module: HordeModule): Related | undefined {
-  for (const other of [file, ...project.code.factsWith(['Horde'])]) {
-    if (other !== file && (other.path === file.path || roleOf(other.path) !== 'production')) continue;
-    for (const start of hordeStartsIn(other)) {
-      const members = start.module === module ? hordeOption(other, start, 'members') : undefined;
-      const value = members && definitionOf(other, members.value);
-      if (members && value?.kind === 'atom' && value.value === 'auto')
-        return { message: 'This one has the other nodes as members.', path: other.path, range: members.range };
-    }
-  }
-  return undefined;
-}
-
-/** Somewhere in the project the members of this name, or of one that is not known, are set. */
-function areMembersSet(file: FileFacts, start: HordeStart, project: ProjectFacts): boolean {
-  const name = hordeOption(file, start, 'name');
-  const own = name && nameIn(file, name.value);
-  const setters = ['Horde.Cluster.set_members', 'Horde.Cluster.join_hordes'];
-  return [file, ...project.code.factsWith(['Horde'])].some((other) =>
-    callsTo(other, setters).some((call) => {
-      const set = call.args[0] && nameIn(other, call.args[0]);
-      return own === undefined || set === undefined || set === own;
-    }),
+function withMembers(module: string, around: Around): Related | undefined {
+  const all = startsOf(module, around).flatMap(({ given }) => given.members ?? []);
+  const members = all.find(
+    ({ path, constants }) => constants.includes(':auto') && (path === around.file?.path || roleOf(path) === 'production'),
   );
+  return members && { message: 'This one has the other nodes as members.', path: members.path, range: members.range };
 }
 
-function nameIn(file: FileFacts, e: Expr): string | undefined {
-  const value = definitionOf(file, e);
-  return value.kind === 'alias' ? value.name : value.kind === 'atom' ? `:${value.value}` : undefined;
-}
+const settersIn = (file: FileFacts) =>
+  callsTo(file, ['Horde.Cluster.set_members', 'Horde.Cluster.join_hordes']).map(({ name, callee, args }) =>
+    siteOf(file, name, callee, args),
+  );

@@ -105,15 +105,13 @@ export default {
   triggers: { calls: registrars },
 
   *check(file) {
-    for (const { call, registry } of registrationsIn(file)) {
+    for (const { call } of registrationsIn(file)) {
       const taken = libraryFunctionOf(call)?.taken;
       if (!taken || call.args.slice(0, 2).some((name) => isFresh(file, name)) || !(isDropped(file, call) || isBesideError(file, call)))
         continue;
-      // Given a module instead of a process, Swarm starts it, and answers like `start_link`.
-      const refusal = /^:?swarm$/i.test(registry) && call.args.length > 2 ? '{:error, reason}' : taken;
       yield {
         range: call.callee,
-        message: `Where another process has this name, the answer is \`${refusal}\`, and nothing is registered. Handle it.`,
+        message: `Where another process has this name, the answer is \`${taken}\`, and nothing is registered. Handle it.`,
       };
     }
   },

@@ -6,7 +6,7 @@ import type { Call, Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
-import { answersOf, callsReachedFrom, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from '../../project/usage/syn';
+import { answersOf, callsReachedFrom, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './shared/syn';
 
 export default {
   id: 'syn-wall-clock-conflict',

@@ -4,7 +4,7 @@ import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Call, Capture, Expr, Fn } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { raMajor } from '../../project/usage/ra';
+import { isBefore } from '../../project/project';
 import { isLocal } from '../../project/usage/remote';
 
 /** Calls that are told what to run on another node. */
@@ -96,7 +96,7 @@ export default {
     }
     for (const call of callsTo(file, queries)) {
       const query = call.args[1] && definitionOf(file, call.args[1]);
-      const isRefused = raMajor(context) === 3;
+      const isRefused = isBefore(context.project, 'ra', '3') === false;
       if (query?.kind !== 'fn' && !(isRefused && query?.kind === 'capture')) continue;
       yield {
         range: (call.args[1] as Expr).range,

@@ -17,8 +17,8 @@ import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } f
 import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import { startsOf } from '../../project/sites';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
-import { areRegistriesAlone } from '../../project/usage/horde';
 import { clusterSourceOf, handedIn } from './shared/found-processes';
 import { isSentProcess } from './shared/sent-processes';
 
@@ -271,7 +271,7 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const isLocal = (source: Call | undefined) => project && source?.module === 'Horde.Registry' && areRegistriesAlone(code);
+    const isLocal = (source: Call | undefined) => project && source?.module === 'Horde.Registry' && areRegistriesAlone(project);
     for (const call of callsTo(file, [...raising, terminating])) {
       const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
       if (!pid || isRescued(file, call) || tellsNodesApart(file, call)) continue;
@@ -372,4 +372,10 @@ function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
 function isRescued(file: FileFacts, e: Expr): boolean {
   for (const ancestor of ancestorsOf(file, e)) if (ancestor.kind === 'try' && ancestor.rescue.length > 0) return true;
   return false;
+}
+
+/** Whether the project starts registries of Horde and gives none of them members: then each node has its own, with only its own processes. */
+function areRegistriesAlone(project: ProjectFacts): boolean {
+  const alone = startsOf('Horde.Registry', { project }).map(({ callback, isComplete, given }) => !callback && isComplete && !given.members);
+  return alone.length > 0 && alone.every(Boolean) && !['set_members', 'join_hordes', 'NodeListener'].some(project.code.mentions);
 }

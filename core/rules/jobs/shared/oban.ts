@@ -1,12 +1,12 @@
 /** What a project's files say about Oban: its plugins, its queues, and its workers. */
 
-import { evaluate } from '../analysis/evaluation/evaluate';
-import { lookUp, type Value } from '../analysis/evaluation/value';
-import { resultsOf } from '../analysis/values';
-import type { FileFacts, ModuleDef } from '../elixir/facts';
-import { descendants, type Expr, keywordPair, keywordValue } from '../elixir/ir';
-import { environmentsAt, environmentsOfPath } from './environment';
-import type { ConfigEntry } from './project';
+import { evaluate } from '../../../analysis/evaluation/evaluate';
+import { lookUp, type Value } from '../../../analysis/evaluation/value';
+import { resultsOf } from '../../../analysis/values';
+import type { FileFacts, ModuleDef } from '../../../elixir/facts';
+import { descendants, type Expr, keywordPair, keywordValue } from '../../../elixir/ir';
+import { environmentsAt, environmentsOfPath } from '../../../project/environment';
+import type { ConfigEntry } from '../../../project/project';
 
 /** A plugin, or since 2.24 a service, is named by its module or by its key. */
 export interface Plugin {

@@ -1,18 +1,13 @@
+import { codeAround } from '../../analysis/code';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
-import { keywordPair } from '../../elixir/ir';
+import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
 import { replace } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
-import {
-  crdtChildren,
-  deltaCrdtBefore,
-  isUnknownCrdtCall,
-  isUnknownCrdtType,
-  mapOperations,
-  mayHaveOwnTypes,
-  startedTypes,
-} from '../../project/usage/crdt';
+import { isBefore } from '../../project/project';
+import { startSiteOf, startsIn, startsOf } from '../../project/sites';
 import { usesOfValue } from '../../project/usage/remote';
+import { isUnknownCrdtCall, isUnknownCrdtType } from './shared/known-mistakes';
 
 export default {
   id: 'crdt-unknown-type-or-op',
@@ -139,18 +134,24 @@ export default {
 } satisfies Rule;
 
 function* types(file: FileFacts, context: Context): Iterable<Finding> {
-  for (const type of startedTypes(file)) {
-    if (type.kind !== 'alias' || !isUnknownCrdtType(file, context, type.name)) continue;
+  for (const start of startsIn(file).filter(({ module }) => module === 'DeltaCrdt')) {
+    const type = keywordValue(start.options, 'crdt') ?? start.args[0];
+    if (start.whole.kind === 'tuple' && type?.kind === 'list' && startSiteOf(file, start).isComplete)
+      yield { range: start.whole.range, message: 'Without `:crdt` this child raises when it starts. Pass `crdt: DeltaCrdt.AWLWWMap`.' };
+    if (type?.kind !== 'alias' || !isUnknownCrdtType(file, context, type.name)) continue;
     yield {
       range: type.range,
       message: `\`${type.name}\` does not exist, so the replica does not start. \`delta_crdt\` has one type: use \`DeltaCrdt.AWLWWMap\`, for a counter with a key per node.`,
     };
   }
-  for (const { child, options } of crdtChildren(file)) {
-    if (options.kind !== 'list' || options.tail || options.items.length === 0) continue;
-    if (options.items.some((item) => item.kind !== 'pair') || keywordPair(options, 'crdt')) continue;
-    yield { range: child.range, message: 'Without `:crdt` this child raises when it starts. Pass `crdt: DeltaCrdt.AWLWWMap`.' };
-  }
+}
+
+/** Whether a replica may be of a type that the project defines: then its operations are its own. */
+function mayHaveOwnTypes(file: FileFacts, { project }: Context): boolean {
+  return startsOf('DeltaCrdt', { file, project }).some(({ given }) => {
+    const type = (given.crdt ?? given[0])?.constants[0];
+    return type === undefined || (!crdtModules.has(type) && codeAround(file, project).moduleNamed(type));
+  });
 }
 
 function unknownCall(call: Call): Finding {
@@ -180,7 +181,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
       range: op.range,
       message: `\`:${op.value}\` takes ${takes === 1 ? 'a key' : 'a key and a value'}; with ${given.length} ${given.length === 1 ? 'argument' : 'arguments'} the replica crashes. Call \`DeltaCrdt.${takes === 1 ? 'delete/2' : 'put/3'}\`.`,
     };
-  } else if (given && call.name === 'mutate' && !deltaCrdtBefore(context, '0.6.0')) {
+  } else if (given && call.name === 'mutate' && !isBefore(context.project, 'delta_crdt', '0.6.0')) {
     const newer = takes === 1 ? 'delete' : 'put';
     const fix = modern(file, call, newer, [crdt, ...given, ...call.args.slice(3)]);
     yield {

@@ -2,8 +2,8 @@ import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
 import type { Finding, Rule } from '../../lint/rule';
-import { isUnreleased } from '../../project/project';
-import { callsWithoutSystem, isMachineConfig, raMajor } from '../../project/usage/ra';
+import { isBefore, isUnreleased } from '../../project/project';
+import { callsWithoutSystem, isMachineConfig } from './shared/known-mistakes';
 
 export default {
   id: 'ra-start-cluster-signature',
@@ -104,7 +104,7 @@ export default {
   },
 
   *check(file, context) {
-    if (raMajor(context) === 1 || isUnreleased(context.project, 'ra')) return;
+    if (isBefore(context.project, 'ra', '2') || isUnreleased(context.project, 'ra')) return;
     for (const { call, since } of callsWithoutSystem(file, context)) yield withoutSystem(call, since);
     for (const call of callsTo(file, [':ra.start_cluster/4', ':ra.start_or_restart_cluster/4', ':ra.start_or_restart_cluster/5'])) {
       if (!isMachineConfig(file, call.args[1])) yield* wrongSize(file, call);

@@ -1,9 +1,9 @@
 /** How `:syn` resolves the conflict of two processes with one name. */
 
-import { bindingOf } from '../../analysis/bindings';
-import { branchesAround, calledFunction, inputsOf, resultsOf, sameValue } from '../../analysis/values';
-import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../elixir/facts';
-import { type Call, children, descendants, type Expr } from '../../elixir/ir';
+import { bindingOf } from '../../../analysis/bindings';
+import { branchesAround, calledFunction, inputsOf, resultsOf, sameValue } from '../../../analysis/values';
+import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../../elixir/facts';
+import { type Call, children, descendants, type Expr } from '../../../elixir/ir';
 
 /** The functions of the file that resolve conflicts. */
 export function conflictResolvers(file: FileFacts): readonly FunctionDef[] {

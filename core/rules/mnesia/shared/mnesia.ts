@@ -1,12 +1,12 @@
 /** Mnesia: tables, where their copies are, and what becomes of them in a partition. */
 
-import { bindingOf } from '../../analysis/bindings';
-import { originsOf } from '../../analysis/origins';
-import { isDirtyActivity, protectionOf } from '../../analysis/protection';
-import { type Columns, columnsSet, undoesNothing } from '../../analysis/rows';
-import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../analysis/values';
-import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../elixir/ir';
+import { bindingOf } from '../../../analysis/bindings';
+import { isDirtyActivity, protectionOf } from '../../../analysis/protection';
+import { type Columns, columnsSet, undoesNothing } from '../../../analysis/rows';
+import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
+import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../../elixir/ir';
+import { copyTypes, tableCreations } from '../../../libraries/mnesia';
 
 export interface MnesiaTable {
   /** `:mnesia.create_table/2`, `Memento.Table.create/2`. */
@@ -18,24 +18,15 @@ export interface MnesiaTable {
   readonly copies: readonly Pair[];
 }
 
-const copyTypes = ['ram_copies', 'disc_copies', 'disc_only_copies'] as const;
-
 /** Tables that the file creates. */
 export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
-  return callsTo(file, [':mnesia.create_table/2', 'Memento.Table.create/2', 'Memento.Table.create!/2']).flatMap((created) => {
+  return callsTo(file, tableCreations).flatMap((created) => {
     const [name, given] = created.args;
     const value = given && definitionOf(file, given);
     const options = value?.kind === 'list' && !value.tail ? value : undefined;
     const copies = pairsOf(options).filter(({ key }) => key.kind === 'atom' && copyTypes.some((type) => type === key.value));
     return name ? [{ created, name, options, copies }] : [];
   });
-}
-
-/** Whether nodes are meant to be more than one: a list of several, the visible nodes, configured members. */
-export function areSeveralNodes(file: FileFacts, nodes: Expr): boolean {
-  const value = definitionOf(file, nodes);
-  if (value.kind === 'list' && !value.tail) return value.items.length > 1;
-  return originsOf(file, nodes).some((origin) => origin.kind === 'setting' || (origin.kind === 'nodes' && !origin.counted));
 }
 
 /** Whether the option of the table is `true`. */

@@ -1,0 +1,53 @@
+/** The kinds of distributed parts that a review knows: those of the libraries, and what a project decides by itself. */
+import { functionsThat, modulesThat, usedCaches } from './functions';
+import { libraries } from './index';
+import { oban } from './oban';
+import { type PartKind, purposes, type Trace } from './part';
+import { advisoryLock } from './postgres';
+import { ra } from './ra';
+
+/** What keeps a single holder, or a single run, through a partition. */
+const single = [advisoryLock, oban, ra];
+
+const decision: PartKind = {
+  id: 'decision',
+  heading: 'Custom leader elections and quorums',
+  purpose: 'one holder',
+  partition: {
+    majority: 'Decides by the nodes that this code counts. See the findings.',
+    minority: 'Decides as well, unless the code requires a majority of the configured nodes.',
+    heal: 'Conflicting decisions remain unless this code resolves them.',
+  },
+  glance: ['Decides', 'May decide as well', 'Conflicts remain'],
+  needs: ['Count the configured voters, including this node, and decide only with more than half of them.'],
+  alternatives: single,
+  rules: /^(?:election-|quorum-|bootstrap-)/,
+};
+
+const written = libraries.flatMap(({ parts = [] }) => parts);
+const traces = written.flatMap(({ found = [] }) => found);
+
+/** What follows from the rows of `functions`, unless a library shows it under a heading of its own. */
+const implied: Readonly<Record<string, readonly Trace[]>> = {
+  'remote-call': [{ calls: functionsThat('runs on other nodes').filter((name) => !traces.some(({ calls }) => calls?.includes(name))) }],
+  'local-cache': [
+    ...modulesThat('starts cache').flatMap((child) =>
+      child.startsWith(':') || traces.some((trace) => trace.child === child) ? [] : { child, name: ['{name}', `\`${child}\` in {module}`] },
+    ),
+    ...usedCaches.map((use) => {
+      const adapters = libraries.find(({ functions }) => functions?.some(([module]) => module === use))?.localAdapters;
+      return { use, ...(adapters && { when: adapters.map((is) => ({ given: 'adapter', is })) }) };
+    }),
+  ],
+};
+
+/** Each with all ways to find it. */
+export const declaredKinds: readonly PartKind[] = written.map((kind) => ({
+  ...kind,
+  found: [...(kind.found ?? []), ...(implied[kind.id] ?? [])],
+}));
+
+/** With their variants, in the order in which a review shows them. */
+export const partKinds: readonly PartKind[] = [decision, ...written.flatMap((kind) => [...(kind.variants ?? []), kind])]
+  .map((kind) => (kind.consistency === 'one-per-side' ? { alternatives: single, ...kind } : kind))
+  .sort((a, b) => purposes.indexOf(a.purpose) - purposes.indexOf(b.purpose));

@@ -1,0 +1,142 @@
+/** Finds the distributed parts of a project in the ways that the files of the libraries name. The review and the hover both ask here. */
+
+import { type Code, partsOf } from '../analysis/code';
+import { isLocalLock } from '../analysis/protection';
+import { roleOf } from '../analysis/role';
+import { callsTo, type FileFacts } from '../elixir/facts';
+import { type Expr, isAtom } from '../elixir/ir';
+import { libraryFunctionOf, splitName } from '../libraries/functions';
+import { declaredKinds } from '../libraries/kinds';
+import type { Condition, PartKind, Trace, When } from '../libraries/part';
+import { code } from '../text/markdown';
+import { contains } from '../text/positions';
+import { settingOf } from './config';
+import { versionsOf } from './project';
+import { isOnOneNode } from './single';
+import { type Around, constantsOf, type Given, gatherAround, type Site, siteOf, startsOf, usesOf } from './sites';
+import { type ClusterName, clusterNameOf, nameOfStart, registrars } from './usage/cluster-names';
+import { remotenessOf } from './usage/remote-targets';
+
+/** One place of a part: a name, a table, a machine, a scheduler. */
+export interface Part extends Site {
+  readonly kind: PartKind;
+  /** As a developer would call it, with code between back ticks. */
+  readonly name: string;
+}
+
+/** The parts of a kind and of its variants. What is only run by hand or in tests is none. */
+export function findParts(kind: PartKind, around: Around): readonly Part[] {
+  const parts: Part[] = [];
+  for (const trace of kind.found ?? []) {
+    const [agreed, ...others] = new Set(trace.likeTheOthers ? parts.map((part) => part.kind) : []);
+    for (const site of sitesOf(trace, around)) {
+      if (roleOf(site.path) !== 'production' && site.path !== around.file?.path) continue;
+      if ((trace.when && !holds(trace.when, site, around)) || (trace.unless && holds(trace.unless, site, around))) continue;
+      const variant = agreed && others.length === 0 ? agreed : kind.variants?.find(({ when }) => holds(when, site, around));
+      const usual = trace.child || trace.registry ? '{name}' : '{module}';
+      const name = [trace.name ?? usual].flat().flatMap((template) => filled(template, site) ?? [])[0];
+      parts.push({ ...site, kind: variant ?? kind, name: name ?? code(site.within) });
+    }
+  }
+  return parts;
+}
+
+/** The text with what the site gives in place of `{0}`, `{name}` and `{module}`; undefined where it does not give all of it. */
+export function filled(template: string, { given, within }: Site): string | undefined {
+  const pieces = template
+    .split(/\{(\w+)\}/)
+    .map((piece, at) => (at % 2 === 0 ? piece : piece === 'module' ? code(within) : given[piece]?.shown));
+  return pieces.includes(undefined) ? undefined : pieces.join('');
+}
+
+export function holds(when: When, site: Site, around: Around): boolean {
+  return [when].flat().some((condition) => {
+    const constants = constantsFor(condition, site, around);
+    const { is, isNot } = condition;
+    return constants && (is === undefined || constants.includes(is)) && (isNot === undefined || !constants.includes(isNot));
+  });
+}
+
+/** Undefined where what the condition asks for is not there. */
+function constantsFor(condition: Condition, site: Site, { project }: Around): readonly string[] | undefined {
+  if ('given' in condition) return site.given[condition.given]?.constants;
+  if (!project) return undefined;
+  const { config, code, children } = project;
+  if ('setting' in condition) {
+    const named = config.filter(({ app, keys }) => ` ${app} ${keys.join(' ')}`.endsWith(` ${condition.setting}`));
+    const holding = named.flatMap(({ app, keys }) => settingOf(config, app, keys) ?? []);
+    return holding.length > 0 ? holding.flatMap(({ value }) => constantsOf(value)) : undefined;
+  }
+  if ('calls' in condition) return code.mayCall(condition.calls) ? [] : undefined;
+  if ('mentions' in condition) return code.names(condition.mentions) ? [] : undefined;
+  if ('defines' in condition) return definerOf(condition.defines, code) ? [] : undefined;
+  return children.get(site.within)?.some((place) => isOnOneNode(project, place)) ? [] : undefined;
+}
+
+/** The first module with such a function, as `name/arity`. */
+export function definerOf(defined: string, code: Code): string | undefined {
+  const functions = code.filesWith([defined.replace(/\/\d+$/, '')]).flatMap((file) => file.functions);
+  return functions.find(({ path, name, arity }) => `${name}/${arity}` === defined && roleOf(path) === 'production')?.module;
+}
+
+function sitesOf({ child, use, registry, calls = [], toOtherNode }: Trace, around: Around): readonly Site[] {
+  if (child) return childrenOf(child, around);
+  if (use) return usesOf(use, around);
+  if (registry) return namesOf(registry, around);
+  if (toOtherNode) return gatherAround(around, [/node|Node|:["']?\w+@/, /GenServer|:gen_|send|Agent|Task/], remoteMessagesIn);
+  return calls.flatMap((mfa) => callsOf(mfa, around));
+}
+
+function childrenOf(module: string, around: Around): readonly Site[] {
+  const starts = startsOf(module, around);
+  const children = around.project?.children.get(module) ?? [];
+  const bare = children.filter(({ path, range }) => !starts.some((start) => start.path === path && contains(range, start.range)));
+  return [...starts, ...bare.map((place) => ({ ...place, what: module, within: module, given: {} }))];
+}
+
+function callsOf(mfa: string, around: Around) {
+  const [name = '', count] = mfa.split('/');
+  return gatherAround(around, partsOf(name), callSitesIn).filter(({ what, arity }) => what === name && arity === Number(count ?? arity));
+}
+
+const traced = [...new Set([...registrars, ...declaredKinds.flatMap(({ found = [] }) => found.flatMap(({ calls = [] }) => calls))])];
+
+const callSitesIn = (file: FileFacts) =>
+  callsTo(file, traced)
+    .filter((call) => !isLocalLock(file, call))
+    .map(({ module, name, callee, args }) => ({ ...siteOf(file, `${module}.${name}`, callee, args), arity: args.length }));
+
+/** The names that processes are started with or registered under. */
+function namesOf(registry: string, around: Around): readonly Site[] {
+  const calls = registrars.filter((full) => splitName(full).module === registry).flatMap((full) => callsOf(full, around));
+  const started = gatherAround(around, partsOf(registry), givenNamesIn).filter(({ what }) => what === registry);
+  const named = (site: Site, name: Given | undefined) => (name ? { ...site, given: { ...site.given, name } } : []);
+  return [
+    ...started.flatMap((site) => named(site, site.given[0])),
+    ...calls.flatMap((site) => {
+      const row = libraryFunctionOf({ ...splitName(site.what), arity: site.arity }, versionsOf(around.project));
+      return named(site, site.given[row?.name ?? -1]);
+    }),
+  ];
+}
+
+const givenNamesIn = (file: FileFacts): readonly Site[] =>
+  file.exprs.flatMap((e) => nameGivenBy(file, e) ?? []).map(({ registry, at, term }) => siteOf(file, registry, at.range, [term]));
+
+/** `name: …` of a start or a child, `Keyword.put(options, :name, …)`, the first argument of `:gen_server.start_link/4`. */
+function nameGivenBy(file: FileFacts, e: Expr): ClusterName | undefined {
+  if (e.kind === 'pair') return isAtom(e.key, 'name') ? clusterNameOf(file, e.value) : undefined;
+  if (e.kind !== 'call') return undefined;
+  const [, key, value] = e.args;
+  return e.module === 'Keyword' && /^put(?:_new)?$/.test(e.name) && isAtom(key, 'name')
+    ? value && clusterNameOf(file, value)
+    : nameOfStart(file, e);
+}
+
+const addressed = /^(?:(?:GenServer|:gen_server|:gen_statem)\.(?:call|cast)|(?:Kernel|Process)\.send|(?:Agent|Task\.Supervisor)\.\w+)$/;
+
+const remoteMessagesIn = (file: FileFacts): readonly Site[] =>
+  [...file.calls]
+    .flatMap(([name, calls]) => (addressed.test(name) ? calls : []))
+    .filter(({ args: [target] }) => target && !clusterNameOf(file, target) && remotenessOf(file, target) === 'node')
+    .map(({ name, callee }) => siteOf(file, name, callee, []));

@@ -1,0 +1,164 @@
+/** Places where code starts or uses a module, with what they give it. */
+
+import { partsOf, type Words } from '../analysis/code';
+import { originsOf } from '../analysis/origins';
+import { type Derive, sourceOf } from '../analysis/sources';
+import { definitionOf } from '../analysis/values';
+import { visibleNodesBehind } from '../analysis/visible-nodes';
+import { type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
+import { type Expr, isAtom, pairsOf } from '../elixir/ir';
+import { code } from '../text/markdown';
+import { contains, type Place, type Range } from '../text/positions';
+import type { ProjectFacts } from './project';
+
+/** `{Module, options}`, `{Module, :start_link, [options]}`, or a call of `start_link`, `child_spec` or `init`. */
+export interface Start {
+  readonly module: string;
+  /** The tuple or the call, and where it names the module. */
+  readonly whole: Expr;
+  readonly at: Range;
+  readonly args: readonly Expr[];
+  /** The second argument, or the only one. */
+  readonly options: Expr;
+  /** The callback module that it may be for. Then more options are given where that one is started. */
+  readonly callback: string | undefined;
+}
+
+export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
+  file.exprs.flatMap((whole): Start[] => {
+    const start = (module: string, at: Range, args: readonly Expr[], callback?: string): Start[] =>
+      args[0] ? [{ module, whole, at, args, options: args[1] ?? args[0], callback }] : [];
+    if (whole.kind === 'call' && whole.module !== undefined && /^(?:start_link|child_spec|init)$/.test(whole.name)) {
+      const [first, second] = whole.args;
+      const callback = whole.name === 'init' ? moduleOf(file, whole) : second && first?.kind === 'alias' ? first : undefined;
+      return start(whole.module, whole.callee, whole.args, callback?.name);
+    }
+    const [module, second, third] = whole.kind === 'tuple' ? whole.items : [];
+    if (module?.kind !== 'alias' || !second) return [];
+    return start(module.name, module.range, !third ? [second] : isAtom(second, 'start_link') && third.kind === 'list' ? third.items : []);
+  }),
+);
+
+/** The options of a keyword list or struct, also those that are put into it: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
+export function optionsIn(file: FileFacts, e: Expr | undefined, hops = 8): ReadonlyMap<string, Expr> {
+  const options = e && hops > 0 ? definitionOf(file, e) : undefined;
+  const of = (part: Expr | undefined) => optionsIn(file, part, hops - 1);
+  const entry = ([key, value]: readonly Expr[]) => (key?.kind === 'atom' && value ? [[key.value, value] as const] : []);
+  if (options?.kind === 'binary' && options.operator === '++') return new Map([...of(options.right), ...of(options.left)]);
+  if (options?.kind === 'call' && options.module === 'Keyword' && /^(?:put|put_new|merge|delete|drop)$/.test(options.name))
+    return new Map([...of(options.args[0]), ...(options.name === 'merge' ? of(options.args[1]) : entry(options.args.slice(1)))]);
+  const pairs = pairsOf(options).flatMap(({ key, value }) => entry([key, value]));
+  if (options?.kind !== 'list') return new Map(pairs);
+  return new Map([...of(options.tail), ...options.items.flatMap((item) => (item.kind === 'tuple' ? entry(item.items) : [])), ...pairs]);
+}
+
+/** An argument or option, as plain data. The place of an option includes its key. */
+export interface Given extends Place {
+  /** As a name, with code between back ticks: short, and the same only where it means the same. */
+  readonly shown: string;
+  /** See `constantsOf`. */
+  readonly constants: readonly string[];
+  /** Where the visible nodes are read, if it is made of them. */
+  readonly visibleNodes: Range | undefined;
+}
+
+/** A start, a `use` or a call, as plain data. */
+export interface Site extends Place {
+  /** The module that is started or used, or the function that is called. */
+  readonly what: string;
+  /** The module in which it stands. */
+  readonly within: string;
+  /** Arguments by their index, options by their key. */
+  readonly given: Readonly<Record<string, Given>>;
+}
+
+export function siteOf(file: FileFacts, what: string, range: Range, args: readonly Expr[], options = args.at(-1)): Site {
+  const { path } = file;
+  const within = file.modules.filter((module) => contains(module.range, range)).at(-1)?.name || path;
+  const givenOf = (e: Expr): Given => {
+    const pair = parentOf(file, e);
+    return {
+      path,
+      range: pair?.kind === 'pair' ? pair.range : e.range,
+      shown: shown(file, e, within),
+      constants: [...constantsOf(definitionOf(file, e)), ...(areSeveralNodes(file, e) ? ['several nodes'] : [])],
+      visibleNodes: visibleNodesBehind(file, e)?.range,
+    };
+  };
+  const given = [...args.entries(), ...optionsIn(file, options)].map(([key, e]) => [key, givenOf(e)]);
+  return { what, path, range, within, given: Object.fromEntries(given) };
+}
+
+function shown(file: FileFacts, e: Expr, within: string): string {
+  const value = e.kind === 'attribute' ? definitionOf(file, e) : e;
+  if (value.kind === 'alias') return code(value.name);
+  const text = textOf(file, value.range).replace(/\s+/g, ' ');
+  const short = code(text.length > 60 ? `${text.slice(0, 57)}…` : text);
+  return /@|__MODULE__|^[a-z_]\w*[?!]?$/.test(text) ? `${short} in ${code(within)}` : short;
+}
+
+/** An atom, a module or a captured function as Elixir writes it; the module of a struct, the first item of a tuple, each item of a list. */
+export function constantsOf(e: Expr | undefined): readonly string[] {
+  if (e?.kind === 'atom') return [/^(?:true|false|nil)$/.test(e.value) ? e.value : `:${e.value}`];
+  if (e?.kind === 'alias') return [e.name];
+  if (e?.kind === 'capture') return [`&${e.module}.${e.name}/${e.arity}`];
+  if (e?.kind === 'map') return constantsOf(e.struct);
+  if (e?.kind === 'tuple') return constantsOf(e.items[0]);
+  return e?.kind === 'list' ? e.items.flatMap(constantsOf) : [];
+}
+
+/** Whether nodes are meant to be more than one: a list of several, the visible nodes, configured members. */
+export function areSeveralNodes(file: FileFacts, nodes: Expr): boolean {
+  const value = definitionOf(file, nodes);
+  if (value.kind === 'list' && !value.tail) return value.items.length > 1;
+  return originsOf(file, nodes).some((origin) => origin.kind === 'setting' || (origin.kind === 'nodes' && !origin.counted));
+}
+
+export interface StartSite extends Site {
+  readonly callback: string | undefined;
+  /** It has no options but those in `given`. */
+  readonly isComplete: boolean;
+}
+
+export function startSiteOf(file: FileFacts, { module, at, args, options, callback }: Start): StartSite {
+  const list = definitionOf(file, options);
+  const isWritten = list.kind === 'list' && !list.tail && list.items.every((item) => item.kind === 'pair' && item.key.kind === 'atom');
+  return { ...siteOf(file, module, at, args, options), callback, isComplete: isWritten && list.items.length > 0 };
+}
+
+const startSitesIn = (file: FileFacts): readonly StartSite[] => startsIn(file).map((start) => startSiteOf(file, start));
+
+const useSitesIn = (file: FileFacts): readonly Site[] =>
+  file.modules.flatMap(({ nameRange, uses, behaviours }) =>
+    [...new Set([...uses.map(({ module }) => module), ...behaviours])].map((used) =>
+      siteOf(file, used, nameRange, [], uses.find(({ module }) => module === used)?.options),
+    ),
+  );
+
+/** The modules that say `use` of this one, or have its behaviour. */
+export const usesOf = (module: string, around: Around): readonly Site[] =>
+  gatherAround(around, partsOf(module), useSitesIn).filter(({ what }) => what === module);
+
+/** The processes of a module that are started. A callback module is one, with its own options and those that it is started with, which win. */
+export function startsOf(module: string, around: Around): readonly StartSite[] {
+  const written = (of: string) => gatherAround(around, partsOf(of), startSitesIn).filter(({ what }) => what === of);
+  const [starts, users] = [written(module), usesOf(module, around)];
+  const merged = users.map((user): StartSite => {
+    const own = starts.filter(({ callback }) => callback === user.within);
+    const given = Object.assign({}, ...[...written(user.within), ...own].reverse().map((start) => start.given));
+    return { ...(own[0] ?? user), given, callback: user.within, isComplete: false };
+  });
+  return [...starts.filter(({ callback }) => !users.some(({ within }) => within === callback)), ...merged];
+}
+
+/** Where to look: in a project, in the file that is being looked at, or in both. */
+export interface Around {
+  readonly project: ProjectFacts | undefined;
+  readonly file?: FileFacts;
+}
+
+/** `code.gather`, with the file as it is now in place of what the project has of it. */
+export function gatherAround<Item extends Place>({ project, file }: Around, words: Words, find: Derive<readonly Item[]>): readonly Item[] {
+  const others = project?.code.gather(words, find).filter(({ path }) => path !== file?.path) ?? [];
+  return file ? [...sourceOf(file).derived(find), ...others] : others;
+}
