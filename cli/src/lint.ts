@@ -15,6 +15,7 @@ import type { RunDisk } from './disk';
 import type { Target } from './files';
 import { comparePaths, relativePath } from './paths';
 import { type Document, documentOf, type FileResult, findingsOf, type Note, type Suppressed } from './report';
+import type { Summaries } from './summaries';
 import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
 import type { RunWorkspace } from './workspace';
@@ -66,6 +67,7 @@ export interface LintRequest {
   readonly cwd: string;
   readonly timings?: Timings;
   readonly threads?: Threads;
+  readonly summaries?: Summaries | undefined;
   /** Is told what came of each file. */
   readonly watch?: (target: Target, linted: Linted) => void;
 }
@@ -162,7 +164,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     }
     before.add(linted, group);
     after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
-    if (root !== undefined) projects.drop(root);
+    if (root !== undefined) {
+      projects.drop(root);
+      request.summaries?.save(root);
+    }
     threads?.forget();
     if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }

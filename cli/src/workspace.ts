@@ -8,6 +8,7 @@ import { createWorkspace, type Workspace } from '../../core/workspace/workspace'
 import { slashed } from '../../server/src/disk.node';
 import { createDisk, type RunDisk } from './disk';
 import { type Past, pastDisk } from './past';
+import type { Summaries } from './summaries';
 import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
 
@@ -23,6 +24,7 @@ interface RunOptions {
   /** The path of `--config`. */
   readonly configuration?: string | undefined;
   readonly threads?: Threads;
+  readonly summaries?: Summaries | undefined;
   readonly timings?: Timings;
   readonly past?: Past | undefined;
 }
@@ -33,19 +35,20 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
   const extract = await createExtractor(threads?.treeOf);
   const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
-  const open = (files: RunDisk): RunWorkspace => ({
+  const open = (files: RunDisk, summaries?: Summaries): RunWorkspace => ({
     disk: files,
     workspace: createWorkspace({
       files,
       folders: () => [opened, ...others],
       rules,
+      recallIn: summaries?.recallIn,
       extract: (...source) => timings.measure('parse', () => extract(...source)),
       ...(configuration !== undefined && { configuration }),
     }),
   });
-  if (!past) return open(disk);
+  if (!past) return open(disk, options.summaries);
   const before = pastDisk(past, disk);
   // What is asked for on the command line holds for both.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
-  return { ...open(disk), past: open(before) };
+  return { ...open(disk, options.summaries), past: open(before) };
 }

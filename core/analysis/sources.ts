@@ -24,6 +24,9 @@ export interface SourceFile {
 
 export type Derive<Data> = (file: FileFacts) => Data;
 
+/** What an earlier run derived from the same text with the same macros, or else what `make` returns. */
+export type Recall = (derive: Derive<unknown>, source: SourceFile, macros: Macros, make: () => unknown) => unknown;
+
 /** Lists are in the order of the paths. */
 export interface Sources {
   readonly macros: Macros;
@@ -59,8 +62,8 @@ export function aloneIn(file: FileFacts): Sources {
 }
 
 /** A project without files. */
-export function noSources(extract: Extract): Sources {
-  const open = opener(extract);
+export function noSources(extract: Extract, recall?: Recall): Sources {
+  const open = opener(extract, recall);
   /** All states of the project share these: when each file was last changed, and when each test was last made. */
   const changedAt = new Map<string, number>();
   const tested = new Map<string, { readonly at: number; readonly passed: readonly SourceFile[] }>();
@@ -129,7 +132,7 @@ function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {
 
 const isBroken = ({ broken }: FileFacts): boolean => broken;
 
-function opener(extract: Extract): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
+function opener(extract: Extract, recall?: Recall): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
   const recent = new Map<SourceFile, FileFacts>();
   let size = 0;
 
@@ -167,13 +170,14 @@ function opener(extract: Extract): (path: string, text: string, macros: Macros, 
         return facts;
       },
       derived<Data>(derive: Derive<Data>) {
-        data ??= new Map();
-        if (!data.has(derive)) {
+        const make = (): Data => {
           // A file of a project that is looked at alone has the same data.
           const facts = read();
           const origin = sourceOf(facts);
-          data.set(derive, origin === source ? apart(() => derive(facts)) : origin.derived(derive));
-        }
+          return origin === source ? apart(() => derive(facts)) : origin.derived(derive);
+        };
+        data ??= new Map();
+        if (!data.has(derive)) data.set(derive, recall ? recall(derive, source, macros, make) : make());
         return data.get(derive) as Data;
       },
     };

@@ -1,7 +1,7 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
 import { isFetchedOrBuilt } from '../analysis/role';
-import { noSources, type SourceFile, type Sources } from '../analysis/sources';
+import { noSources, type Recall, type SourceFile, type Sources } from '../analysis/sources';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
 import { isElixir, isProjectFile, kindOf } from '../project/manifests';
@@ -64,13 +64,14 @@ export interface ProjectsOptions {
   readonly files: FileSystem;
   readonly around: Around;
   readonly extract: Extract;
+  readonly recallIn?: ((root: string) => Recall) | undefined;
   /** More files than this, and the project is not read; absent: all are. */
   maxFiles?(root: string): Promise<number>;
   /** A project has more files than that. */
   onTooLarge?(root: string, limit: number): void;
 }
 
-export function createProjects({ files, around, extract, maxFiles, onTooLarge }: ProjectsOptions): Projects {
+export function createProjects({ files, around, extract, recallIn, maxFiles, onTooLarge }: ProjectsOptions): Projects {
   const loneFiles = noSources(extract);
   const projects = new Map<string, Project>();
   /** Text of `mix.exs` by folder. */
@@ -102,7 +103,7 @@ export function createProjects({ files, around, extract, maxFiles, onTooLarge }:
     const project = projects.get(root) ?? {
       root,
       files: new Map(),
-      sources: noSources(extract),
+      sources: noSources(extract, recallIn?.(root)),
       manifests: new Map(),
       stale: new Set(),
       updating: Promise.resolve(),

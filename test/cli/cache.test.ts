@@ -10,7 +10,7 @@ import { clean, directory, elapsed, late, mix, netsplit, type Outcome, write } f
 /** A cache of its own: runs that use it, and the files in it. */
 function cache(t: TestContext) {
   const home = directory(t, {});
-  const folder = path.join(home, 'netsplit');
+  const folder = path.join(home, 'netsplit/runs');
   return {
     folder,
     run: (cwd: string, ...args: readonly string[]) => netsplit(['check', ...args], { cwd, env: { XDG_CACHE_HOME: home } }),
@@ -88,7 +88,7 @@ test('a cache that is broken, cut off, foreign or of another version is replaced
 test('no more than the last runs are kept', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'a.ex': clean });
-  mkdirSync(folder);
+  mkdirSync(folder, { recursive: true });
   for (let at = 0; at < 100; at++) writeFileSync(path.join(folder, String(at).padStart(64, '0')), '');
   writeFileSync(path.join(folder, 'foreign'), '');
   await run(cwd);
@@ -125,4 +125,37 @@ test('a cache that cannot be written is no reason to fail', async (t) => {
   const first = await netsplit(['check'], { cwd, env });
   assert.deepEqual([first.status, first.stderr], [1, 'netsplit: 1 warning in 1 file.\n']);
   assert.deepEqual(await netsplit(['check'], { cwd, env }), first);
+});
+
+test('summaries are kept between runs, until their file or a macro changes', async (t) => {
+  const { run, folder } = cache(t);
+  const macro = (quoted: string) => `defmodule Shop.Base do\n defmacro __using__(_) do\n quote do\n ${quoted}\n end\n end\nend`;
+  const prices = (body: string) => `defmodule Shop.Prices do\n use Shop.Base\n def changed(id), do: ${body}\nend`;
+  const cwd = directory(t, {
+    'mix.exs': mix,
+    'lib/base.ex': macro('import Enum'),
+    'lib/prices.ex': prices('Cachex.del(:prices, id)'),
+    'lib/items.ex': `defmodule Shop.Items do
+      def change(item, changeset) do
+        Shop.Repo.transaction(fn ->
+          Shop.Repo.update!(changeset)
+          Shop.Prices.changed(item.id)
+        end)
+      end
+    end`,
+  });
+  const isFoundAfter = async (texts: Record<string, string>) => {
+    write(cwd, texts);
+    return (await run(cwd, '--strict')).stdout.includes('told-before-commit');
+  };
+  const summaries = path.join(folder, '../summaries');
+  const written = () => readdirSync(summaries).map((name) => statSync(path.join(summaries, name), { bigint: true }).mtimeNs);
+
+  assert.equal(await isFoundAfter({}), true);
+  const first = written();
+  assert.equal(await isFoundAfter({ 'lib/other.ex': clean }), true);
+  assert.deepEqual(written(), first);
+  assert.equal(await isFoundAfter({ 'lib/base.ex': macro('alias Shop.Cachex') }), false);
+  assert.equal(await isFoundAfter({ 'lib/base.ex': macro('import Enum') }), true);
+  assert.equal(await isFoundAfter({ 'lib/prices.ex': prices('Cachex.get(:prices, id)') }), false);
 });

@@ -1,4 +1,5 @@
 /** `netsplit check`: lint files, and fix them. */
+
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import type { Severity } from '../../../core/lint/rule';
@@ -6,6 +7,7 @@ import { rules } from '../../../core/rules/index';
 import { decode, reasonOf, slashed } from '../../../server/src/disk.node';
 import { asChoice, choiceOf, describeFlags, type Flags, helpFlag, type Parsed, parseArguments } from '../arguments';
 import { type Baseline, type Compared, type Old, readBaseline, withoutKnown, writeBaseline } from '../baseline';
+import { openCache } from '../cache';
 import { createDisk, type RunDisk } from '../disk';
 import { explainProject } from '../evidence';
 import { Failure } from '../failure';
@@ -19,6 +21,7 @@ import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
 import { count, describeSummary, findingsOf, type Note, type Report, severities } from '../report';
 import { parseLevels } from '../settings';
+import { createSummaries } from '../summaries';
 import { coloursFor, oneLine, plain, printableLines } from '../terminal';
 import { createThreads } from '../threads';
 import { createTimings, noTimings } from '../timings';
@@ -56,7 +59,7 @@ const flags: Flags = {
     help: 'number of threads (default: 2; 1 for small projects and with --timings)',
   },
   timings: { help: 'print to stderr where the time went' },
-  'no-cache': { help: 'lint again, though no file has changed since the same command last ran' },
+  'no-cache': { help: 'neither read nor write the cache' },
   'no-progress': { help: 'accepted, but has no effect: progress is never shown' },
   ...helpFlag,
 };
@@ -128,9 +131,12 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
   const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
-  const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past, threads });
+  // A fix may change a macro, and only files that were parsed say which macros they depend on.
+  const isCached = !parsed.has('no-cache') && options.fixing === 'none';
+  const summaries = isCached ? createSummaries(openCache(host, 'summaries')) : undefined;
+  const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past, threads, summaries });
   const { workspace, disk } = run;
-  const request = { ...run, asked, rules, fixing: options.fixing, cwd: host.cwd, timings, threads };
+  const request = { ...run, asked, rules, fixing: options.fixing, cwd: host.cwd, timings, threads, summaries };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` names the file itself: remove the other paths.');
     const { file, line } = readLine(parsed.value('why') ?? '');
