@@ -1,9 +1,12 @@
 /** What `npm run bench:editor` measures: the built server in a large project, asked as an editor asks it. */
+
+import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { loadParser } from '../core/elixir/parser';
 import { type Editor, startEditor, uriOf } from '../test/lsp/editor';
 import { stdio } from '../test/lsp/transports';
+import { clearing, inTransaction } from '../test/support/cross-file';
 
 const rounds = 21;
 const lines = 2_000;
@@ -29,6 +32,8 @@ async function measureIn(editor: Editor, project: string): Promise<string> {
   for (let copy = 0; text.split('\n').length < lines; copy++) text += longest.replace(/^defmodule \S+/gm, `$&.Copy${copy}`);
   const file = path.join(project, 'lib/edited.ex');
   writeFileSync(file, text);
+  writeFileSync(path.join(project, 'lib/prices.ex'), clearing);
+  writeFileSync(path.join(project, 'lib/updates.ex'), inTransaction);
   const uri = uriOf(file);
   await editor.open(uri, text);
   const [, first] = await timed(() => editor.diagnostics(uri));
@@ -48,11 +53,28 @@ async function measureIn(editor: Editor, project: string): Promise<string> {
     return `${what}: ${keystroke.toFixed(0)} ms, ${(keystroke / parsing).toFixed(2)} times a parse (${parsing.toFixed(0)} ms)`;
   };
   return [
-    `${sources.length + 1} files; the edited one has ${text.split('\n').length} lines`,
+    `${sources.length + 3} files; the edited one has ${text.split('\n').length} lines`,
     `first answer: ${first.toFixed(0)} ms`,
     await typing('a keystroke', (round) => `    x${round} = ${round}\n`),
     await typing('a keystroke that leaves a syntax error', (round) => (round === 0 ? '(\n' : 'x')),
+    `an edit mends a finding in another file: ${(await mending(editor, project)).toFixed(0)} ms`,
   ].join('\n');
+}
+
+async function mending(editor: Editor, project: string): Promise<number> {
+  const [callee, caller] = [uriOf(project, 'lib/prices.ex'), uriOf(project, 'lib/updates.ex')];
+  await editor.open(callee, clearing);
+  await editor.open(caller, inTransaction);
+  const times: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    assert.equal((await editor.diagnostics(caller)).length, 1);
+    await editor.change(callee, clearing.replace('del', 'get'));
+    const [left, time] = await timed(() => editor.diagnostics(caller));
+    assert.deepEqual(left, []);
+    times.push(time);
+    await editor.change(callee, clearing);
+  }
+  return median(times);
 }
 
 async function timed<Result>(work: () => Promise<Result>): Promise<[Result, number]> {

@@ -1,4 +1,5 @@
 /** What is asked about one document: its diagnostics, what can be done about them, and what they mean. Each answer lints the newest text. */
+
 import {
   type CodeAction,
   type CodeActionContext,
@@ -12,6 +13,7 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
+import { summaryChanges } from '../../core/analysis/last-good';
 import type { LintFinding } from '../../core/lint/linter';
 import type { Rule } from '../../core/lint/rule';
 import { parseDirectives } from '../../core/lint/suppression';
@@ -32,6 +34,7 @@ import { uriOf } from './uris';
 export interface Answers {
   /** The diagnostics of the text that `text` returns once it is known what holds at the place; `complete`: the project is waited for. */
   diagnose(uri: string, text: () => string, complete?: boolean): Promise<readonly Diagnostic[]>;
+  changesSummary(uri: string, before: string, after: string): Promise<boolean>;
   codeActions(params: CodeActionParams): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
@@ -91,6 +94,14 @@ export function createAnswers({ rules, documents, linting, workspace, support, p
       }
       const lines = convert.linesOf(linted.text);
       return linted.result.findings.map((finding) => toDiagnostic(lines, finding, uri, linted));
+    },
+
+    async changesSummary(uri, before, after) {
+      const standing = await standingOf(uri);
+      if (standing.notLinted === 'foreign') return false;
+      const { root, path, subject } = standing.settings;
+      if (root === undefined || subject !== 'elixir' || isTooLarge(before, path) || isTooLarge(after, path)) return false;
+      return summaryChanges(projects.sourceOf(root, path, before), projects.sourceOf(root, path, after));
     },
 
     async codeActions({ textDocument: { uri }, range, context }) {

@@ -10,6 +10,9 @@ import { createWorkspaceDiagnostics, type WorkspaceDiagnostics, type WorkspaceOp
 /** Milliseconds without a change after which a document is published: a burst of changes is linted once. */
 const pause = 100;
 
+/** Milliseconds without a change after which the other files are linted again. */
+const longPause = 500;
+
 export interface Diagnostics {
   pull(params: DocumentDiagnosticParams): Promise<DocumentDiagnosticReport>;
   readonly workspace: WorkspaceDiagnostics;
@@ -26,16 +29,22 @@ export interface Diagnostics {
 export interface DiagnosticsOptions extends WorkspaceOptions {
   readonly support: Support;
   settingsOf(uri: string): Promise<Settings>;
+  changesSummary(uri: string, before: string, after: string): Promise<boolean>;
 }
 
 export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
-  const { connection, support, documents, diagnose, settingsOf } = options;
+  const { connection, support, documents, diagnose, settingsOf, workspaceFiles, changesSummary } = options;
   const reports = createReports();
   const workspace = createWorkspaceDiagnostics(options, reports);
   /** Versions as opened or saved. */
   const clean = new Map<string, number>();
   const timers = new Map<string, ReturnType<typeof setTimeout>>();
   let refreshing: ReturnType<typeof setTimeout> | undefined;
+
+  let typing: ReturnType<typeof setTimeout> | undefined;
+  const edited = new Set<TextDocument>();
+  /** The text of a document with which the files that are not open were linted last. */
+  const scanned = new WeakMap<TextDocument, string>();
 
   const isDirty = (document: TextDocument): boolean => clean.get(document.uri) !== document.version;
 
@@ -93,15 +102,43 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     return reports.of(uri, diagnostics, previousResultId);
   }
 
+  function lintOpenDocuments(except?: TextDocument): void {
+    if (!support.pull) for (const { uri } of documents.all().filter((other) => other !== except)) schedule(uri, 0);
+    else if (support.refresh) guard(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
+  }
+
+  /** An edit reaches all open documents. It reaches the many other files only if it changes the summary. */
+  async function spread(document: TextDocument): Promise<void> {
+    const [uri, text] = [document.uri, document.getText()];
+    if ((await settingsOf(uri)).run === 'onSave') return;
+    if ((await workspaceFiles.scope()) !== 'off' && (await changesSummary(uri, scanned.get(document) ?? '', text))) touchWorkspace();
+    if (documents.keys().length > 1) lintOpenDocuments(document);
+  }
+
+  function touchWorkspace(): void {
+    for (const document of documents.all()) scanned.set(document, document.getText());
+    workspace.touched();
+  }
+
+  function pausedTyping(): void {
+    for (const document of edited) guard(connection, `Following an edit of ${document.uri}`, spread(document));
+    edited.clear();
+  }
+
   return {
     pull,
     workspace,
     opened(document) {
+      scanned.set(document, document.getText());
       clean.set(document.uri, document.version);
     },
     changed(document) {
       current = document.uri;
       if (!support.pull) schedule(document.uri, isDirty(document) ? pause : 0);
+      if (!isDirty(document)) return;
+      edited.add(document);
+      clearTimeout(typing);
+      typing = setTimeout(pausedTyping, longPause);
     },
     saved(document) {
       clean.set(document.uri, document.version);
@@ -109,7 +146,7 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     closed({ uri }) {
       clean.delete(uri);
       reports.forget(uri);
-      workspace.touched();
+      touchWorkspace();
       if (support.pull) return;
       clearTimeout(timers.get(uri));
       timers.delete(uri);
@@ -119,14 +156,12 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
       clearTimeout(refreshing);
       // Many files change at once when a branch is checked out.
       refreshing = setTimeout(() => {
-        workspace.touched();
-        if (!support.pull) for (const uri of documents.keys()) schedule(uri, 0);
-        else if (support.refresh) {
-          guard(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
-        }
+        touchWorkspace();
+        lintOpenDocuments();
       }, pause);
     },
     stop() {
+      clearTimeout(typing);
       clearTimeout(refreshing);
       for (const timer of timers.values()) clearTimeout(timer);
       workspace.stop();

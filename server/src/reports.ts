@@ -13,6 +13,7 @@ export interface Reports {
   of(uri: string, diagnostics: readonly Diagnostic[], previous: string | undefined): Report;
   /** The last report again. */
   last(uri: string, previous: string | undefined): Report | undefined;
+  hasFindings(uri: string): boolean;
   forget(uri: string): void;
 }
 
@@ -38,6 +39,7 @@ export function createReports(): Reports {
       if (sent.get(uri)?.json !== json) sent.set(uri, { resultId: `${epoch}-${++count}`, diagnostics, json });
       return last(uri, previous) ?? { kind: DocumentDiagnosticReportKind.Full, items: [...diagnostics] };
     },
+    hasFindings: (uri) => !!sent.get(uri)?.diagnostics.length,
     forget: (uri) => void sent.delete(uri),
   };
 }

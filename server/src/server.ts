@@ -130,8 +130,8 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   const linting = createLinting({ ...lintingOptions, onLate: () => diagnostics.refresh() });
   const evidenceOf = createEvidence({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
   const answers = createAnswers({ rules, documents, linting, workspace, support, pages: support.options.pages ?? place.pages });
-  const { diagnose } = answers;
-  const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, settingsOf, workspaceFiles });
+  const { diagnose, changesSummary } = answers;
+  const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, changesSummary, settingsOf, workspaceFiles });
   const offer = createPullOffer(connection, async () => (await workspaceFiles.scope()) !== 'off');
   const offerPull = async () => (support.dynamicPull ? offer() : undefined);
 
@@ -148,7 +148,6 @@ function startSession(connection: Connection, place: Place, params: InitializePa
 
   documents.onDidOpen(({ document }) => diagnostics.opened(document));
   documents.onDidChangeContent(({ document }) => {
-    // Other Elixir documents see the change when they are asked about, and all of them with the next save.
     if (fileChanged(document.uri) && !isElixir(document)) diagnostics.refresh();
     diagnostics.changed(document);
   });

@@ -93,7 +93,8 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
     const seen = new Set<string>();
     const end = performance.now() + longest;
     let breath = performance.now();
-    for (const uri of uris) {
+    // What an edit has mended goes away first.
+    for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
       if (scan.token.isCancellationRequested) return;
       if (performance.now() > end) {
         scan.ended = 'time';

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, wri
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
-import { bare, clustered, endless, files } from '../support/cross-file';
+import { bare, clearing, clustered, endless, files, inTransaction } from '../support/cross-file';
 import { clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
 
 /** A cache of its own: runs that use it, and the files in it. */
@@ -130,19 +130,11 @@ test('a cache that cannot be written is no reason to fail', async (t) => {
 test('summaries are kept between runs, until their file or a macro changes', async (t) => {
   const { run, folder } = cache(t);
   const macro = (quoted: string) => `defmodule Shop.Base do\n defmacro __using__(_) do\n quote do\n ${quoted}\n end\n end\nend`;
-  const prices = (body: string) => `defmodule Shop.Prices do\n use Shop.Base\n def changed(id), do: ${body}\nend`;
   const cwd = directory(t, {
     'mix.exs': mix,
     'lib/base.ex': macro('import Enum'),
-    'lib/prices.ex': prices('Cachex.del(:prices, id)'),
-    'lib/items.ex': `defmodule Shop.Items do
-      def change(item, changeset) do
-        Shop.Repo.transaction(fn ->
-          Shop.Repo.update!(changeset)
-          Shop.Prices.changed(item.id)
-        end)
-      end
-    end`,
+    'lib/prices.ex': clearing,
+    'lib/updates.ex': inTransaction,
   });
   const isFoundAfter = async (texts: Record<string, string>) => {
     write(cwd, texts);
@@ -157,5 +149,5 @@ test('summaries are kept between runs, until their file or a macro changes', asy
   assert.deepEqual(written(), first);
   assert.equal(await isFoundAfter({ 'lib/base.ex': macro('alias Shop.Cachex') }), false);
   assert.equal(await isFoundAfter({ 'lib/base.ex': macro('import Enum') }), true);
-  assert.equal(await isFoundAfter({ 'lib/prices.ex': prices('Cachex.get(:prices, id)') }), false);
+  assert.equal(await isFoundAfter({ 'lib/prices.ex': clearing.replace('del', 'get') }), false);
 });

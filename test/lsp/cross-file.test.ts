@@ -91,11 +91,10 @@ test('a wrapper for remote calls and its callers', async (t) => {
   assert.deepEqual(await rulesOf(wrapper), []);
 });
 
-test('a client that is published to is told of the other files with the next save', async (t) => {
+test('a client that is published to is told of the other files without a save', async (t) => {
   const [app, leader] = ['lib/shop/application.ex', 'lib/shop/leader.ex'] as const;
   const { editor, uri } = await opened(t, stdio, [app, leader], { capabilities: isPublishedTo });
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics[0]?.code === 'global-name-already-started');
   await editor.change(uri(app), application.replace('[Shop.Leader]', '[{Highlander, Shop.Leader}]'));
-  await editor.save(uri(app));
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length === 0);
 });

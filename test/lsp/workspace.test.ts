@@ -1,4 +1,5 @@
 /** Findings of files that are not open, where the user asks for them. */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -18,6 +19,7 @@ import {
   WorkspaceDiagnosticRequest,
 } from 'vscode-languageserver/node';
 import { lintWorkspace, type WorkspaceSummary } from '../../core/workspace/protocol';
+import { clearing, inTransaction } from '../support/cross-file';
 import { type Editor, pulls, startEditor, temporaryFolder, uriOf } from './editor';
 import { election, mended } from './texts';
 import { stdio, worker } from './transports';
@@ -71,6 +73,21 @@ for (const transport of [stdio, worker]) {
     ]);
   });
 }
+
+test('an edit that is not saved mends a file that is not open, and that one is reported first', async (t) => {
+  const folder = temporaryFolder(t, 'shop');
+  writeFileSync(path.join(folder, 'lib/prices.ex'), clearing);
+  writeFileSync(path.join(folder, 'lib/updates.ex'), inTransaction);
+  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all', profile: 'strict' } });
+  await editor.open(uriOf(folder, 'lib/prices.ex'), clearing);
+  const before = await pullWorkspace(editor);
+  assert.equal(Object.fromEntries(summaryOf(folder, before))['lib/updates.ex'], 1);
+  const pending = pullWorkspace(editor, previousOf(before));
+  await editor.change(uriOf(folder, 'lib/prices.ex'), clearing.replace('del', 'get'));
+  const after = await pending;
+  assert.equal(Object.fromEntries(summaryOf(folder, after))['lib/updates.ex'], 0);
+  assert.match(after.items.map(({ uri }) => uri).join(), /updates\.ex.*prices\.ex/);
+});
 
 test('reports come in parts to a client that takes them so', async (t) => {
   const folder = temporaryFolder(t, 'shop');

@@ -103,3 +103,16 @@ export const found = [
   ['config/prod.exs', 'libcluster-supervisor-wiring'],
   ['lib/shop/leader.ex', 'global-name-already-started'],
 ] as const;
+
+/** With `inTransaction`, a cache is cleared before the commit. */
+export const clearing = 'defmodule Shop.Prices do\n  use Shop.Base\n  def changed(id), do: Cachex.del(:prices, id)\nend\n';
+
+export const inTransaction = `defmodule Shop.Updates do
+  def change(item, changeset) do
+    Shop.Repo.transaction(fn ->
+      Shop.Repo.update!(changeset)
+      Shop.Prices.changed(item.id)
+    end)
+  end
+end
+`;

@@ -1,8 +1,10 @@
 /** What is kept between edits changes no finding, and what is not asked for is not parsed. */
+
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { codeOf } from '../../core/analysis/code';
+import { summaryChanges } from '../../core/analysis/last-good';
 import { noSources, type Sources } from '../../core/analysis/sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
@@ -124,6 +126,15 @@ test('while a file does not parse, the findings that rest on it stay', () => {
     assert.deepEqual(clearedAt(fresh({ ...texts, ...broken })), []);
     assert.deepEqual(clearedAt(sources), ['lib/prices.ex Cachex.del']);
   }
+});
+
+test('an edit changes a summary only if it changes what a function does', () => {
+  const path = 'lib/prices.ex';
+  const { of } = fresh(shop);
+  const changes = (from: string, to: string) => summaryChanges(of(path, shop[path]), of(path, shop[path].replace(from, to)));
+  assert.equal(changes('    price\n', '    # In cents.\n    price * 100\n'), false);
+  assert.equal(changes('    price\n', '    price <> "\n'), false);
+  assert.equal(changes('Cachex.del', 'Cachex.get'), true);
 });
 
 test('a file that nobody asks for is not parsed, and an edit parses no other file again', () => {
