@@ -1,11 +1,12 @@
 /** What runs for each answer of a call. */
 
-import { type FileFacts, parentOf } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, parentOf } from '../elixir/facts';
 import { type Call, type Expr, tagOf } from '../elixir/ir';
 import { bindingAt, usesOf } from './bindings';
+import { resultsOf } from './values';
 
 /** The call, and every use of the variable that it is bound to. */
-export function answersOf(file: FileFacts, call: Call): readonly Expr[] {
+export function answersOf(file: FileFacts, call: Expr): readonly Expr[] {
   const parent = parentOf(file, call);
   const binding = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? bindingAt(file, parent.pattern) : undefined;
   // The match itself is a condition in `if pid = whereis(name)`.
@@ -42,11 +43,20 @@ export function isStatement(file: FileFacts, e: Expr): boolean {
   return parent?.kind === 'block' && parent.body.at(-1) !== e;
 }
 
-/** A statement, or all that the function does which `each` runs. */
+/** A statement, or the result of the function that `each` runs. */
 export function isUnread(file: FileFacts, call: Call): boolean {
+  const fn = [...ancestorsOf(file, call)].find((e) => e.kind === 'fn');
+  const each = fn?.clauses.some(({ body }) => resultsOf(body).includes(call)) ? parentOf(file, fn) : undefined;
+  return isStatement(file, call) || (each?.kind === 'call' && each.name === 'each');
+}
+
+/** `if call()`, `if value = call()`, `call() && …`. */
+export function isTruthTest(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
-  if (parent?.kind !== 'clause') return isStatement(file, call);
-  const fn = parentOf(file, parent);
-  const each = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
-  return each?.kind === 'call' && each.name === 'each';
+  if (parent?.kind === 'if') return parent.condition === call;
+  if (parent?.kind === 'binary') return (parent.operator === '&&' || parent.operator === '||') && parent.left === call;
+  if (parent?.kind === 'unary') return parent.operator === '!';
+  if (parent?.kind !== 'match' || parent.pattern.kind !== 'variable') return false;
+  const holder = parentOf(file, parent);
+  return holder?.kind === 'if' && holder.condition === parent;
 }

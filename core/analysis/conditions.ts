@@ -3,9 +3,10 @@
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
 import { type Code, onceInCode } from './code';
-import { type Answer, callersOf, does, keyOf, placeOf, type Spot, stepAt } from './linking';
+import { type Answer, does, keyOf, onEveryWayTo, placeOf, type Spot, stepAt } from './linking';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './local-caches';
 import { isRunByOneServer } from './processes';
+import { isLockedByCallers } from './protection';
 import { isAskedByNoRequest } from './request-state';
 import { isBeside } from './role';
 
@@ -13,7 +14,7 @@ export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: Spot }
   | { readonly unless: 'no listener reads rows'; readonly message: string }
-  | { readonly unless: 'only scripts run it' | 'one server runs it'; readonly call: Spot };
+  | { readonly unless: 'only scripts run it' | 'one server runs it' | 'its callers hold a lock'; readonly call: Spot };
 
 /** How the project settles a condition. */
 export interface Settled {
@@ -69,6 +70,8 @@ function answerTo(code: Code, condition: Condition): Answer {
       return isHeardWithoutReading(code, condition.message);
     case 'one server runs it':
       return isRunByOneServer(code, condition.call);
+    case 'its callers hold a lock':
+      return isLockedByCallers(code, condition.call);
     case 'only scripts run it':
       return isRunByScripts(code, condition.call);
   }
@@ -76,20 +79,7 @@ function answerTo(code: Code, condition: Condition): Answer {
 
 /** Whether each way to a call begins in code that is run by hand: a seed, a task of Mix. */
 function isRunByScripts(code: Code, call: Spot): Answer {
-  const seen = new Set([call.by]);
-  const pending = [call];
-  let script: Spot | undefined;
-  for (const spot of pending) {
-    const callers = isBeside(spot.by.path) ? [] : callersOf(code, spot);
-    if (callers.length === 0 && !isBeside(spot.by.path)) return { holds: false };
-    if (callers.length === 0) script ??= spot;
-    for (const caller of callers) {
-      if (seen.has(caller.by)) continue;
-      seen.add(caller.by);
-      pending.push(caller);
-    }
-    if (seen.size > 50) return { holds: false };
-  }
+  const script = onEveryWayTo(code, call, ({ by }) => isBeside(by.path) || undefined);
   return script ? { holds: true, because: 'Only a script that is run by hand gets here.', at: script } : { holds: false };
 }
 

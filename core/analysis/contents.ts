@@ -2,8 +2,9 @@
 
 import type { FileFacts } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { children } from '../elixir/ir';
 import { functionsThat } from '../libraries/functions';
-import { definitionOf, resultsOf } from './values';
+import { branchEndsOf, definitionOf, reachedFrom } from './values';
 
 const constructors: ReadonlySet<string> = new Set([
   'Map.put',
@@ -24,43 +25,13 @@ const constructors: ReadonlySet<string> = new Set([
 
 /** The expressions that end up inside the value of `e`: elements of its tuples, lists and maps, wherever they are put together in the function. */
 export function containedIn(file: FileFacts, e: Expr): readonly Expr[] {
-  const found: Expr[] = [];
-  const seen = new Set<number>();
-  const stack: Expr[] = [e];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    const at = next.kind === 'variable' ? definitionOf(file, next) : next;
-    if (seen.has(at.id)) continue;
-    seen.add(at.id);
-    const parts = partsOf(at);
-    if (parts) stack.push(...parts);
-    else found.push(next);
-  }
-  return found;
+  const made = (at: Expr): Expr => (at.kind === 'variable' ? definitionOf(file, at) : at);
+  const ends = [...reachedFrom([e], (at) => partsOf(made(at)) ?? [])].filter((at) => !partsOf(made(at)));
+  return [...new Map(ends.map((at) => [made(at), at])).values()];
 }
 
 function partsOf(e: Expr): readonly Expr[] | undefined {
-  switch (e.kind) {
-    case 'tuple':
-      return e.items;
-    case 'list':
-      return e.tail ? [...e.items, e.tail] : e.items;
-    case 'pair':
-      return [e.value];
-    case 'map':
-      return e.base ? [e.base, ...e.pairs] : e.pairs;
-    case 'string':
-      return e.parts.filter((p): p is Expr => typeof p !== 'string');
-    case 'call':
-      return constructors.has(`${e.module}.${e.name}`) ? e.args : undefined;
-    case 'if':
-    case 'case':
-    case 'block':
-    case 'match':
-    case 'cond': {
-      const results = resultsOf(e);
-      return results.length === 1 && results[0] === e ? undefined : results;
-    }
-    default:
-      return undefined;
-  }
+  if (e.kind === 'pair') return [e.value];
+  if (e.kind === 'call') return constructors.has(`${e.module}.${e.name}`) ? e.args : undefined;
+  return /^(?:tuple|list|map|string)$/.test(e.kind) ? children(e) : branchEndsOf(e);
 }

@@ -1,5 +1,5 @@
 /** What well-known functions answer, as far as `origins.ts` follows a value through them. */
-import type { Call } from '../elixir/ir';
+import type { Call, Expr } from '../elixir/ir';
 import { functionsThat, libraryFunctionOf } from '../libraries/functions';
 
 export type Clock = 'wall' | 'monotonic';
@@ -72,3 +72,6 @@ export const settings: ReadonlySet<string> = new Set([
   'System.fetch_env',
   'System.fetch_env!',
 ]);
+
+export const namesThisNode = (e: Expr): boolean =>
+  e.kind === 'call' && e.args.length === 0 && /^(?:Kernel\.node|Node\.self|:erlang\.node)$/.test(`${e.module}.${e.name}`);

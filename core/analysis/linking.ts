@@ -204,7 +204,7 @@ export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
 /** A call of the file as a step of its function; undefined where it is none. */
 export function spotOf(file: FileFacts, call: Call | Capture): Spot | undefined {
   const { start } = call.kind === 'call' ? call.callee : call.range;
-  const by = summaryAround(file, call);
+  const by = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
   const place = by && placesOf(by)[firstFrom(placesOf(by), start, (place) => place.start)];
   return by && place?.start === start ? { by, at: place.at } : undefined;
 }
@@ -246,14 +246,40 @@ export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hop
   return undefined;
 }
 
-/** Whether what runs a call does such a thing, `Repo.transaction(fn -> … end)`: where the call stands, or where its function is called. */
-export const isRunBy = (code: Code, spot: Spot, what: Doing): boolean => whereRunBy(code, spot, what) !== undefined;
+/** What runs the call within its function: `catch`, `Task.async`. */
+export function runnersOf(file: FileFacts, call: Call | Capture): readonly string[] {
+  const spot = spotOf(file, call);
+  return spot ? stepAt(spot).under : [];
+}
 
-/** The call that is run so: this one, or the one in a function that leads to it. */
-function whereRunBy(code: Code, spot: Spot, what: Doing, hops = depth): Spot | undefined {
-  if (stepAt(spot).under.some((name) => runsIn(code, name, what))) return spot;
-  for (const caller of hops > 0 ? callersOf(code, spot) : []) {
-    const found = whereRunBy(code, caller, what, hops - 1);
+/** More functions than these are not looked at: what so many use has no callers that would say something about it. */
+export const maxFunctions = 50;
+
+/** The nearest call for which `holds` is true, if every way to this one has such a call. Where it is undefined, the callers decide. */
+export function onEveryWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined): Spot | undefined {
+  const seen = new Set<Summary>();
+  const ways = new Set([call]);
+  let found: Spot | undefined;
+  for (const spot of ways) {
+    const answer = holds(spot);
+    const callers = answer === undefined && seen.add(spot.by).size <= maxFunctions ? callersOf(code, spot) : [];
+    if (answer) found ??= spot;
+    else if (callers.length === 0) return undefined;
+    for (const caller of callers) ways.add(caller);
+  }
+  return found;
+}
+
+/** Whether what runs a call does such a thing, `Repo.transaction(fn -> … end)`: where the call stands, or where its function is called. */
+export const isRunBy = (code: Code, spot: Spot, what: Doing): boolean =>
+  someWayTo(code, spot, (each) => stepAt(each).under.some((name) => runsIn(code, name, what)) || undefined) !== undefined;
+
+/** This call, or one that leads to it, for which `holds` is true. Where it is false, the callers are not asked. */
+export function someWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined, hops = depth): Spot | undefined {
+  const answer = holds(call);
+  if (answer !== undefined || hops === 0) return answer ? call : undefined;
+  for (const caller of callersOf(code, call)) {
+    const found = someWayTo(code, caller, holds, hops - 1);
     if (found) return found;
   }
   return undefined;

@@ -12,6 +12,7 @@ import {
   does,
   keyOf,
   libraryOf,
+  maxFunctions,
   type Spot,
   schemasIn,
   schemasNamed,
@@ -233,9 +234,6 @@ export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch
   }
   return { holds: false };
 }
-
-/** Functions through which a question looks for callers: what more of them use is used by everything. */
-const maxFunctions = 50;
 
 const remote: ReadonlySet<Doing> = new Set(['runs on other nodes']);
 

@@ -1,10 +1,8 @@
 /** What runs where a search for a named process found none. */
 
 import { type FileFacts, parentOf } from '../elixir/facts';
-import { type Call, descendants, type Expr } from '../elixir/ir';
-import { doesAny } from '../libraries/functions';
+import type { Call, Expr } from '../elixir/ir';
 import { answersOf } from './answers';
-import { calledFunction } from './values';
 
 /** A search, and how its answer says that there is nothing. */
 interface Lookup {
@@ -55,22 +53,7 @@ function branchesOfTest(file: FileFacts, test: Expr, operator: string): readonly
 const presentOnly = (parts: readonly (Expr | undefined)[]): readonly Expr[] => parts.filter((part) => part !== undefined);
 
 function isAbsent(pattern: Expr, absent: Lookup['absent']): boolean {
-  // Before 0.7, Horde answered `:undefined` too.
+  // Old versions of a registry may answer `:undefined`.
   if (absent === 'empty' && pattern.kind === 'list') return pattern.items.length === 0 && !pattern.tail;
   return pattern.kind === 'atom' && pattern.value === (absent === 'empty' ? 'undefined' : absent);
-}
-
-/** Calls in the code that start a process or register one: directly, or through a function of the module that only does so. */
-export function startsIn(file: FileFacts, code: Expr): readonly Call[] {
-  return [...descendants(code)].filter((e): e is Call => e.kind === 'call' && (isStart(e) || isOwnStart(file, e)));
-}
-
-function isStart(call: Call): boolean {
-  if (/^(?:start_child|start_link|register_name)$/.test(call.name)) return call.module !== undefined || call.receiver !== undefined;
-  return doesAny(call, 'registers name', 'starts child') || (/^(?:GenServer|Agent)$/.test(call.module ?? '') && call.name === 'start');
-}
-
-function isOwnStart(file: FileFacts, call: Call): boolean {
-  const def = calledFunction(file, call);
-  return def?.clauses.length === 1 && def.clauses.some(({ clause }) => clause.body.kind === 'call' && isStart(clause.body));
 }

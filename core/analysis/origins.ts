@@ -3,13 +3,13 @@
  * and a rule that must be certain asks that the set has none.
  */
 
-import { type FileFacts, type FunctionClause, moduleOf, onceFor } from '../elixir/facts';
-import { type Call, type Expr, type Field, keywordValue } from '../elixir/ir';
+import { type FileFacts, type FunctionClause, onceFor } from '../elixir/facts';
+import type { Call, Expr } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { doesAny, libraryFunctionOf } from '../libraries/functions';
 import { bindingOf, type Path, type Source } from './bindings';
-import { type Clock, clockOf, counting, filtering, settings, transparent } from './known-functions';
-import { calledFunction, callersOf, everyCallSeen, partOf, resultsOf } from './values';
+import { type Clock, clockOf, counting, filtering, namesThisNode, settings, transparent } from './known-functions';
+import { branchEndsOf, calledFunction, callSitesOf, definitionsOf, everyCallSeen, partOf, resultsOf } from './values';
 
 export type Origin =
   /** A reading of a clock. `shifted`: something was added to it, or taken from it: a deadline, a window's start. */
@@ -23,8 +23,6 @@ export type Origin =
   | { readonly kind: 'reference'; readonly at: Expr }
   /** The answer of another node or process; `part`: taken out of it by a pattern. */
   | { readonly kind: 'remote'; readonly at: Call; readonly path: Path }
-  /** Bytes or parameters from outside of the cluster. */
-  | { readonly kind: 'outside'; readonly at: Expr }
   /** Part `path` of a parameter of the function. */
   | { readonly kind: 'parameter'; readonly clause: FunctionClause; readonly index: number; readonly path: Path }
   /** `subject.name` of something whose own origin is not known. */
@@ -126,20 +124,8 @@ function compute(file: FileFacts, e: Expr, hops: number): readonly Origin[] {
       return binding ? fromSource(file, binding.source, hops) : unknown;
     }
     case 'attribute': {
-      const writes = moduleOf(file, e)?.attributes.get(e.name);
-      return writes && writes.length > 0 ? writes.flatMap((w) => originsWithin(file, w, hops)) : unknown;
-    }
-    case 'block':
-    case 'if':
-    case 'case':
-    case 'cond':
-    case 'with':
-    case 'receive':
-    case 'try':
-    case 'match': {
-      const results = resultsOf(e);
-      if (results.length === 1 && results[0] === e) return [{ kind: 'constant', at: e }];
-      return results.flatMap((r) => originsWithin(file, r, hops));
+      const [written] = definitionsOf(file, e);
+      return written ? originsWithin(file, written, hops) : unknown;
     }
     case 'list':
       return listOrigins(file, e.items, e.tail, hops, e);
@@ -147,7 +133,7 @@ function compute(file: FileFacts, e: Expr, hops: number): readonly Origin[] {
     case 'map':
       return [{ kind: 'constant', at: e }];
     case 'field':
-      return fieldOrigins(file, e, hops);
+      return partOrigins(file, e.subject, [{ step: 'key', key: e.name }], hops, e);
     case 'access':
       return e.key.kind === 'atom' ? partOrigins(file, e.subject, [{ step: 'key', key: e.key.value }], hops, e) : unknown;
     case 'binary':
@@ -157,7 +143,7 @@ function compute(file: FileFacts, e: Expr, hops: number): readonly Origin[] {
     case 'call':
       return callOrigins(file, e, hops);
     default:
-      return unknown;
+      return branchEndsOf(e)?.flatMap((end) => originsWithin(file, end, hops)) ?? unknown;
   }
 }
 
@@ -183,7 +169,7 @@ function fromSource(file: FileFacts, source: Source, hops: number): readonly Ori
 /** What the calls within the module pass; with the parameter itself, where not every call is seen. */
 function parameterOrigins(file: FileFacts, clause: FunctionClause, index: number, path: Path, hops: number): readonly Origin[] {
   const itself: Origin = { kind: 'parameter', clause, index, path };
-  const calls = hops === 0 || clause.def.callback !== undefined ? [] : callersOf(file, clause.def);
+  const calls = hops === 0 || clause.def.callback !== undefined ? [] : callSitesOf(file, clause.def);
   if (calls.length === 0 || calls.length > 8) return [itself];
   const passed = calls.flatMap((call): readonly Origin[] => {
     const arg = call.args[index];
@@ -216,15 +202,8 @@ function originsOfPart(file: FileFacts, e: Expr, path: Path, hops: number, at: E
     if (source?.from === 'value') return partOrigins(file, source.expr, [...source.path, ...path], hops, at);
     if (source?.from === 'parameter') return parameterOrigins(file, source.clause, source.index, [...source.path, ...path], hops);
   }
-  if (e.kind === 'call' && hops > 0) {
-    const def = calledFunction(file, e);
-    if (def && def.clauses.length <= 4) {
-      return def.clauses.flatMap((c) =>
-        resultsOf(c.clause.body).flatMap((r) => substituted(file, e, partOrigins(file, r, path, hops - 1, at), hops)),
-      );
-    }
-  }
-  return originsWithin(file, e, hops).map((origin): Origin => partOfOrigin(origin, path, at));
+  const answered = e.kind === 'call' ? answerOrigins(file, e, path, hops, at) : undefined;
+  return answered ?? originsWithin(file, e, hops).map((origin): Origin => partOfOrigin(origin, path, at));
 }
 
 function partOfOrigin(origin: Origin, path: Path, at: Expr): Origin {
@@ -236,8 +215,6 @@ function partOfOrigin(origin: Origin, path: Path, at: Expr): Origin {
       return { ...origin, path: [...origin.path, ...path] };
     case 'nodes':
       return { ...origin, part: true, counted: false };
-    case 'outside':
-      return origin;
     case 'clock':
     case 'duration':
       // The parts of a timestamp tuple are times; the minute of a date is none.
@@ -247,10 +224,6 @@ function partOfOrigin(origin: Origin, path: Path, at: Expr): Origin {
       return last?.step === 'key' ? { kind: 'field', name: last.key, at } : { kind: 'unknown' };
     }
   }
-}
-
-function fieldOrigins(file: FileFacts, e: Field, hops: number): readonly Origin[] {
-  return partOrigins(file, e.subject, [{ step: 'key', key: e.name }], hops, e);
 }
 
 function listOrigins(file: FileFacts, items: readonly Expr[], tail: Expr | undefined, hops: number, e: Expr): readonly Origin[] {
@@ -287,7 +260,6 @@ function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Exp
     case '--':
       return a.map((o) => (o.kind === 'nodes' ? { ...o, part: true } : o));
     case '<>':
-      return [...a, ...b];
     case '||':
     case 'or':
       return [...a, ...b];
@@ -323,9 +295,7 @@ function callOrigins(file: FileFacts, call: Call, hops: number): readonly Origin
   if (nodes) return [nodes];
   if (libraryFunctionOf(call)?.waits) return [{ kind: 'remote', at: call, path: [] }];
   if (settings.has(name)) return [{ kind: 'setting', at: call }];
-  if (name === 'Kernel.node' || name === 'Node.self' || name === ':erlang.node') {
-    return call.args.length === 0 ? [{ kind: 'this-node', at: call }] : unknown;
-  }
+  if (namesThisNode(call)) return [{ kind: 'this-node', at: call }];
   if (name === 'Kernel.self' || name === ':erlang.self') return [{ kind: 'self', at: call }];
   if (name === 'Kernel.make_ref' || name === ':erlang.make_ref') return [{ kind: 'reference', at: call }];
   if (first && second && name === 'Kernel.then' && second.kind === 'fn') {
@@ -347,19 +317,14 @@ function callOrigins(file: FileFacts, call: Call, hops: number): readonly Origin
     return originsWithin(file, first, hops).map((o) => (o.kind === 'nodes' ? { ...o, part: true } : o));
   }
   if (name === 'Kernel.max' || name === 'Kernel.min') return call.args.flatMap((a) => originsWithin(file, a, hops));
-  return localCallOrigins(file, call, hops);
+  return answerOrigins(file, call, [], hops, call) ?? [{ kind: 'call', at: call, path: [] }];
 }
 
-function localCallOrigins(file: FileFacts, call: Call, hops: number): readonly Origin[] {
-  const def = hops > 0 ? calledFunction(file, call) : undefined;
-  if (!def || def.clauses.length === 0 || def.clauses.length > 4) return [{ kind: 'call', at: call, path: [] }];
-  const origins = def.clauses.flatMap((c) => resultsOf(c.clause.body).flatMap((r) => originsWithin(file, r, hops - 1)));
-  return substituted(file, call, origins, hops);
-}
-
-/** What the callee says of its parameters, said of the arguments. */
-function substituted(file: FileFacts, call: Call, origins: readonly Origin[], hops: number): readonly Origin[] {
+/** Of what a function of the file answers; what it says of its parameters is said of the arguments. */
+function answerOrigins(file: FileFacts, call: Call, path: Path, hops: number, at: Expr): readonly Origin[] | undefined {
   const def = calledFunction(file, call);
+  if (hops === 0 || !def?.clauses.length || def.clauses.length > 4) return undefined;
+  const origins = definitionsOf(file, call).flatMap((body) => partOrigins(file, body, path, hops - 1, at));
   return origins.flatMap((origin): readonly Origin[] => {
     if (origin.kind !== 'parameter' || origin.clause.def !== def) return [origin];
     const arg = call.args[origin.index];
@@ -375,11 +340,6 @@ function nodesOrigin(call: Call): Origin | undefined {
   const states = filter?.kind === 'list' ? filter.items : [filter];
   const self = visible === 'with this node' || states.some((state) => state?.kind === 'atom' && /^(?:this|known)$/.test(state.value));
   return { kind: 'nodes', at: call, self, counted: false, part: false };
-}
-
-/** The value given for an option in the last argument of a call. */
-export function optionOf(call: Call, name: string): Expr | undefined {
-  return keywordValue(call.args.at(-1), name);
 }
 
 /** The one field name that every origin ends in. */

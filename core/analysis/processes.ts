@@ -1,12 +1,14 @@
 /** Which processes run a call: the callbacks that lead to it, through the whole project. */
 
 import type { FileFacts } from '../elixir/facts';
+import { callsTo, type ModuleDef, moduleOf } from '../elixir/facts';
 import type { Call, Capture, Expr } from '../elixir/ir';
+import { isAtom } from '../elixir/ir';
 import { apart } from '../elixir/step-budget';
 import { knownBehaviours } from '../libraries/functions';
 import type { Place } from '../text/positions';
 import { type Code, codeAround, onceInCode } from './code';
-import { type Answer, callersOfFunction, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
+import { type Answer, callersOfFunction, maxFunctions, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
 import type { Summary } from './summary';
 
 /** Where a process enters the code of the project on its way to a call. */
@@ -17,9 +19,6 @@ export interface Entry {
   /** The calls from `by` down to the function that was asked about. */
   readonly through: readonly Spot[];
 }
-
-/** More functions than these are not looked at: what so many use has no callers that would say something about it. */
-const maxFunctions = 50;
 
 const known = onceInCode<Summary, readonly Entry[]>();
 
@@ -71,15 +70,16 @@ export function lifetimeOf({ kind, by }: Entry): string | undefined {
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
   entriesOf(code, spotOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.by)?.per === 'pool');
 
-/** The callbacks of its own module that run an expression; none where any other code can get there. */
-export function ownCallbacksOf(file: FileFacts, e: Expr): readonly Summary[] {
+/** Whether only the callbacks of its own module's process run an expression: no other code can get there. */
+export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   const start = summaryAround(file, e);
   const entries = start ? entriesOfFunction(codeAround(file, undefined), start) : [];
   const isOwn = ({ kind, by, through }: Entry): boolean =>
     kind === 'callback' &&
     by.callback !== undefined &&
+    behaviourOf(by)?.isProcess === true &&
     [start, ...through.map((call) => call.by)].every((each) => each === by || each?.isPrivate);
-  return entries.every(isOwn) ? entries.map(({ by }) => by) : [];
+  return entries.length > 0 && entries.every(isOwn);
 }
 
 /** Whether every way to a call begins in one server with a fixed name: a node has one of it, and that does one thing at a time. */
@@ -108,3 +108,13 @@ export function waiterOf(code: Code, file: FileFacts, call: Call): Waiter | unde
   }
   return undefined;
 }
+
+/** Whether it may be a callback of a behaviour that is not known: then nothing tells how many processes run it. */
+export const mayBeCallback = (file: FileFacts, e: Expr): boolean =>
+  summaryAround(file, e)?.isPrivate === false && moduleOf(file, e)?.behaviours.some((name) => !knownBehaviours.has(name)) === true;
+
+/** Where the process of the module begins to trap exits. */
+export const exitTrapOf = (file: FileFacts, module: ModuleDef): Call | undefined =>
+  callsTo(file, ['Process.flag/2', ':erlang.process_flag/2'], module).find(
+    (call) => moduleOf(file, call) === module && isAtom(call.args[0], 'trap_exit') && isAtom(call.args[1], 'true'),
+  );

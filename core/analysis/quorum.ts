@@ -7,7 +7,7 @@ import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, onceFo
 import type { Binary, Call, Expr } from '../elixir/ir';
 import { bindingAt, bindingOf, usesOf } from './bindings';
 import { fieldWrites } from './field-writes';
-import { calledFunction, callersOf, definitionOf, everyCallSeen, resultsOf, sameValue } from './values';
+import { calledFunction, callSitesOf, definitionOf, everyCallSeen, resultsOf, sameValue } from './values';
 import { countsNodesWithoutSelf } from './visible-nodes';
 
 /**
@@ -317,7 +317,7 @@ function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
   }
   const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
   if (source?.from !== 'parameter' || source.path.length > 0 || !everyCallSeen(file, source.clause.def)) return undefined;
-  const calls = callersOf(file, source.clause.def);
+  const calls = callSitesOf(file, source.clause.def);
   return calls.length === 1 && calls[0]?.args.length === source.clause.def.arity ? calls[0].args[source.index] : undefined;
 }
 
@@ -371,7 +371,7 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
   }
   for (const def of file.modules.flatMap((module) => module.functions)) {
     if (!isAsked(def.name)) continue;
-    for (const { clause } of def.clauses) for (const result of resultsOf(clause.body)) add(def.name, result, () => callersOf(file, def));
+    for (const { clause } of def.clauses) for (const result of resultsOf(clause.body)) add(def.name, result, () => callSitesOf(file, def));
   }
   return found;
 }
@@ -440,7 +440,7 @@ export function askedByOne(file: FileFacts, one: QuorumComparison, other: Quorum
 /** The function in which an expression stands, and those that call it. */
 function askersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
   const def = functionClauseOf(file, e)?.def;
-  return new Set([def, ...(def ? callersOf(file, def).map((call) => functionClauseOf(file, call)?.def) : [])]);
+  return new Set([def, ...(def ? callSitesOf(file, def).map((call) => functionClauseOf(file, call)?.def) : [])]);
 }
 
 /** Whether nothing but this comparison uses the number with which it compares. */
@@ -453,7 +453,7 @@ export function boundIsUsedOnce(file: FileFacts, { bound, through }: QuorumCompa
     }
     if (name.kind === 'attribute') return readsOf(file, 'attribute', name.name).length === 1;
     const def = name.kind === 'call' ? calledFunction(file, name) : undefined;
-    return def !== undefined && everyCallSeen(file, def) && callersOf(file, def).length === 1;
+    return def !== undefined && everyCallSeen(file, def) && callSitesOf(file, def).length === 1;
   });
 }
 

@@ -1,8 +1,8 @@
 /** Reads and writes of stores that several processes or nodes share, and the pairs of them that lose updates. */
 
-import { type FileFacts, functionClauseOf, groupBy, moduleOf } from '../elixir/facts';
+import { type FileFacts, functionClauseOf, groupBy } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
-import { knownBehaviours } from '../libraries/functions';
+import { summaryAround } from './linking';
 import { originsOf } from './origins';
 import { protectionOf } from './protection';
 import { definitionOf, dependenciesOf, dependsOn, precedes, resultsOf, sameValue } from './values';
@@ -32,7 +32,7 @@ export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
   const reads = groupBy(api, ({ call, value }) => (value ? undefined : functionClauseOf(file, call)));
   return api.flatMap(({ value, ...write }) => {
     const clause = functionClauseOf(file, write.call);
-    if (!value || !clause || !reads.has(clause)) return [];
+    if (!value || !clause || !reads.has(clause) || !summaryAround(file, value)) return [];
     const inputs = dependenciesOf(file, value);
     const before = reads.get(clause)?.filter(({ call }) => inputs.has(call) && precedes(file, call, write.call));
     const read = before?.find((each) => samePlace(file, each, write) && isComputedFrom(file, value, each.call));
@@ -52,24 +52,6 @@ function sameOrAbsent(file: FileFacts, a: Expr | undefined, b: Expr | undefined)
 /** Something that depends on what was read, and is not just that again, is the value. */
 function isComputedFrom(file: FileFacts, value: Expr, read: Call): boolean {
   return resultsOf(definitionOf(file, value)).some((result) => result !== read && dependsOn(file, result, read));
-}
-
-/** Whether the code may be run by several processes at once: it is not a macro, a Mix task, or a migration that runs once. */
-export function isShared(file: FileFacts, e: Expr): boolean {
-  const clause = functionClauseOf(file, e);
-  const module = moduleOf(file, e)?.name ?? '';
-  if (!clause || clause.def.kind.startsWith('defmacro') || /^Mix\.|Test$/.test(module)) return false;
-  return !/migrat/i.test(`${module} ${clause.def.name}`);
-}
-
-/**
- * Whether the code may be a callback of a behaviour that is not known here: then it is not known either whether one process calls it or many
- * do.
- */
-export function mayBeCallback(file: FileFacts, e: Expr): boolean {
-  const clause = functionClauseOf(file, e);
-  const behaviours = moduleOf(file, e)?.behaviours ?? [];
-  return clause?.def.kind === 'def' && behaviours.some((behaviour) => !knownBehaviours.has(behaviour));
 }
 
 /** Whether each process writes under a key of its own: the key is, or holds, a pid of the caller. */

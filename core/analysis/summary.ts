@@ -1,14 +1,16 @@
 /** What each function of a file does, as plain data: whom it calls, with what, and under what. Made once from the IR, which it does not hold. */
 
 import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../elixir/facts';
-import { type Call, children, type Expr, keywordValue, pairsOf, stringValue } from '../elixir/ir';
+import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../elixir/ir';
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import { knownBehaviours, libraryModuleOf, splitName } from '../libraries/functions';
 import { libraries } from '../libraries/index';
 import type { Range } from '../text/positions';
 import { bindingOf, boundTo } from './bindings';
-import { evaluate } from './evaluation/evaluate';
+import { constantOf, evaluate } from './evaluation/evaluate';
 import type { Value } from './evaluation/value';
+import { guardsNothing } from './otp-locks';
+import { mayMatch } from './patterns';
 import { stateNamed } from './process-state';
 import { sourceOf } from './sources';
 import { definitionOf, inputsOf, resultsOf } from './values';
@@ -63,8 +65,10 @@ export interface Step {
   readonly calls: string;
   readonly arity: number;
   readonly args: readonly Term[];
-  /** What runs it, outermost first: the functions that are given the code in which it stands, and `catch` for a `try` that takes exits. */
+  /** What runs it, outermost first: the functions that are given the code in which it stands, and of a `try` `catch` if it takes exits, `rescue` if errors. */
   readonly under: readonly string[];
+  /** A lock that lets everybody in, or a transaction that is none. Nothing counts as under it. */
+  readonly inVain?: boolean | undefined;
   /** The module in which it stands: that says what a name without a module means. */
   readonly within?: string;
   /** Index of the clause in which it stands. */
@@ -131,8 +135,8 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
   const names = new Set<string>();
   const ranges: Range[] = [];
   for (const [clause, { clause: code }] of def.clauses.entries()) {
-    const add = ({ calls, arity, args, under }: Omit<Step, 'clause'>, range: Range): void => {
-      steps.push({ calls, arity, args, under, clause, within: module.name });
+    const add = ({ calls, arity, args, under, inVain }: Omit<Step, 'clause'>, range: Range): void => {
+      steps.push({ calls, arity, args, under, inVain, clause, within: module.name });
       ranges.push(range);
     };
     walk(file, code.body, [], add);
@@ -218,7 +222,8 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       const name = nameOf(e);
       const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);
-      const inside = isPlain ? under : [...under, name];
+      const inVain = guardsNothing(file, e);
+      const inside = isPlain || inVain ? under : [...under, name];
       for (const arg of e.args) {
         if (arg.kind === 'fn') for (const clause of arg.clauses) walk(file, clause.body, inside, add);
         else if (arg.kind === 'capture') addCapture(arg, inside, add);
@@ -231,7 +236,7 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
         add({ calls: `GenServer.State.${e.name}`, arity: args.length, args, under }, e.callee);
       }
       if (isPlain) return;
-      add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under }, e.callee);
+      add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under, inVain }, e.callee);
       const given = functionGiven(e);
       if (given) add({ ...given, args: given.args.map((arg) => termOf(file, arg)), under: inside }, e.callee);
       return;
@@ -248,12 +253,17 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       break;
     }
     case 'try':
-      walk(file, e.body, e.catch.length > 0 ? [...under, 'catch'] : under, add);
+      walk(file, e.body, [...under, ...handlersOf(e)], add);
       for (const clause of [...e.rescue, ...e.catch, ...e.otherwise]) walk(file, clause.body, under, add);
       if (e.after) walk(file, e.after, under, add);
       return;
   }
   for (const child of children(e)) walk(file, child, under, add);
+}
+
+function handlersOf(e: Try): readonly string[] {
+  const takes = (what: string) => e.catch.some(({ patterns: [kind, reason] }) => reason && mayMatch(kind, what));
+  return [...(takes('exit') ? ['catch'] : []), ...(e.rescue.length > 0 || takes('error') ? ['rescue'] : [])];
 }
 
 function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, under: readonly string[], add: Add): void {
@@ -269,7 +279,7 @@ function functionGiven({ args }: Call): { readonly calls: string; readonly arity
 }
 
 function termOf(file: FileFacts, e: Expr): Term {
-  const constant = constantOf(file, e);
+  const constant = leadingConstant(file, e);
   const known = constant === undefined ? {} : { constant };
   if (e.kind === 'tuple') {
     const [first] = e.items;
@@ -336,41 +346,19 @@ function partsOf(e: Expr): readonly Expr[] {
 
 const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field') && /(?:^|_)u?u?id$/.test(e.name);
 
-function constantOf(file: FileFacts, e: Expr, hops = 2): string | undefined {
-  switch (e.kind) {
-    case 'atom':
-      return `:${e.value}`;
-    case 'alias':
-      return e.name;
-    case 'integer':
-      return String(e.value);
-    case 'string':
-      return stringValue(e);
-    case 'tuple':
-      return e.items[0] && constantOf(file, e.items[0], hops);
-    case 'attribute':
-    case 'variable':
-    case 'call': {
-      if (e.kind === 'call' && e.name === 'inspect' && e.args[0]?.kind === 'alias') return e.args[0].name;
-      const definition = hops > 0 ? definitionOf(file, e) : e;
-      return definition === e ? undefined : constantOf(file, definition, hops - 1);
-    }
-    default:
-      return undefined;
-  }
+/** Of a tuple its first element. */
+function leadingConstant(file: FileFacts, e: Expr): string | undefined {
+  const made = definitionOf(file, e, 2);
+  return made.kind === 'tuple' ? made.items[0] && leadingConstant(file, made.items[0]) : constantOf(file, made);
 }
 
 function optionsOf(file: FileFacts, e: Expr | undefined): Options {
+  // `expiration(default: :timer.hours(24))`
+  const inside = (value: Expr) => (value.kind === 'call' ? keywordValue(value.args.at(-1), 'default') : undefined);
   const pairs = pairsOf(e).flatMap(({ key, value }) =>
-    key.kind === 'atom' ? [[key.value, constantOf(file, value) ?? numberOf(file, value)] as const] : [],
+    key.kind === 'atom' ? [[key.value, leadingConstant(file, inside(value) ?? value)] as const] : [],
   );
   return Object.fromEntries(pairs);
-}
-
-/** `86400000` of `:timer.hours(24)`, also where it is the default of something: `expiration(default: :timer.hours(24))`. */
-function numberOf(file: FileFacts, e: Expr): string | undefined {
-  const value = evaluate(file, keywordValue(e.kind === 'call' ? e.args.at(-1) : undefined, 'default') ?? e);
-  return value.kind === 'number' ? String(value.value) : undefined;
 }
 
 /** Parts of a value that are looked at: what a long chain of changes began with says little about it. */

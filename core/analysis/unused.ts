@@ -5,11 +5,8 @@ import { apart } from '../elixir/step-budget';
 import { libraryFunctions } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
-import { callersOfFunction, keyOf } from './linking';
+import { callersOfFunction, keyOf, maxFunctions } from './linking';
 import { type Summary, summaryOf } from './summary';
-
-/** Functions that are looked through on the way to one that runs: with more of them, it is taken for granted. */
-const most = 50;
 
 /** The function in which something stands, as `Module.name/arity`, if nothing in the project leads there. */
 export function unusedFunctionAt(code: Code, file: FileFacts, { start, end }: Range): string | undefined {
@@ -37,7 +34,7 @@ export const isRun = (code: Code, by: Summary): boolean => known(code, keyOf(by)
 function findsWay(code: Code, by: Summary): boolean {
   const seen = new Set([by]);
   for (const each of seen) {
-    if (each.name === '' || seen.size > most || isEntered(code, each)) return true;
+    if (each.name === '' || seen.size > maxFunctions || isEntered(code, each)) return true;
     if (code.filesCalling(each).some(({ broken }) => broken)) return true;
     for (const caller of callersOfFunction(code, each)) seen.add(caller.by);
   }

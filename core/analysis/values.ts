@@ -1,9 +1,10 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
-import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor } from '../elixir/facts';
-import { type Call, type Clause, children, type Expr } from '../elixir/ir';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, findModule } from '../elixir/facts';
+import { type Call, type Clause, children, type Expr, keywordValue } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { type Binding, bindingOf, type Path, type Step } from './bindings';
+import { writtenTo } from './evaluation/attributes';
 
 /** The expressions whose value can be the value of `e`: the ends of its branches. */
 export function resultsOf(e: Expr): readonly Expr[] {
@@ -34,6 +35,12 @@ export function resultsOf(e: Expr): readonly Expr[] {
   }
 }
 
+/** The same, but undefined for an expression that is its own result. */
+export function branchEndsOf(e: Expr): readonly Expr[] | undefined {
+  const results = resultsOf(e);
+  return results[0] === e ? undefined : results;
+}
+
 /** The function of the same module that a call runs. */
 export function calledFunction(file: FileFacts, call: Call): FunctionDef | undefined {
   const module = findModule(file, call.module);
@@ -41,15 +48,11 @@ export function calledFunction(file: FileFacts, call: Call): FunctionDef | undef
 }
 
 /** Calls of a function within its file. Complete for a private function unless it is captured. */
-export function callersOf(file: FileFacts, def: FunctionDef): readonly Call[] {
-  return callsOf(def, file);
-}
+export const callSitesOf = (file: FileFacts, { module, name, minArity, arity }: FunctionDef): readonly Call[] =>
+  callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity);
 
-const callsOf = onceFor((def: FunctionDef, file: FileFacts) => {
-  const calls: Call[] = [];
-  for (let arity = def.minArity; arity <= def.arity; arity++) calls.push(...callsTo(file, [`${def.module.name}.${def.name}/${arity}`]));
-  return calls;
-});
+export const clausesCalledBy = (file: FileFacts, e: Expr): readonly Clause[] =>
+  (e.kind === 'call' && calledFunction(file, e)?.clauses.map(({ clause }) => clause)) || [];
 
 /** Whether every call of the function is seen: it is private, and no one holds a reference to it. */
 export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
@@ -57,7 +60,7 @@ export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
 }
 
 /**
- * The expression that a name stands for: follows variables bound to a whole value, module attributes written once and calls of
+ * The expression that a name stands for: follows variables bound to a whole value, module attributes and calls of
  * functions of the module with one clause and one result. Returns `e` itself where there is nothing to follow.
  */
 export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
@@ -66,29 +69,20 @@ export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
 }
 
 function defining(file: FileFacts, e: Expr): Expr | undefined {
-  switch (e.kind) {
-    case 'variable': {
-      const source = bindingOf(file, e)?.source;
-      return source?.from === 'value' ? partOf(source.expr, source.path) : undefined;
-    }
-    case 'attribute': {
-      const writes = moduleOf(file, e)?.attributes.get(e.name);
-      return writes?.length === 1 ? writes[0] : undefined;
-    }
-    case 'call': {
-      const def = calledFunction(file, e);
-      const clause = def?.clauses.length === 1 ? def.clauses[0] : undefined;
-      if (!clause) return undefined;
-      const results = resultsOf(clause.clause.body);
-      return results.length === 1 ? results[0] : undefined;
-    }
-    case 'match':
-      return e.value;
-    case 'block':
-      return e.body.length > 0 ? e.body.at(-1) : undefined;
-    default:
-      return undefined;
-  }
+  if (e.kind === 'match') return e.value;
+  if (e.kind === 'block') return e.body.at(-1);
+  const [only, other] = definitionsOf(file, e);
+  if (!only || other) return undefined;
+  const results = e.kind === 'call' ? resultsOf(only) : [only];
+  return results.length === 1 ? results[0] : undefined;
+}
+
+/** One step from a name: the value of a variable or an attribute, the bodies of a function of the file. None for anything else. */
+export function definitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
+  if (e.kind === 'call') return clausesCalledBy(file, e).map(({ body }) => body);
+  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  const value = e.kind === 'attribute' ? writtenTo(file, e) : source?.from === 'value' && partOf(source.expr, source.path);
+  return value ? [value] : [];
 }
 
 /** The expression that is the part `path` of `e`, where `e` is written as a constructor of that shape. */
@@ -106,11 +100,7 @@ function directPart(e: Expr, step: Step): Expr | undefined {
   }
   if (step.step === 'tuple') return e.kind === 'tuple' && e.items.length === step.size ? e.items[step.index] : undefined;
   if (step.step === 'list') return e.kind === 'list' ? e.items[step.index] : undefined;
-  if (step.step === 'key' && (e.kind === 'map' || e.kind === 'list')) {
-    const pairs = e.kind === 'map' ? e.pairs : e.items;
-    for (const pair of pairs) if (pair.kind === 'pair' && pair.key.kind === 'atom' && pair.key.value === step.key) return pair.value;
-  }
-  return undefined;
+  return step.step === 'key' ? keywordValue(e, step.key) : undefined;
 }
 
 /** Whether two expressions are the same code with the same values: equal structure, variables of the same binding. */
@@ -167,9 +157,7 @@ export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
 
 /** Through variables that only rename another variable or a literal: `k = key` is `key`. */
 function followed(file: FileFacts, e: Expr): Expr {
-  if (e.kind !== 'variable') return e;
-  const source = bindingOf(file, e)?.source;
-  const value = source?.from === 'value' ? partOf(source.expr, source.path) : undefined;
+  const [value] = e.kind === 'variable' ? definitionsOf(file, e) : [];
   if (value === undefined) return e;
   if (value.kind === 'variable') return followed(file, value);
   return value.kind === 'call' || value.kind === 'case' || value.kind === 'if' || value.kind === 'block' ? e : value;
@@ -180,23 +168,31 @@ function followed(file: FileFacts, e: Expr): Expr {
  * the results of branches. What only decides which branch runs is not part of the value.
  */
 export function dependsOn(file: FileFacts, e: Expr, source: Expr): boolean {
-  return follow(file, e, source).has(source);
+  return dependenciesOf(file, e).has(source);
 }
 
 /** Every expression from whose value that of `e` is computed, in the sense of `dependsOn`; `e` is one of them. */
-export function dependenciesOf(file: FileFacts, e: Expr): ReadonlySet<Expr> {
-  return follow(file, e);
-}
+export const dependenciesOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => inputsOf(file, at));
 
-/** Follows the inputs of `e` until `wanted` is among them. */
-function follow(file: FileFacts, e: Expr, wanted?: Expr): ReadonlySet<Expr> {
-  const reached = new Set([e]);
-  for (const next of reached) {
+/** The same, also through attributes and the functions of the file; not past `isEnd`. */
+export const ingredientsOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => boolean): readonly Expr[] => [
+  ...reachedFrom([e], (at) => (isEnd?.(at) ? [] : [...inputsOf(file, at), ...definitionsOf(file, at)])),
+];
+
+/** The items and all that `next` leads to, each once, the nearest first. */
+export function reachedFrom<Item>(start: Iterable<Item>, next: (item: Item) => Iterable<Item>): ReadonlySet<Item> {
+  const reached = new Set(start);
+  for (const item of reached) {
     step();
-    if (next === wanted) break;
-    for (const input of inputsOf(file, next)) reached.add(input);
+    for (const each of next(item)) reached.add(each);
   }
   return reached;
+}
+
+/** For what no summary says: the code, and that of the file's functions which it calls, in the order of the text. */
+export function exprsRunBy(file: FileFacts, code: readonly Expr[], isLeftOut?: (e: Expr) => boolean): readonly Expr[] {
+  const reached = reachedFrom(code, (e) => [...children(e), ...clausesCalledBy(file, e)].filter((part) => !isLeftOut?.(part)));
+  return [...reached].sort((a, b) => a.range.start - b.range.start || a.id - b.id);
 }
 
 /** The expressions from which the value of `e` is directly computed. */
@@ -205,17 +201,6 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
     case 'variable': {
       const binding = bindingOf(file, e);
       return binding ? sourcesOf(binding) : [];
-    }
-    case 'block':
-    case 'match':
-    case 'if':
-    case 'case':
-    case 'cond':
-    case 'with':
-    case 'receive':
-    case 'try': {
-      const results = resultsOf(e);
-      return results.length === 1 && results[0] === e ? [] : results;
     }
     case 'clause':
       return resultsOf(e.body);
@@ -228,7 +213,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
         ...e.steps.flatMap((s) => (s.kind === 'arrow' ? [s.value] : [])),
       ];
     default:
-      return children(e);
+      return branchEndsOf(e) ?? children(e);
   }
 }
 
@@ -274,23 +259,9 @@ function ordered(parent: Expr, first: Expr, second: Expr): boolean {
 }
 
 function isBranch(parent: Expr, child: Expr): boolean {
-  switch (parent.kind) {
-    case 'case':
-    case 'cond':
-      return child.kind === 'clause';
-    case 'receive':
-      return child.kind === 'clause' || child === parent.after?.body;
-    case 'if':
-      return child !== parent.condition;
-    case 'with':
-      return child === parent.body || child.kind === 'clause';
-    case 'fn':
-      return child.kind === 'clause';
-    case 'try':
-      return child.kind === 'clause';
-    default:
-      return false;
-  }
+  if (child.kind === 'clause') return parent.kind !== 'for';
+  if (parent.kind === 'if') return child !== parent.condition;
+  return parent.kind === 'with' ? child === parent.body : parent.kind === 'receive' && child === parent.after?.body;
 }
 
 /** The clause of a branch around `e`, innermost first, with what is branched on. */

@@ -1,10 +1,12 @@
-/** Values made from the nodes that are visible now: counts and lists. */
+/** Counts and lists of nodes: of those that are visible now, or written down. */
 
 import type { FileFacts } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../libraries/functions';
+import { evaluate } from './evaluation/evaluate';
+import { listOf, lookUp, textOf } from './evaluation/value';
 import { allOrigins, type Origin, originsOf } from './origins';
-import { calledFunction, inputsOf, resultsOf } from './values';
+import { ingredientsOf } from './values';
 
 /** Whether the value is certainly the number of nodes that `Node.list` names: without this one. */
 export function countsNodesWithoutSelf(file: FileFacts, e: Expr): boolean {
@@ -20,22 +22,14 @@ export function visibleNodesOf(file: FileFacts, e: Expr): readonly Extract<Origi
 
 /** The call that names the visible nodes from which a list is made, also element by element: `for n <- [node() | Node.list()], do: {:kv, n}`. */
 export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefined {
-  const seen = new Set<number>();
-  const stack: Expr[] = [list];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id) || seen.size > 500) continue;
-    seen.add(next.id);
-    for (const origin of originsOf(file, next)) if (origin.kind === 'nodes' && !origin.counted && namesNodes(origin.at)) return origin.at;
-    // What other nodes answer is theirs, whoever was asked.
-    if (next.kind === 'call' && (libraryFunctionOf(next)?.waits || doesAny(next, 'runs on other nodes'))) continue;
-    stack.push(...inputsOf(file, next));
-    const called = next.kind === 'call' ? calledFunction(file, next) : undefined;
-    if (called && called.clauses.length <= 4) stack.push(...called.clauses.flatMap((clause) => resultsOf(clause.clause.body)));
-  }
-  return undefined;
+  // What other nodes answer is theirs, whoever was asked.
+  const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || doesAny(e, 'runs on other nodes'));
+  const origins = ingredientsOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
+  return origins.flatMap((o) => (o.kind === 'nodes' && !o.counted && doesAny(o.at, 'lists nodes') ? o.at : []))[0];
 }
 
-/** `Node.list` and its like; processes of a group are something else. */
-function namesNodes(call: Call): boolean {
-  return /^(?:Node\.list|:erlang\.nodes|Kernel\.nodes|:net_kernel\.nodes)$/.test(`${call.module}.${call.name}`);
+/** How many voting members a list has, where that is known. */
+export function countOf(file: FileFacts, members: Expr): number | undefined {
+  const { items, open } = listOf(evaluate(file, members));
+  return open ? undefined : items.filter((item) => !/non_voter|promotable/.test(textOf(lookUp(item, 'membership')) ?? '')).length;
 }

@@ -1,7 +1,7 @@
 /** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
 
-import { boundTo } from '../analysis/bindings';
-import { type FileFacts, type ModuleDef, onceFor } from '../elixir/facts';
+import { branchEndsOf, definitionsOf } from '../analysis/values';
+import { type FileFacts, onceFor } from '../elixir/facts';
 import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
 import { keywordValue, pairsOf } from '../elixir/ir';
 import { singletons } from '../libraries/functions';
@@ -25,9 +25,8 @@ const lists: readonly string[] = ['Supervisor.start_link', 'Supervisor.init', 'S
 function collect(file: FileFacts): readonly Child[] {
   const children = new Map<string, Child>();
   const seen = { list: new Set<number>(), child: new Set<number>() };
-  const modules = new Map(file.modules.map((m) => [m.name, m]));
   const work: Work[] = starts(file);
-  const to: Collector = { file, modules, work, add };
+  const to: Collector = { file, work, add };
   for (let next = work.pop(); next; next = work.pop()) {
     const [e, as] = next;
     if (seen[as].has(e.id)) continue;
@@ -44,7 +43,6 @@ function collect(file: FileFacts): readonly Child[] {
 
 interface Collector {
   readonly file: FileFacts;
-  readonly modules: ReadonlyMap<string, ModuleDef>;
   readonly work: Work[];
   add(module: string, range: Range): void;
 }
@@ -82,36 +80,14 @@ function startedBy(spec: MapExpr): Expr | undefined {
 }
 
 /** What an expression comes to, by its branches and names: the same in both readings. */
-function passed(to: Collector, e: Expr, as: Work[1]): boolean {
-  const push = (...parts: readonly (Expr | undefined)[]): true => {
-    for (const part of parts) if (part) to.work.push([part, as]);
-    return true;
-  };
-  switch (e.kind) {
-    case 'block':
-      return push(e.body.at(-1));
-    case 'match':
-      return push(e.value);
-    case 'if':
-      return push(e.consequent, e.alternative);
-    case 'case':
-    case 'cond':
-      return push(...e.clauses.map((c) => c.body));
-    case 'with':
-      return push(e.body, ...e.otherwise.map((c) => c.body));
-    case 'try':
-      return push(e.body);
-    case 'variable':
-      return push(boundTo(to.file, e));
-    case 'attribute':
-      return push(...[...to.modules.values()].flatMap((m) => m.attributes.get(e.name) ?? []));
-    default:
-      return false;
-  }
+function passed({ file, work }: Collector, e: Expr, as: Work[1]): boolean {
+  const parts = branchEndsOf(e) ?? definitionsOf(file, e);
+  for (const part of parts) work.push([part, as]);
+  return parts.length > 0;
 }
 
 function listed(to: Collector, e: Expr): void {
-  if (passed(to, e, 'list')) return;
+  const isOwn = passed(to, e, 'list');
   const { work } = to;
   switch (e.kind) {
     case 'list':
@@ -126,11 +102,7 @@ function listed(to: Collector, e: Expr): void {
       work.push([e.body, 'child']);
       return;
     case 'call':
-      if (e.module !== undefined && to.modules.has(e.module)) {
-        for (const def of to.modules.get(e.module)?.functions ?? []) {
-          if (def.name === e.name) for (const { clause } of def.clauses) work.push([clause.body, 'list']);
-        }
-      } else if (!isListCall(e) && !(e.piped && e.local)) return;
+      if (!isOwn && !isListCall(e) && !(e.piped && e.local)) return;
       for (const arg of e.args) {
         if (arg.kind === 'fn') for (const clause of arg.clauses) work.push([clause.body, 'child']);
         else if (arg.kind !== 'alias' && arg.kind !== 'tuple' && arg.kind !== 'map') work.push([arg, 'list']);
@@ -145,7 +117,7 @@ function isListCall(e: Call): boolean {
 }
 
 function child(to: Collector, e: Expr): void {
-  if (passed(to, e, 'child')) return;
+  passed(to, e, 'child');
   switch (e.kind) {
     case 'alias':
       to.add(e.name, e.range);
@@ -171,12 +143,6 @@ function child(to: Collector, e: Expr): void {
       if (isListCall(e)) {
         to.work.push([e, 'list']);
         return;
-      }
-      const own = e.module === undefined ? undefined : to.modules.get(e.module);
-      if (own) {
-        for (const def of own.functions) {
-          if (def.name === e.name) for (const { clause } of def.clauses) to.work.push([clause.body, 'child']);
-        }
       }
       if (e.module === 'Supervisor' && e.name === 'child_spec') {
         if (first) to.work.push([first, 'child']);

@@ -3,7 +3,7 @@
 import type { Code } from '../analysis/code';
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { textOf } from '../analysis/evaluation/value';
-import { isLocalLock } from '../analysis/protection';
+import { isLocalLock } from '../analysis/otp-locks';
 import { isBeside } from '../analysis/role';
 import { lastPart } from '../analysis/sources';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';

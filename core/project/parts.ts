@@ -1,7 +1,7 @@
 /** Finds the distributed parts of a project in the ways that the files of the libraries name. The review and the hover both ask here. */
 
 import { type Code, partsOf } from '../analysis/code';
-import { isLocalLock } from '../analysis/protection';
+import { isLocalLock } from '../analysis/otp-locks';
 import { roleOf } from '../analysis/role';
 import { callsTo, type FileFacts } from '../elixir/facts';
 import { type Expr, isAtom } from '../elixir/ir';

@@ -1,12 +1,13 @@
 /** Places where code starts or uses a module, with what they give it. */
 
 import { partsOf, type Words } from '../analysis/code';
+import { optionsIn } from '../analysis/evaluation/evaluate';
 import { originsOf } from '../analysis/origins';
 import { type Derive, sourceOf } from '../analysis/sources';
 import { definitionOf } from '../analysis/values';
 import { visibleNodesBehind } from '../analysis/visible-nodes';
 import { type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
-import { type Expr, isAtom, pairsOf } from '../elixir/ir';
+import { type Expr, isAtom } from '../elixir/ir';
 import { code } from '../text/markdown';
 import { contains, type Place, type Range } from '../text/positions';
 import type { ProjectFacts } from './project';
@@ -38,19 +39,6 @@ export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
     return start(module.name, module.range, !third ? [second] : isAtom(second, 'start_link') && third.kind === 'list' ? third.items : []);
   }),
 );
-
-/** The options of a keyword list or struct, also those that are put into it: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
-export function optionsIn(file: FileFacts, e: Expr | undefined, hops = 8): ReadonlyMap<string, Expr> {
-  const options = e && hops > 0 ? definitionOf(file, e) : undefined;
-  const of = (part: Expr | undefined) => optionsIn(file, part, hops - 1);
-  const entry = ([key, value]: readonly Expr[]) => (key?.kind === 'atom' && value ? [[key.value, value] as const] : []);
-  if (options?.kind === 'binary' && options.operator === '++') return new Map([...of(options.right), ...of(options.left)]);
-  if (options?.kind === 'call' && options.module === 'Keyword' && /^(?:put|put_new|merge|delete|drop)$/.test(options.name))
-    return new Map([...of(options.args[0]), ...(options.name === 'merge' ? of(options.args[1]) : entry(options.args.slice(1)))]);
-  const pairs = pairsOf(options).flatMap(({ key, value }) => entry([key, value]));
-  if (options?.kind !== 'list') return new Map(pairs);
-  return new Map([...of(options.tail), ...options.items.flatMap((item) => (item.kind === 'tuple' ? entry(item.items) : [])), ...pairs]);
-}
 
 /** An argument or option, as plain data. The place of an option includes its key. */
 export interface Given extends Place {

@@ -61,7 +61,7 @@ test('values: literals, and what names them', () => {
   assert.equal(scriptValue('hosts = ~w(a@h b@h)a\n[hosts: hosts ++ [:c@h]]'), '[{:hosts, [:a@h, :b@h, :c@h]}]');
   assert.equal(scriptValue('n = 2\nn * 30 + 1'), '61');
   assert.equal(scriptValue('x = 1\nx = [x]\nx = [x]\nx'), '[[1]]');
-  assert.equal(scriptValue('{a, b} = {1, 2}\na'), '?');
+  assert.equal(scriptValue('{a, b} = {1, 2}\na'), '1');
   assert.equal(scriptValue('f = fn x -> x end\nf.(1)'), '?');
   assert.equal(scriptValue('x = x\nx'), '?');
 });

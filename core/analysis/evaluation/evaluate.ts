@@ -1,18 +1,21 @@
 /**
- * What expressions of configuration come to: literals, the variables, attributes and functions of the same file that name them,
+ * What expressions come to: literals, the variables, attributes and functions of the same file that name them,
  * and the few functions that configuration is put together with. Anything else is unknown, never guessed.
  *
  * Total: every expression of a file is evaluated at most once; cycles and deep chains are unknown.
  */
 
-import { type FileFacts, findFunction, type ModuleDef, onceFor } from '../../elixir/facts';
-import type { Access, Binary, Call, Expr, For, Pair, Variable } from '../../elixir/ir';
+import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
+import type { Access, Binary, Expr, For, Pair, Variable } from '../../elixir/ir';
+import { children } from '../../elixir/ir';
 import { directoryOf } from '../../text/paths';
 import { bindingOf } from '../bindings';
-import { writtenTo } from './attributes';
+import { definitionsOf } from '../values';
 import { callValue } from './functions';
 import {
   concat,
+  type Entry,
+  entryOf,
   isNil,
   join,
   keyOf,
@@ -25,6 +28,7 @@ import {
   range,
   type TupleValue,
   text,
+  textOf,
   unknown,
   type Value,
 } from './value';
@@ -35,7 +39,6 @@ interface State {
   readonly file: FileFacts;
   /** By the id of the expression. */
   readonly values: Map<number, Value>;
-  readonly modules: ReadonlyMap<string, ModuleDef>;
   readonly taken?: Taken;
   depth: number;
 }
@@ -50,6 +53,25 @@ export function evaluate(file: FileFacts, e: Expr): Value {
   return valueIn(stateOf(file), e);
 }
 
+/** The atom, module, number or text that an expression comes to: `:users`, `Shop.Cache`, `5000`. */
+export function constantOf(file: FileFacts, e: Expr | undefined): string | undefined {
+  const value = e && evaluate(file, e);
+  return value?.kind === 'atom' ? `:${value.value}` : value?.kind === 'number' ? String(value.value) : textOf(value);
+}
+
+export function numberOf(file: FileFacts, e: Expr | undefined): number | undefined {
+  const value = e && evaluate(file, e);
+  return value?.kind === 'number' ? value.value : undefined;
+}
+
+/** What is written for each option, however the list or struct is put together: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
+export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyMap<string, Expr> {
+  const entries = (options ? listOf(evaluate(file, options)).items : []).flatMap((item) => entryOf(item) ?? []);
+  return new Map(
+    [...groupBy(entries, ({ name }) => name)].map(([name, [first]]) => [name, children((first as Entry).expr).at(-1) as Expr]),
+  );
+}
+
 /** Evaluates expressions of the file as they are when some of its branches are taken. */
 export function evaluatorWhere(file: FileFacts, taken: Taken): (e: Expr) => Value {
   const state = newState(file, taken);
@@ -57,7 +79,7 @@ export function evaluatorWhere(file: FileFacts, taken: Taken): (e: Expr) => Valu
 }
 
 function newState(file: FileFacts, taken?: Taken): State {
-  return { file, values: new Map(), modules: new Map(file.modules.map((m) => [m.name, m])), depth: 0, ...(taken && { taken }) };
+  return { file, values: new Map(), depth: 0, ...(taken && { taken }) };
 }
 
 function valueIn(state: State, e: Expr): Value {
@@ -102,10 +124,8 @@ function compute(state: State, e: Expr): Value {
       return /^[sSC]$/.test(e.name) && e.parts.length === 0 ? text(e, [e.text]) : unknown(e);
     case 'variable':
       return e.name === '__DIR__' ? text(e, [`/${directoryOf(state.file.path)}`]) : variable(state, e);
-    case 'attribute': {
-      const written = writtenTo(state.file, e);
-      return written ? at(written) : unknown(e);
-    }
+    case 'attribute':
+      return defined(state, e);
     case 'attribute-write':
     case 'match':
       return at(e.value);
@@ -150,7 +170,7 @@ function compute(state: State, e: Expr): Value {
     case 'field':
       return lookUp(at(e.subject), e.name) ?? unknown(e);
     case 'call':
-      return called(state, e, at);
+      return callValue(e, at) ?? defined(state, e);
     default:
       return unknown(e);
   }
@@ -218,21 +238,11 @@ function access(e: Access, at: (e: Expr) => Value): Value {
 
 function variable(state: State, e: Variable): Value {
   const source = bindingOf(state.file, e)?.source;
-  if ((source?.from !== 'value' && source?.from !== 'element') || source.path.length > 0) return unknown(e);
-  const value = valueIn(state, source.expr);
-  if (source.from === 'value') return value;
-  const { items } = listOf(value);
-  return items.length === 0 ? unknown(e) : join(e, items);
+  return source?.from === 'element' && source.path.length === 0 ? join(e, listOf(valueIn(state, source.expr)).items) : defined(state, e);
 }
 
 /** A function of the same file is what its clauses come to; parameters are unknown. */
-function called(state: State, e: Call, at: (e: Expr) => Value): Value {
-  const own = e.module === undefined ? undefined : state.modules.get(e.module);
-  if (!own) return callValue(e, at) ?? unknown(e);
-  const def = findFunction(own, e.name, e.args.length);
-  if (!def || (def.kind !== 'def' && def.kind !== 'defp')) return unknown(e);
-  return join(
-    e,
-    def.clauses.map((c) => at(c.clause.body)),
-  );
+function defined(state: State, e: Expr): Value {
+  const values = definitionsOf(state.file, e).map((each) => valueIn(state, each));
+  return values.length === 1 ? (values[0] as Value) : join(e, values);
 }

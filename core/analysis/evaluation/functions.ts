@@ -126,6 +126,11 @@ define('to_string to_charlist String.to_charlist Atom.to_string Atom.to_charlist
 
 define('String.to_integer String.trim String.downcase String.upcase', (e, argument) => passed(e, argument(0)));
 
+define('inspect', (e, argument) => {
+  const given = argument(0);
+  return given.kind === 'module' ? text(e, [given.name]) : unknown(e);
+});
+
 function toAtom(e: Expr, given: Value): Value {
   const known = textOf(given);
   return known === undefined ? passed(e, given) : { kind: 'atom', value: known, expr: e };

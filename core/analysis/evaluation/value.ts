@@ -1,4 +1,4 @@
-/** What expressions of configuration come to, and how such values are put together. */
+/** What expressions come to, and how such values are put together. */
 import type { Expr } from '../../elixir/ir';
 
 interface Known {
@@ -87,7 +87,7 @@ export function entriesOf(value: Value): readonly Entry[] | undefined {
   return entries;
 }
 
-function entryOf(item: Value): Entry | undefined {
+export function entryOf(item: Value): Entry | undefined {
   if (item.kind !== 'tuple' || item.items.length !== 2) return undefined;
   const [key, value] = item.items as readonly [Value, Value];
   const name = keyOf(key);

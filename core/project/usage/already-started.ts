@@ -1,6 +1,7 @@
 /** What a `start_link` answers when another process has the name already. */
 
 import { bindingOf } from '../../analysis/bindings';
+import { mayMatch } from '../../analysis/patterns';
 import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
@@ -44,7 +45,7 @@ function branchesOn(file: FileFacts, result: Expr, start: Call): readonly Clause
 }
 
 function answerOf(file: FileFacts, clauses: readonly Clause[]): TakenAnswer | undefined {
-  const taking = clauses.find((clause) => clause.patterns[0] && takesTaken(clause.patterns[0]));
+  const taking = clauses.find((clause) => mayMatch(clause.patterns[0], ['error', ['already_started', undefined]]));
   if (!taking || taking.guard) return undefined;
   const answers = resultsOf(taking.body).map((at): TakenAnswer | undefined => {
     const [tag, value] = at.kind === 'tuple' && at.items.length === 2 ? at.items : [];
@@ -65,16 +66,3 @@ const isBoundIn = (file: FileFacts, e: Expr & { readonly kind: 'variable' }, cla
 function isSuccess(pattern: Expr): boolean {
   return tagOf(pattern) === 'ok';
 }
-
-/** Whether the pattern takes `{:error, {:already_started, pid}}`. */
-function takesTaken(pattern: Expr): boolean {
-  if (pattern.kind === 'variable') return true;
-  if (pattern.kind === 'match') return takesTaken(pattern.pattern) && takesTaken(pattern.value);
-  const [tag, reason] = pattern.kind === 'tuple' && pattern.items.length === 2 ? pattern.items : [];
-  if (!tag || !reason || !isTag(tag, 'error')) return false;
-  if (reason.kind !== 'tuple') return reason.kind === 'variable';
-  const [started, pid] = reason.items;
-  return reason.items.length === 2 && started !== undefined && isTag(started, 'already_started') && pid?.kind === 'variable';
-}
-
-const isTag = (e: Expr, value: string): boolean => e.kind === 'variable' || (e.kind === 'atom' && e.value === value);

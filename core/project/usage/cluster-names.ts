@@ -1,6 +1,7 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
 import { containedIn } from '../../analysis/contents';
+import { optionsIn } from '../../analysis/evaluation/evaluate';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
@@ -19,7 +20,6 @@ import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere, libraryFunctionOf, modulesThat, registries } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import { type ProjectFacts, versionsOf } from '../project';
-import { optionsIn } from '../sites';
 import { answerWhenTaken, type TakenAnswer } from './already-started';
 
 /** A name such as `{:global, name}` or `{:via, Horde.Registry, {registry, name}}`. */

@@ -1,9 +1,10 @@
 /** Calls to other nodes: how long they wait, and what becomes of their answer. */
 
 import { bindingAt, usesOf } from '../../analysis/bindings';
+import { runnersOf } from '../../analysis/linking';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
+import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
+import type { Call, Clause, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { ProjectContext } from '../project';
 
@@ -35,18 +36,8 @@ export function isLocal(file: FileFacts, call: Call): boolean {
 }
 
 /** Something around the call gives up waiting: a task that is awaited with a timeout, `Task.async_stream`. */
-export function isBounded(file: FileFacts, e: Expr): boolean {
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (
-      ancestor.kind === 'call' &&
-      /^(?:async_stream|async_stream_nolink|async|async_nolink|apply_after|start_child)$/.test(ancestor.name) &&
-      /^Task(?:\.Supervisor)?$|^:timer$/.test(ancestor.module ?? '')
-    ) {
-      return true;
-    }
-  }
-  return false;
-}
+export const isBounded = (file: FileFacts, call: Call): boolean =>
+  runnersOf(file, call).some((name) => /^(?:Task(?:\.Supervisor)?\.(?:async|start_child)|:timer\.apply_after)/.test(name));
 
 /** Code that a person runs and watches: helpers of IEx, Mix tasks, command lines. */
 export function isInteractive(file: FileFacts, e: Expr): boolean {
@@ -119,19 +110,4 @@ function useOf(file: FileFacts, e: Expr): Use | Expr[] {
     default:
       return { kind: 'operand', by: parent, at: e };
   }
-}
-
-/** Whether a pattern matches `{tag, …}` for the tag, or anything. */
-export function matchesTagged(pattern: Expr, tag: string): boolean {
-  if (pattern.kind === 'variable') return true;
-  if (pattern.kind === 'match') return matchesTagged(pattern.pattern, tag) && matchesTagged(pattern.value, tag);
-  if (pattern.kind !== 'tuple') return false;
-  const [first] = pattern.items;
-  return first?.kind === 'variable' || (first?.kind === 'atom' && first.value === tag);
-}
-
-/** Whether a pattern names the tag: `{:badrpc, reason}`. */
-export function namesTag(pattern: Expr, tag: string): boolean {
-  if (pattern.kind === 'match') return namesTag(pattern.pattern, tag) || namesTag(pattern.value, tag);
-  return tagOf(pattern) === tag;
 }

@@ -1,6 +1,6 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { keyOf, listOf, type Value } from '../../analysis/evaluation/value';
-import { branchesAround, callersOf } from '../../analysis/values';
+import { branchesAround, callSitesOf } from '../../analysis/values';
 import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, keywordValue, type Pair } from '../../elixir/ir';
 import { connectionFunctions } from '../../libraries/libcluster';
@@ -388,7 +388,7 @@ function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
 /** Where the children of a private function are used, when one place calls it; else where they stand. */
 function usedAt(file: FileFacts, child: Expr): Expr {
   const def = functionClauseOf(file, child)?.def;
-  const [caller, ...others] = def?.kind === 'defp' ? callersOf(file, def) : [];
+  const [caller, ...others] = def?.kind === 'defp' ? callSitesOf(file, def) : [];
   return caller && others.length === 0 ? caller : child;
 }
 

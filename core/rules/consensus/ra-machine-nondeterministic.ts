@@ -1,7 +1,7 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
 import { clockOf } from '../../analysis/known-functions';
 import { originsOf } from '../../analysis/origins';
-import { callersOf, resultsOf } from '../../analysis/values';
+import { callSitesOf, resultsOf } from '../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
@@ -215,7 +215,7 @@ function choosesModule(file: FileFacts, e: Expr, seen = new Set<number>()): bool
   }
   const clause = functionClauseOf(file, e);
   if (!clause || !resultsOf(clause.clause.body).includes(e)) return false;
-  const callers = callersOf(file, clause.def);
+  const callers = callSitesOf(file, clause.def);
   return callers.length > 0 && callers.every((caller) => choosesModule(file, caller, seen));
 }
 

@@ -1,4 +1,5 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
+import { mayMatch } from '../../analysis/patterns';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
@@ -174,12 +175,7 @@ function takesPart(by: Expr): boolean {
 function missesTimeout(call: Call, use: Extract<Use, { kind: 'matched' }>): Finding | undefined {
   const clauses = use.clauses;
   if (!clauses || call.name.endsWith('query') || call.name === 'members') return undefined;
-  const matches = (p: Expr): boolean => {
-    if (p.kind === 'variable') return true;
-    const [tag] = p.kind === 'tuple' ? p.items : [];
-    return p.kind === 'tuple' && p.items.length === 2 && (tag?.kind === 'variable' || (tag?.kind === 'atom' && tag.value === 'timeout'));
-  };
-  if (use.patterns.some(matches)) return undefined;
+  if (use.patterns.some((pattern) => mayMatch(pattern, ['timeout', undefined]))) return undefined;
   return {
     range: call.callee,
     severity: 'info',

@@ -1,9 +1,9 @@
+import { type Branch, branchesFor } from '../../analysis/answers';
 import { originsOf } from '../../analysis/origins';
 import { resultsOf } from '../../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, type Clause, descendants, type Expr } from '../../elixir/ir';
+import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { usesOfValue } from '../../project/usage/remote';
 
 export default {
   id: 'ra-timeout-as-failure',
@@ -103,10 +103,10 @@ export default {
       const commands = literalCommands(file, call).filter((command) => !carriesId(command));
       const [command] = commands;
       if (!command) continue;
-      for (const clause of timeoutClauses(file, call)) {
-        const [pattern] = clause.patterns;
+      for (const clause of branchesFor(file, call).filter(({ pattern }) => tagOf(pattern) === 'timeout')) {
+        const { pattern } = clause;
         const retried = sendsAgain(file, clause, call) && !commands.every(isIdempotent);
-        if (!pattern || (!retried && !answersFailure(clause))) continue;
+        if (!retried && !answersFailure(clause)) continue;
         yield {
           range: pattern.range,
           message: retried
@@ -145,23 +145,9 @@ function isIdempotent(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');
 }
 
-/** Clauses that take `{:timeout, …}`, of a `case` over the answer or of the `else` of a `with`. */
-function timeoutClauses(file: FileFacts, call: Call): readonly Clause[] {
-  const clauses = usesOfValue(file, call).flatMap((use) => {
-    if (use.kind !== 'matched') return [];
-    if (use.clauses) return use.clauses;
-    const around = use.at.kind === 'arrow' ? parentOf(file, use.at) : undefined;
-    return around?.kind === 'with' ? around.otherwise : [];
-  });
-  return clauses.filter(({ patterns: [pattern] }) => {
-    const [tag] = pattern?.kind === 'tuple' && pattern.items.length === 2 ? pattern.items : [];
-    return tag?.kind === 'atom' && tag.value === 'timeout';
-  });
-}
-
 const honest = /timed?_?out|unknown/i;
 
-function answersFailure(clause: Clause): boolean {
+function answersFailure(clause: Branch): boolean {
   return resultsOf(clause.body).some((result) => {
     if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
     const [tag, reason] = result.kind === 'tuple' ? result.items : [];
@@ -173,7 +159,7 @@ function answersFailure(clause: Clause): boolean {
   });
 }
 
-function sendsAgain(file: FileFacts, clause: Clause, call: Call): boolean {
+function sendsAgain(file: FileFacts, clause: Branch, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
   return [...descendants(clause.body)].some((e) => {
     if (e.kind !== 'call') return false;

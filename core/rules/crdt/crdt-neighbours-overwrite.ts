@@ -1,7 +1,7 @@
 import { type Binding, bindingOf } from '../../analysis/bindings';
-import { inputsOf } from '../../analysis/values';
+import { dependenciesOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
-import { descendants, type Expr, tagOf } from '../../elixir/ir';
+import { type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { neighboursIn } from './shared/neighbours';
 
@@ -93,19 +93,8 @@ export default {
 
 /** Whether the value is made from the element of a loop or, if asked, from a node that comes up. */
 function comesOneByOne(file: FileFacts, value: Expr, events: boolean): boolean {
-  const seen = new Set<number>();
-  const stack: Expr[] = [value];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    for (const e of descendants(next)) {
-      const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
-      if (!binding) continue;
-      if (binding.source.from === 'element' || (events && isAdded(binding))) return true;
-      stack.push(...inputsOf(file, e));
-    }
-  }
-  return false;
+  const bindings = [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'variable' && bindingOf(file, e)) || []);
+  return bindings.some((binding) => binding.source.from === 'element' || (events && isAdded(binding)));
 }
 
 /** The node of `{:nodeup, node}`. */

@@ -1,5 +1,5 @@
 import { originsOf } from '../../analysis/origins';
-import { type Api, isShared, lostUpdates } from '../../analysis/stores';
+import { type Api, lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, isAtom } from '../../elixir/ir';
@@ -53,7 +53,7 @@ export default {
 
   *check(file) {
     for (const { read, write } of lostUpdates(file, deltaCrdtApi(file))) {
-      if (!isShared(file, write.call) || write.call.args.slice(1).some((arg) => namesWriter(file, arg))) continue;
+      if (write.call.args.slice(1).some((arg) => namesWriter(file, arg))) continue;
       yield {
         range: write.call.range,
         message:

@@ -1,6 +1,6 @@
 import { type Code, codeAround } from '../../analysis/code';
 import { findIn, isRunBy, placeOf, searchFor, spotsIn } from '../../analysis/linking';
-import { inputsOf, precedes } from '../../analysis/values';
+import { dependenciesOf, precedes } from '../../analysis/values';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -108,15 +108,8 @@ const isWithin = (inner: Expr, outer: Expr): boolean => [...descendants(outer)].
 
 /** The call that has inserted the row which the job is about, in the same function. */
 function insertedBefore(code: Code, file: FileFacts, job: Call): Call | undefined {
-  const seen = new Set<number>([job.id]);
-  const stack: Expr[] = [...job.args];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    if (next.kind === 'call' && precedes(file, next, job) && findIn(rows, code, file, next, 2)) return next;
-    stack.push(...inputsOf(file, next));
-  }
-  return undefined;
+  const calls = [...dependenciesOf(file, job)].filter((e) => e.kind === 'call');
+  return calls.find((call) => precedes(file, call, job) && findIn(rows, code, file, call, 2));
 }
 
 /** Whether the code runs in a transaction here, or in that of a caller. */

@@ -1,6 +1,6 @@
 import { evaluatorWhere, type Taken } from '../../analysis/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/evaluation/value';
-import { definitionOf, inputsOf } from '../../analysis/values';
+import { ingredientsOf } from '../../analysis/values';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -224,18 +224,8 @@ function rolesIn(file: FileFacts): readonly (readonly Taken[])[] {
   return roles.slice(0, roleLimit);
 }
 
-function readsVariable(file: FileFacts, condition: Expr): boolean {
-  const seen = new Set<number>();
-  const stack = [condition];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    if (next.kind === 'call' && next.module === 'System' && /^(?:get|fetch)_env!?$/.test(next.name)) return true;
-    const defined = definitionOf(file, next);
-    stack.push(...(defined === next ? inputsOf(file, next) : [defined]));
-  }
-  return false;
-}
+const readsVariable = (file: FileFacts, condition: Expr): boolean =>
+  ingredientsOf(file, condition).some((e) => e.kind === 'call' && e.module === 'System' && /^(?:get|fetch)_env!?$/.test(e.name));
 
 /** The options of each instance of Oban, by application and key, on a node that takes these branches. */
 function obansWhere(file: FileFacts, taken: Taken): ReadonlyMap<string, Oban> {

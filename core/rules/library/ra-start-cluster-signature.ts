@@ -1,8 +1,9 @@
-import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
 import type { Finding, Rule } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
+import { usesOfValue } from '../../project/usage/remote';
 import { callsWithoutSystem, isMachineConfig } from './shared/known-mistakes';
 
 export default {
@@ -124,16 +125,7 @@ function withoutSystem(call: Call, since: number): Finding {
 }
 
 function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {
-  const parent = parentOf(file, call);
-  const patterns =
-    parent?.kind === 'match'
-      ? [parent.pattern]
-      : parent?.kind === 'case'
-        ? parent.clauses.flatMap((c) => c.patterns)
-        : parent?.kind === 'arrow'
-          ? [parent.pattern]
-          : [];
-  for (const pattern of patterns) {
+  for (const pattern of usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' ? use.patterns : []))) {
     const [tag, started] = pattern.kind === 'tuple' ? pattern.items : [];
     if (pattern.kind !== 'tuple' || pattern.items.length !== 2 || tag?.kind !== 'atom' || tag.value !== 'ok' || !started) continue;
     yield {

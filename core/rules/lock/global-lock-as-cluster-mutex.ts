@@ -2,7 +2,7 @@ import { codeAround } from '../../analysis/code';
 import { hasEffect } from '../../analysis/effects';
 import { placeOf, type Spot, searchFor, spotOf, spotsIn, stepAt } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
-import { hasRealRequester } from '../../analysis/protection';
+import { hasRealRequester } from '../../analysis/otp-locks';
 import { definitionOf, precedes } from '../../analysis/values';
 import { callsIn, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';

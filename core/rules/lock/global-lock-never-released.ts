@@ -1,5 +1,5 @@
+import { isLocalLock } from '../../analysis/otp-locks';
 import { isInTask } from '../../analysis/processes';
-import { isLocalLock } from '../../analysis/protection';
 import { callsTo, type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';

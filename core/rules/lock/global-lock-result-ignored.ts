@@ -1,8 +1,9 @@
+import { numberOf } from '../../analysis/evaluation/evaluate';
 import { notFoundBranches } from '../../analysis/not-found-branches';
-import { hasRealRequester } from '../../analysis/protection';
-import { definitionOf } from '../../analysis/values';
+import { hasRealRequester } from '../../analysis/otp-locks';
+import { mayMatch } from '../../analysis/patterns';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -132,8 +133,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, [':global.trans/4', ':global.set_lock/3'])) {
-      const retries = call.args.at(-1);
-      if (!retries || definitionOf(file, retries).kind !== 'integer' || !hasRealRequester(file, call)) continue;
+      if (numberOf(file, call.args.at(-1)) === undefined || !hasRealRequester(file, call)) continue;
       const lacks = unnoticed(file, call);
       if (lacks === undefined) continue;
       yield {
@@ -156,7 +156,7 @@ function unnoticed(file: FileFacts, call: Call): string | undefined {
     return call.name === 'trans' && skipsOnPurpose(file, call) ? undefined : '';
   }
   if (parent?.kind !== 'case' || parent.subject !== call) return undefined;
-  if (parent.clauses.some(({ patterns: [pattern] }) => !pattern || mayMatch(pattern, refusal))) return undefined;
+  if (parent.clauses.some(({ patterns: [pattern] }) => mayMatch(pattern, refusal))) return undefined;
   return ', and no clause takes that';
 }
 
@@ -174,14 +174,6 @@ function isOnlyLogged(file: FileFacts, call: Call): boolean {
 
 /** A recurring task that tries once and leaves the work to whoever holds the lock: nobody waits for its result. */
 function skipsOnPurpose(file: FileFacts, call: Call): boolean {
-  const retries = call.args.at(-1);
-  const number = retries && definitionOf(file, retries);
   const name = functionClauseOf(file, call)?.def.name ?? '';
-  return number?.kind === 'integer' && number.value === 0 && /^(?:handle_(?:info|cast|continue)|maybe_|try_)/.test(name);
-}
-
-function mayMatch(pattern: Expr, atom: string): boolean {
-  if (pattern.kind === 'atom') return pattern.value === atom;
-  if (pattern.kind === 'match') return mayMatch(pattern.pattern, atom) && mayMatch(pattern.value, atom);
-  return !['tuple', 'list', 'map', 'string', 'integer', 'float', 'bitstring', 'alias'].includes(pattern.kind);
+  return numberOf(file, call.args.at(-1)) === 0 && /^(?:handle_(?:info|cast|continue)|maybe_|try_)/.test(name);
 }

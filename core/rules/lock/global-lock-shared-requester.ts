@@ -1,13 +1,13 @@
 import { bindingOf, usesOf } from '../../analysis/bindings';
+import { optionsIn } from '../../analysis/evaluation/evaluate';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { hasRealRequester } from '../../analysis/protection';
+import { hasRealRequester } from '../../analysis/otp-locks';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, stringValue, type Tuple } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { optionsIn } from '../../project/sites';
 import { clusterNameOf } from '../../project/usage/cluster-names';
 import { contains, type TextEdit } from '../../text/positions';
 

@@ -1,5 +1,5 @@
-import { isUnread } from '../../analysis/answers';
-import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { isTruthTest, isUnread } from '../../analysis/answers';
+import { callsTo, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 
@@ -65,7 +65,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, connects)) {
-      if (isCondition(file, call)) yield truthy(call);
+      if (isTruthTest(file, call)) yield truthy(call);
       else if (isUnread(file, call)) yield dropped(call);
     }
     for (const name of ['Node.connect', ':net_kernel.connect_node']) {
@@ -76,13 +76,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-function isCondition(file: FileFacts, call: Call): boolean {
-  const parent = parentOf(file, call);
-  if (parent?.kind === 'if') return parent.condition === call;
-  if (parent?.kind === 'binary') return (parent.operator === '&&' || parent.operator === '||') && parent.left === call;
-  return parent?.kind === 'unary' && parent.operator === '!';
-}
 
 function truthy(call: Call): Finding {
   return {

@@ -14,6 +14,7 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { keywordValue } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
@@ -196,14 +197,9 @@ function startOf(file: FileFacts, init: FunctionClause, field: string | undefine
   const state = result.items[1] as Expr;
   const parts = containedIn(file, state);
   if (parts.some((part) => part.kind === 'call' && calledFunction(file, part))) return undefined;
-  const given = field === undefined ? state : fieldValue(state, field);
+  const given = field === undefined ? state : keywordValue(state, field);
   const isEmpty = given?.kind === 'list' ? given.items.length === 0 && !given.tail : given?.kind === 'call' && isNewSet(given);
   return isEmpty && given && parentOf(file, given) ? given : undefined;
 }
 
 const isNewSet = (e: Expr & { readonly kind: 'call' }): boolean => e.module === 'MapSet' && e.name === 'new' && e.args.length === 0;
-
-function fieldValue(state: Expr, field: string): Expr | undefined {
-  const pairs = state.kind === 'map' ? state.pairs : [];
-  return pairs.find(({ key }) => key.kind === 'atom' && key.value === field)?.value;
-}

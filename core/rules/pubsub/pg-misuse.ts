@@ -1,10 +1,10 @@
 import { allOrigins, type Origin, originsOf } from '../../analysis/origins';
-import { callsTo, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { lookupOf } from '../../project/usage/cluster-names';
+import { lookupOf, tellsNodesApart } from '../../project/usage/cluster-names';
 
 const pg2 = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
   (name) => `:pg2.${name}`,
@@ -169,7 +169,7 @@ function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
-  if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || asksForNode(file, call)) return;
+  if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || tellsNodesApart(file, call)) return;
   const { name } = call;
   yield {
     range: pid.range,
@@ -177,12 +177,6 @@ function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
       ? `These processes are of all nodes, and \`${name}\` raises for one of another node. Take \`get_local_members\`, and tell the others to ${name}.`
       : `This process may run on another node, and only processes of this node can ${name}. Let its own node do it.`,
   };
-}
-
-/** Whether the function looks on which node a process is. */
-function asksForNode(file: FileFacts, call: Call): boolean {
-  const clause = functionClauseOf(file, call);
-  return callsTo(file, ['Kernel.node/1', ':erlang.node/1'], clause).length > 0;
 }
 
 function isOnAnotherNode(file: FileFacts, origin: Origin): boolean {

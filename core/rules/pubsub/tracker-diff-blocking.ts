@@ -3,7 +3,7 @@ import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf, libraryModuleOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { callsInside, diffCallbacks } from './shared/tracker';
+import { diffCallbacks } from './shared/tracker';
 
 /** By module, which functions wait for something, and for what. */
 const waits: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [
@@ -121,8 +121,8 @@ export default {
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
   *check(file) {
-    for (const { def, clauses } of diffCallbacks(file)) {
-      for (const call of callsInside(file, clauses)) {
+    for (const { def, calls } of diffCallbacks(file)) {
+      for (const call of calls) {
         const what = waitsFor(file, call);
         if (what === undefined) continue;
         const isOwn = functionClauseOf(file, call)?.def === def;

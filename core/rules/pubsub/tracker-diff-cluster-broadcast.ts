@@ -1,10 +1,11 @@
+import { namesThisNode } from '../../analysis/known-functions';
 import { type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
-import { callsInside, diffCallbacks } from './shared/tracker';
+import { diffCallbacks } from './shared/tracker';
 
 export default {
   id: 'tracker-diff-cluster-broadcast',
@@ -180,9 +181,9 @@ export default {
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
   *check(file) {
-    for (const { def, clauses } of diffCallbacks(file)) {
-      const calls = callsInside(file, clauses).filter((call) => call.kind === 'call');
-      if (calls.some(isNode)) continue;
+    for (const { def, calls: all } of diffCallbacks(file)) {
+      const calls = all.filter((call) => call.kind === 'call');
+      if (calls.some(namesThisNode)) continue;
       const broadcasts = calls.filter((call) => doesAny(call, 'tells all nodes'));
       const isInCallback = (call: Call): boolean => functionClauseOf(file, call)?.def === def;
       for (const call of broadcasts.slice(0, 1)) {
@@ -200,10 +201,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** `node()`, which tells the nodes apart. */
-const isNode = ({ module, name, args }: Call): boolean =>
-  args.length === 0 && ((module === 'Kernel' && name === 'node') || (module === 'Node' && name === 'self'));
 
 /** The local functions cannot fail, and have no name with `!`. */
 function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {

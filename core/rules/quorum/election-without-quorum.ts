@@ -1,6 +1,6 @@
-import { functionClauseOf } from '../../elixir/facts';
+import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { claimsIn, guardedModules, reasonOf, visibleCandidatesIn } from './shared/election';
+import { claimsIn, hasGuard, reasonOf, visibleCandidatesIn } from './shared/election';
 
 export default {
   id: 'election-without-quorum',
@@ -158,12 +158,11 @@ export default {
 
   *check(file) {
     const reported = new Set<number>();
-    const isGuarded = guardedModules(file);
     for (const claim of claimsIn(file)) {
       const reason = reasonOf(file, claim);
       if (!reason || reported.has(reason.range.start)) continue;
       reported.add(reason.range.start);
-      if (isGuarded(functionClauseOf(file, claim)?.def.module)) continue;
+      if (hasGuard(moduleOf(file, claim) ?? file, file)) continue;
       yield {
         range: reason.range,
         message:

@@ -1,10 +1,12 @@
-import { calledFunction, definitionOf } from '../../analysis/values';
+import { constantOf } from '../../analysis/evaluation/evaluate';
+import { namesTag } from '../../analysis/patterns';
+import { exprsRunBy } from '../../analysis/values';
 import { visibleNodesBehind } from '../../analysis/visible-nodes';
-import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
 import type { Finding, Rule } from '../../lint/rule';
-import { constantsOf, startsOf } from '../../project/sites';
+import { startsOf } from '../../project/sites';
 
 export default {
   id: 'horde-quorum-with-auto-members',
@@ -151,7 +153,7 @@ export default {
     const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
     for (const call of membersSetOnNodedown(file)) {
       const [supervisor, members] = call.args;
-      const [name] = constantsOf(supervisor && definitionOf(file, supervisor));
+      const name = constantOf(file, supervisor);
       const nodes = members && visibleNodesBehind(file, members);
       if (nodes && names.some((other) => !name || !other || name === other)) {
         yield finding(call.callee, [{ message: 'The node that went down is no longer among these.', range: nodes.range }]);
@@ -171,16 +173,7 @@ function finding(range: Finding['range'], related: Finding['related']): Finding 
 
 /** Calls of `Horde.Cluster.set_members` that run when a node goes down: in the clause for `:nodedown`, or a function that it calls. */
 function membersSetOnNodedown(file: FileFacts): readonly Call[] {
-  const downs = file.exprs.filter((e) => e.kind === 'clause' && e.patterns.some(isNodedown));
-  const reached = new Set<unknown>();
-  for (const e of downs.flatMap((down) => [...descendants(down)])) if (e.kind === 'call') reached.add(e).add(calledFunction(file, e));
-  return callsTo(file, ['Horde.Cluster.set_members']).filter((call) => {
-    const def = functionClauseOf(file, call)?.def;
-    return reached.has(call) || (def !== undefined && reached.has(def));
-  });
-}
-
-function isNodedown(pattern: Expr): boolean {
-  if (pattern.kind === 'match') return isNodedown(pattern.pattern) || isNodedown(pattern.value);
-  return tagOf(pattern) === 'nodedown';
+  const downs = file.exprs.filter((e) => e.kind === 'clause' && e.patterns.some((pattern) => namesTag(pattern, 'nodedown')));
+  const reached = new Set(exprsRunBy(file, downs));
+  return callsTo(file, ['Horde.Cluster.set_members']).filter((call) => reached.has(call));
 }

@@ -1,7 +1,9 @@
+import { constantOf, optionsIn } from '../../analysis/evaluation/evaluate';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { countOf, majorityTables } from '../../analysis/replica-lists';
 import { definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { countOf } from '../../analysis/visible-nodes';
+import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { copyTypes, tableCreations } from '../../libraries/mnesia';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isManifest } from '../../project/manifests';
 import type { Place, Range } from '../../text/positions';
@@ -167,11 +169,15 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
     const members = call.args[call.args.length >= 4 ? 3 : 1];
     if (members && definitionOf(file, members).kind !== 'tuple') add(members.range, countOf(file, members));
   }
-  for (const { pair, copies } of majorityTables(file)) {
-    const counts = copies.map((copy) => countOf(file, copy.value));
+  for (const { args } of callsTo(file, tableCreations)) {
+    const options = optionsIn(file, args[1]);
+    const copies = copyTypes.flatMap((type) => options.get(type) ?? []);
+    const majority = options.get('majority');
+    if (!majority || constantOf(file, majority) !== ':true') continue;
+    const counts = copies.map((copy) => countOf(file, copy));
     const count = counts.reduce<number | undefined>((sum, n) => (sum === undefined || n === undefined ? undefined : sum + n), 0);
-    const isOfAll = copies.some(({ value }) => allOrigins(originsOf(file, value), (o) => o.kind === 'nodes'));
-    if (count !== undefined || isOfAll) add(pair.range, count);
+    const isOfAll = copies.some((value) => allOrigins(originsOf(file, value), (o) => o.kind === 'nodes'));
+    if (count !== undefined || isOfAll) add((parentOf(file, majority) ?? majority).range, count);
   }
   for (const e of file.exprs) {
     if (e.kind === 'pair' && e.value.kind === 'alias' && quorumStrategies.has(e.value.name)) add(e.range, undefined);

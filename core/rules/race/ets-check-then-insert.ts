@@ -1,7 +1,8 @@
 import { bindingOf } from '../../analysis/bindings';
 import { clockOf } from '../../analysis/known-functions';
+import { mayBeCallback } from '../../analysis/processes';
 import { protectionOf } from '../../analysis/protection';
-import { isOwnKey, isShared, mayBeCallback } from '../../analysis/stores';
+import { isOwnKey } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -183,7 +184,6 @@ export default {
       const harm = harmOf(file, found);
       if (
         !harm ||
-        !isShared(file, insert) ||
         mayBeCallback(file, insert) ||
         // A counter of `:atomics` is there for many processes.
         !(harm === 'counter replaced' || (isWritableByMany(file, table) ?? makesPublicTables(file))) ||

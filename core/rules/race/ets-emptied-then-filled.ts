@@ -1,14 +1,13 @@
-import type { Code } from '../../analysis/code';
 import { clientOr } from '../../analysis/effects';
-import { callersOfFunction, findIn, libraryOf, searchFor, spotsIn } from '../../analysis/linking';
+import { constantOf } from '../../analysis/evaluation/evaluate';
+import { findIn, libraryOf, onEveryWayTo, searchFor, spotOf } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
-import { singleProcess } from '../../analysis/protection';
-import { isShared } from '../../analysis/stores';
-import type { Summary } from '../../analysis/summary';
-import { calledFunction, callersOf, definitionOf, precedes } from '../../analysis/values';
+import { isInOwnProcess } from '../../analysis/processes';
+import { callSitesOf, definitionOf, exprsRunBy, precedes } from '../../analysis/values';
 import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { isAtStart } from '../../project/usage/startup';
 import { tableOf } from './shared/stores';
 
 const reads = [
@@ -192,7 +191,8 @@ export default {
     const seen = new Map<FunctionClause, Set<string | Call>>();
     for (const clear of callsTo(file, [':ets.delete_all_objects/1'])) {
       const clause = functionClauseOf(file, clear);
-      if (!clause || told.has(clause) || !isShared(file, clear)) continue;
+      // A test double may stand in `lib`.
+      if (!clause || told.has(clause) || clause.def.module.name.endsWith('Test')) continue;
       // What is not filled after the first time is not filled after the second.
       const before = seen.get(clause) ?? new Set();
       const tables = tablesOf(file, clear).filter((table) => !before.has(table));
@@ -200,8 +200,9 @@ export default {
       for (const table of tables) before.add(table);
       const read = tables.flatMap((table) => readsByOthers(file).get(table) ?? [])[0];
       const fill = read && fillAfter(file, clause, tables, clear);
-      const by = fill && project && spotsIn(file, clear)[0]?.by;
-      if (!fill || (by && isOnlyAtStart(project.code, by))) continue;
+      const spot = fill && project && spotOf(file, clear);
+      // While its process starts, the table was empty before.
+      if (!fill || (spot && onEveryWayTo(project.code, spot, isAtStart))) continue;
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
       const between = callsIn(file, clause).filter(({ range }) => clear.range.start < range.start && range.start < end);
@@ -223,13 +224,6 @@ export default {
 /** Calls that take long: another system or the database is asked for the new rows. */
 const waits = searchFor(clientOr('Repo'), (code, step) => /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''));
 
-/** Whether the function only runs while a process starts: its table was empty before. */
-function isOnlyAtStart(code: Code, by: Summary, hops = 3): boolean {
-  if (by.callback !== undefined) return /^Application\.start\/|\.(?:init|handle_continue)\//.test(by.callback);
-  const callers = hops > 0 ? callersOfFunction(code, by) : [];
-  return callers.length > 0 && callers.every((caller) => isOnlyAtStart(code, caller.by, hops - 1));
-}
-
 /** The tables that a call may be for: by their names where they are written in the file, else by where they are created. */
 function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | Call)[] {
   const names = table ? namesOf(file, table) : [];
@@ -243,8 +237,7 @@ const namesOf = (file: FileFacts, table: Expr): readonly string[] =>
       const usual = origin.path.length === 0 ? origin.clause.defaults.get(origin.index) : undefined;
       return usual ? namesOf(file, usual) : [];
     }
-    if (origin.kind !== 'constant') return [];
-    return origin.at.kind === 'atom' ? `:${origin.at.value}` : origin.at.kind === 'alias' ? origin.at.name : [];
+    return (origin.kind === 'constant' && constantOf(file, origin.at)) || [];
   });
 
 /** By the table: where a process reads it that is not its only one, in a function that does not fill it with what it misses. */
@@ -254,7 +247,7 @@ const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call
   const looked = new Set<string | Call>();
   for (const read of callsTo(file, reads)) {
     const fresh = tablesOf(file, read).filter((table) => !looked.has(table));
-    if (fresh.length === 0 || singleProcess(file, read)) continue;
+    if (fresh.length === 0 || isInOwnProcess(file, read)) continue;
     const filled = new Set(filling.get(functionClauseOf(file, read))?.flatMap((insert) => tablesOf(file, insert)));
     for (const table of fresh) {
       looked.add(table);
@@ -265,20 +258,12 @@ const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call
 });
 
 /** Where rows are put into one of the tables after a call: in the same function, or in one that it calls then. */
-function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear?: Call, hops = 2): Call | undefined {
-  for (const insert of callsTo(file, inserts, clause)) {
-    if (clear && !precedes(file, clear, insert)) continue;
-    if (hasMany(file, insert) && tablesOf(file, insert).some((table) => tables.includes(table))) return insert;
-  }
-  if (hops === 0) return undefined;
-  for (const call of callsIn(file, clause)) {
-    if (clear && !precedes(file, clear, call)) continue;
-    for (const callee of calledFunction(file, call)?.clauses ?? []) {
-      const found = fillAfter(file, callee, tables, undefined, hops - 1);
-      if (found) return found;
-    }
-  }
-  return undefined;
+function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear: Call): Call | undefined {
+  const later = callsIn(file, clause).filter((call) => precedes(file, clear, call));
+  const run = new Set(exprsRunBy(file, later));
+  return callsTo(file, inserts).find(
+    (insert) => run.has(insert) && hasMany(file, insert) && tablesOf(file, insert).some((table) => tables.includes(table)),
+  );
 }
 
 /** Several rows, or one in a loop. */
@@ -290,5 +275,5 @@ function hasMany(file: FileFacts, insert: Call): boolean {
 function isRepeated(file: FileFacts, call: Call, hops = 2): boolean {
   for (const { kind } of ancestorsOf(file, call)) if (kind === 'fn' || kind === 'for') return true;
   const def = functionClauseOf(file, call)?.def;
-  return hops > 0 && def !== undefined && callersOf(file, def).some((caller) => isRepeated(file, caller, hops - 1));
+  return hops > 0 && def !== undefined && callSitesOf(file, def).some((caller) => isRepeated(file, caller, hops - 1));
 }

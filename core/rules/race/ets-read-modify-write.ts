@@ -1,5 +1,5 @@
 import { type Binding, bindingOf, usesOf } from '../../analysis/bindings';
-import { isShared, type LostUpdate, lostUpdates } from '../../analysis/stores';
+import { type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { definitionOf } from '../../analysis/values';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -125,6 +125,19 @@ export default {
         end`,
     },
     { title: 'One operation', good: ':ets.update_counter(:hits, page, {2, 1}, {page, 0})' },
+    {
+      title: 'Every caller holds a lock',
+      project: {
+        'lib/shop.ex': 'defmodule Shop do\n  def add(id, item), do: :global.trans({id, self()}, fn -> Carts.add(id, item) end)\nend',
+      },
+      good: `
+        defmodule Carts do
+          def add(id, item) do
+            [{_, items}] = :ets.lookup(:carts, id)
+            :ets.insert(:carts, {id, [item | items]})
+          end
+        end`,
+    },
   ],
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
@@ -133,7 +146,7 @@ export default {
     const updates = lostUpdates(file, etsApi(file));
     for (const update of updates) {
       const { read, write } = update;
-      if (reported.has(write.call.id) || !write.store || !isShared(file, write.call) || !isWritableByMany(file, write.store)) continue;
+      if (reported.has(write.call.id) || !write.store || !isWritableByMany(file, write.store)) continue;
       reported.add(write.call.id);
       const fix = useUpdateCounter(file, update);
       yield {

@@ -1,5 +1,6 @@
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { isShared, type LostUpdate, lostUpdates, mayBeCallback } from '../../analysis/stores';
+import { mayBeCallback } from '../../analysis/processes';
+import { type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { dependsOn } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -145,25 +146,24 @@ export default {
   *check(file, context) {
     for (const update of libraryStores(file).flatMap((api) => lostUpdates(file, api))) {
       const { atomic, settled } = libraryFunctionOf(update.write.call) ?? {};
-      if (atomic && !(settled && mayBeCallback(file, update.write.call))) yield* findings(file, [update], atomic);
+      if (atomic && !(settled && mayBeCallback(file, update.write.call))) yield* findings([update], atomic);
     }
     yield* findings(
-      file,
       lostUpdates(file, agentApi(file)).filter((update) => !isOwnAgent(file, update)),
       '`Agent.update/2` with a function of the current value',
     );
     for (const [module, api] of ownStores(file)) {
       if (isPureData(module, context)) continue;
       const updates = lostUpdates(file, api).filter((update) => !isConditional(file, update) && !isOfOneProcess(file, update));
-      yield* findings(file, updates, 'one atomic update, or a write that fails when the version has changed');
+      yield* findings(updates, 'one atomic update, or a write that fails when the version has changed');
     }
   },
 } satisfies Rule;
 
-function* findings(file: FileFacts, updates: readonly LostUpdate[], instead: string): Iterable<Finding> {
+function* findings(updates: readonly LostUpdate[], instead: string): Iterable<Finding> {
   const reported = new Set<number>();
   for (const { read, write } of updates) {
-    if (reported.has(write.call.id) || !isShared(file, write.call)) continue;
+    if (reported.has(write.call.id)) continue;
     reported.add(write.call.id);
     yield {
       range: write.call.range,

@@ -1,8 +1,7 @@
 import { codeAround } from '../../analysis/code';
 import { requests } from '../../analysis/effects';
 import { findIn, spotsIn } from '../../analysis/linking';
-import { singleProcess } from '../../analysis/protection';
-import { isShared } from '../../analysis/stores';
+import { isInOwnProcess } from '../../analysis/processes';
 import { definitionOf } from '../../analysis/values';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
@@ -203,7 +202,7 @@ export default {
     for (const found of conditionalInserts(file, project)) {
       const { asked, insert, made } = found;
       const clause = functionClauseOf(file, insert);
-      if (!clause || !isShared(file, insert) || holdsRowLock(clause.clause) || singleProcess(file, insert)) continue;
+      if (!clause || holdsRowLock(clause.clause) || isInOwnProcess(file, insert)) continue;
       const table = tableOf(found.schema, file, project);
       const isSafe =
         table === undefined || !found.columns

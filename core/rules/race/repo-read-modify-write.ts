@@ -1,10 +1,10 @@
 import { codeAround } from '../../analysis/code';
-import { singleProcess } from '../../analysis/protection';
-import { isShared } from '../../analysis/stores';
+import { isInOwnProcess } from '../../analysis/processes';
+import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { handedSums } from './shared/handed-sums';
 import { isLocked, usesOptimisticLock } from './shared/repo';
-import { type FieldUpdate, fieldUpdates, isWorth, spendable } from './shared/row-updates';
+import { fieldUpdates, isWorth, spendable } from './shared/row-updates';
 
 const field = String.raw`\w{0,30}(?:${spendable.join('|')})\w{0,30}`;
 
@@ -150,30 +150,22 @@ export default {
 
   *check(file, { project }) {
     if (usesOptimisticLock(file, project)) return;
-    for (const [first, ...others] of byUpdate([...fieldUpdates(file, project), ...handedSums(codeAround(file, project), file)])) {
+    const updates = [...fieldUpdates(file, project), ...handedSums(codeAround(file, project), file)];
+    // One update writes all of its fields at once: they are one finding.
+    for (const [first, ...others] of groupBy(updates, ({ update }) => update).values()) {
+      if (!first) continue;
       const { update, field, value, read } = first;
-      if (!isShared(file, update) || isLocked(file, update, project)) continue;
+      if (isLocked(file, update, project)) continue;
       yield {
         range: value?.range ?? update.callee,
         about: field,
-        ...([first, ...others].some(isWorth) && !singleProcess(file, update) && { severity: 'warning' as const }),
+        ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `What others do to ${nounFor([field, ...others.map((other) => other.field)])} between the read and this update is lost. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       };
     }
   },
 } satisfies Rule;
-
-/** One update writes all of its fields at once: they are one finding, where the first of them is. */
-function byUpdate(updates: readonly FieldUpdate[]): readonly (readonly [FieldUpdate, ...FieldUpdate[]])[] {
-  const found = new Map<number, [FieldUpdate, ...FieldUpdate[]]>();
-  for (const update of updates) {
-    const group = found.get(update.update.id);
-    if (group) group.push(update);
-    else found.set(update.update.id, [update]);
-  }
-  return [...found.values()];
-}
 
 function nounFor(fields: readonly string[]): string {
   const [first, second, third] = fields.map((field) => `\`${field}\``);

@@ -1,5 +1,6 @@
+import { exitTrapOf } from '../../analysis/processes';
 import { resultsOf } from '../../analysis/values';
-import { callsTo, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
+import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isSharedClusterName, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
@@ -133,12 +134,8 @@ function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
   if (terminate?.clauses.some(({ clause }) => resultsOf(clause.body).length > 1 || !isPlain(clause.body))) {
     return { message: 'It is not called then.', range: terminate.nameRange };
   }
-  for (const call of callsTo(file, ['Process.flag/2', ':erlang.process_flag/2'], module)) {
-    const [flag, on] = call.args;
-    const traps = flag?.kind === 'atom' && flag.value === 'trap_exit' && on?.kind === 'atom' && on.value === 'true';
-    if (traps && moduleOf(file, call) === module) return { message: 'This exit cannot be trapped.', range: call.range };
-  }
-  return undefined;
+  const trap = exitTrapOf(file, module);
+  return trap && { message: 'This exit cannot be trapped.', range: trap.range };
 }
 
 /** Nothing is done: `:ok`, or only something is logged. */

@@ -1,6 +1,7 @@
+import { optionsIn } from '../../analysis/evaluation/evaluate';
 import { type ModuleHome, moduleHome } from '../../analysis/homes';
 import { roleOf } from '../../analysis/role';
-import { callersOf, definitionOf, resultsOf } from '../../analysis/values';
+import { callSitesOf, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants } from '../../elixir/ir';
 import { registries, singletons, wordsFor } from '../../libraries/functions';
@@ -8,7 +9,6 @@ import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { runsSeveral } from '../../project/evidence';
 import { restartIn, type StartedChild, startedOnDemand } from '../../project/on-demand';
 import type { ProjectFacts } from '../../project/project';
-import { optionsIn } from '../../project/sites';
 import type { TakenAnswer } from '../../project/usage/already-started';
 import {
   clusterNameOf,
@@ -472,7 +472,7 @@ function restartOf(module: ModuleDef): string | undefined {
 /** Whether the function that starts the process expects that somebody else may have started it. */
 function mayBeStartedAlready({ file, call }: StartedChild): boolean {
   const clause = functionClauseOf(file, call);
-  const around = clause ? [clause, ...callersOf(file, clause.def).map((by) => functionClauseOf(file, by))] : [];
+  const around = clause ? [clause, ...callSitesOf(file, clause.def).map((by) => functionClauseOf(file, by))] : [];
   return around.some((at) => {
     const parts = at ? [...descendants(at.clause)] : [];
     return parts.some((e) => (e.kind === 'atom' ? e.value === 'already_started' : e.kind === 'call' && lookupOf(file, e) !== undefined));

@@ -1,5 +1,6 @@
+import { branchesFor } from '../../analysis/answers';
 import { takesMessage } from '../../analysis/messages';
-import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { takesOver } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -131,9 +132,7 @@ export default {
 
 /** What the clause for `{:error, {:already_started, _}}` answers, where it is `:ignore`. */
 function ignoring(file: FileFacts, { call }: NamedStart): Expr | undefined {
-  const parent = parentOf(file, call);
-  const clauses = parent?.kind === 'case' && parent.subject === call ? parent.clauses : [];
-  const body = clauses.find((clause) => clause.patterns.some(namesStarted))?.body;
+  const body = branchesFor(file, call).find(({ pattern }) => namesStarted(pattern))?.body;
   const last = body?.kind === 'block' ? body.body.at(-1) : body;
   return last?.kind === 'atom' && last.value === 'ignore' ? last : undefined;
 }

@@ -1,7 +1,9 @@
 import { mayHaveHiddenClauses } from '../../analysis/messages';
+import { mayMatch } from '../../analysis/patterns';
+import { exitTrapOf } from '../../analysis/processes';
 import { resultsOf } from '../../analysis/values';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../elixir/ir';
+import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
+import { type Expr, tagOf } from '../../elixir/ir';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
 
@@ -174,9 +176,7 @@ export default {
 
   *check(file, { project }) {
     for (const module of file.modules) {
-      const flag = callsTo(file, ['Process.flag/2', ':erlang.process_flag/2'], module).find(
-        (c) => moduleOf(file, c) === module && traps(c),
-      );
+      const flag = exitTrapOf(file, module);
       const registration = flag && ownRegistration(file, module, project);
       if (!flag || registration?.registry !== 'Horde.Registry' || mayHaveHiddenClauses(module)) continue;
       const taker = takerOf(module);
@@ -204,28 +204,15 @@ function relatedTo(registration: Expr, taker: FunctionClause | undefined): reado
   ];
 }
 
-function traps({ args: [flag, on] }: Call): boolean {
-  return flag?.kind === 'atom' && flag.value === 'trap_exit' && on?.kind === 'atom' && on.value === 'true';
-}
-
 /** The first clause that takes the message; undefined where there is none at all and it is logged, `crash` where there are only others. */
 function takerOf(module: ModuleDef): FunctionClause | 'crash' | undefined {
   const handler = findFunction(module, 'handle_info', 2);
   if (!handler) return undefined;
-  return handler.clauses.find(({ clause }) => clause.patterns[0] && takes(clause.patterns[0])) ?? 'crash';
+  return handler.clauses.find(({ clause }) => mayMatch(clause.patterns[0], conflict)) ?? 'crash';
 }
 
-/** Whether the pattern takes `{:EXIT, from, {:name_conflict, key, registry, winner}}`. */
-function takes(pattern: Expr): boolean {
-  if (pattern.kind === 'variable') return true;
-  if (pattern.kind === 'match') return takes(pattern.pattern) && takes(pattern.value);
-  if (pattern.kind !== 'tuple' || pattern.items.length !== 3) return false;
-  const [tag, , reason] = pattern.items;
-  if (tag?.kind !== 'variable' && !(tag?.kind === 'atom' && tag.value === 'EXIT')) return false;
-  return reason?.kind === 'variable' || (reason?.kind === 'tuple' && reason.items.length === 4 && isConflict(reason.items[0]));
-}
-
-const isConflict = (tag: Expr | undefined): boolean => tag?.kind === 'variable' || (tag?.kind === 'atom' && tag.value === 'name_conflict');
+/** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */
+const conflict = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
 
 /** It has a guard, names the conflict, stops, or does something else than to go on. */
 function isHandled({ clause }: FunctionClause): boolean {

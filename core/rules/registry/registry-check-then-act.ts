@@ -1,7 +1,9 @@
-import { notFoundBranches, startsIn } from '../../analysis/not-found-branches';
+import { notFoundBranches } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
+import { definitionsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups } from '../../project/usage/cluster-names';
 
@@ -254,4 +256,15 @@ function isDropped(file: FileFacts, start: Call): boolean {
   const parent = parentOf(file, start);
   if (parent?.kind === 'block') return parent.body.at(-1) !== start;
   return parent?.kind === 'match' && parent.pattern.kind === 'variable' && parent.pattern.name.startsWith('_');
+}
+
+/** Calls in the code that start a process or register one: directly, or through a function of the module that only does so. */
+function startsIn(file: FileFacts, code: Expr): readonly Call[] {
+  return [...descendants(code)].filter((e): e is Call => e.kind === 'call' && [e, ...definitionsOf(file, e)].some(isStart));
+}
+
+function isStart(call: Expr): boolean {
+  if (call.kind !== 'call') return false;
+  if (/^(?:start_child|start_link|register_name)$/.test(call.name)) return call.module !== undefined || call.receiver !== undefined;
+  return doesAny(call, 'registers name', 'starts child') || (/^(?:GenServer|Agent)$/.test(call.module ?? '') && call.name === 'start');
 }

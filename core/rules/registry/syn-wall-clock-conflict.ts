@@ -1,12 +1,12 @@
 import { bindingOf } from '../../analysis/bindings';
 import { originsOf } from '../../analysis/origins';
-import { calledFunction } from '../../analysis/values';
+import { calledFunction, exprsRunBy } from '../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
-import { answersOf, callsReachedFrom, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './shared/syn';
+import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './shared/syn';
 
 export default {
   id: 'syn-wall-clock-conflict',
@@ -236,8 +236,8 @@ function isNameOption(file: FileFacts, e: Expr): boolean {
 
 function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
   const severity = 'warning' as const;
-  const answers = answersOf(file, clause);
-  const deciding = decidingOf(file, clause);
+  const answers = [...answersOf(file, clause)];
+  const deciding = [...decidingOf(file, clause)];
   const own = deciding.find(isOfThisNode);
   const view = own ? undefined : deciding.find(isView);
   const time = own || view ? undefined : comparedTimes(file, clause, deciding);
@@ -276,7 +276,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
       message: 'This is neither of the two processes: both go on, and the name is freed. Answer one of them.',
     };
   }
-  if (!callsReachedFrom(file, clause).some(mayStop)) {
+  if (!exprsRunBy(file, [clause.clause]).some((e) => e.kind === 'call' && mayStop(e))) {
     yield {
       range: clause.nameRange,
       severity,

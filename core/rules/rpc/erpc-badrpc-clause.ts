@@ -1,7 +1,8 @@
+import { namesTag } from '../../analysis/patterns';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { namesTag, usesOfValue } from '../../project/usage/remote';
+import { usesOfValue } from '../../project/usage/remote';
 
 export default {
   id: 'erpc-badrpc-clause',

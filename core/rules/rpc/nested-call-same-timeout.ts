@@ -1,7 +1,10 @@
+import { evaluate, numberOf } from '../../analysis/evaluation/evaluate';
+import { keyOf, type Value } from '../../analysis/evaluation/value';
+import { mayMatch, type Shape } from '../../analysis/patterns';
 import { isInTask } from '../../analysis/processes';
-import { definitionOf } from '../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Call, Clause, Expr } from '../../elixir/ir';
+import type { Call } from '../../elixir/ir';
+import { tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -141,7 +144,9 @@ export default {
       const outer = functionClauseOf(file, call);
       if (outer?.def.callback !== 'GenServer.handle_call/3' || limitOf(file, call) < 5_000 || !catchesTimeout(file, call)) continue;
       if (isInTask(file, call)) continue;
-      const callers = calls.filter((c) => c !== call && c.args[1] && asks(file, c.args[1], outer.clause));
+      const callers = calls.filter(
+        (c) => c !== call && c.args[1] && mayMatch(outer.clause.patterns[0], shapeOf(evaluate(file, c.args[1]))),
+      );
       if (callers.length === 0 || callers.some((caller) => limitOf(file, caller) !== 5_000)) continue;
       yield {
         range: call.callee,
@@ -153,35 +158,11 @@ export default {
   },
 } satisfies Rule;
 
-function limitOf(file: FileFacts, call: Call): number {
-  const limit = call.args[2] && definitionOf(file, call.args[2]);
-  if (!limit) return 5_000;
-  return limit.kind === 'integer' ? limit.value : Number.NaN;
-}
+const limitOf = (file: FileFacts, { args }: Call): number => (args[2] ? (numberOf(file, args[2]) ?? Number.NaN) : 5_000);
 
 /** Whether a `catch` around the call names the timeout. */
-function catchesTimeout(file: FileFacts, call: Call): boolean {
-  for (const ancestor of ancestorsOf(file, call)) {
-    if (ancestor.kind !== 'try') continue;
-    for (const { patterns } of ancestor.catch) {
-      const reason = patterns[1]?.kind === 'tuple' ? patterns[1].items[0] : undefined;
-      if (reason?.kind === 'atom' && reason.value === 'timeout') return true;
-    }
-  }
-  return false;
-}
+const catchesTimeout = (file: FileFacts, call: Call): boolean =>
+  [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && e.catch.some(({ patterns }) => tagOf(patterns[1]) === 'timeout'));
 
-/** Whether the request may be what the clause takes. */
-function asks(file: FileFacts, request: Expr, { patterns }: Clause): boolean {
-  return patterns[0] !== undefined && fits(definitionOf(file, request), patterns[0]);
-}
-
-function fits(value: Expr, pattern: Expr): boolean {
-  if (pattern.kind === 'atom') return value.kind === 'atom' && value.value === pattern.value;
-  if (pattern.kind !== 'tuple') return true;
-  return (
-    value.kind === 'tuple' &&
-    value.items.length === pattern.items.length &&
-    value.items.every((item, i) => fits(item, pattern.items[i] as Expr))
-  );
-}
+/** What is not known is taken for no atom and no tuple of the pattern. */
+const shapeOf = (value: Value): Shape => (value.kind === 'tuple' ? value.items.map(shapeOf) : (keyOf(value) ?? ''));

@@ -1,6 +1,5 @@
-import { isStatement } from '../../analysis/answers';
-import { ancestorsOf, callsTo, type FileFacts, parentOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { isUnread } from '../../analysis/answers';
+import { callsTo } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isLocal } from '../../project/usage/remote';
 
@@ -74,7 +73,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, ['Node.spawn/2', 'Node.spawn/4'])) {
-      if (!isDropped(file, call) || isLocal(file, call)) continue;
+      if (!isUnread(file, call) || isLocal(file, call)) continue;
       yield {
         range: call.callee,
         message:
@@ -83,14 +82,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-function isDropped(file: FileFacts, call: Call): boolean {
-  if (isStatement(file, call)) return true;
-  // The result of the function that `Enum.each` runs.
-  for (const ancestor of ancestorsOf(file, call)) {
-    if (ancestor.kind === 'block' || ancestor.kind === 'clause' || ancestor.kind === 'if' || ancestor.kind === 'case') continue;
-    const each = ancestor.kind === 'fn' ? parentOf(file, ancestor) : undefined;
-    return each?.kind === 'call' && each.name === 'each' && each.module === 'Enum';
-  }
-  return false;
-}

@@ -1,8 +1,9 @@
 import { codeAround } from '../../analysis/code';
+import { runnersOf } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { waiterOf } from '../../analysis/processes';
 import { definitionOf } from '../../analysis/values';
-import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
@@ -143,7 +144,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, ['GenServer.call'])) {
-      if (!asksVisibleNode(file, call) || isCaught(file, call)) continue;
+      if (!asksVisibleNode(file, call) || runnersOf(file, call).includes('catch')) continue;
       const waiter = waiterOf(codeAround(file, undefined), file, call);
       if (waiter?.kind !== 'process') continue;
       yield {
@@ -174,14 +175,4 @@ function asksVisibleNode(file: FileFacts, call: Call): boolean {
   const chosen = node && definitionOf(file, node);
   const of = chosen?.kind === 'call' && choosing.test(`${chosen.module}.${chosen.name}`) ? chosen.args[0] : node;
   return of !== undefined && originsOf(file, of).some((origin) => origin.kind === 'nodes');
-}
-
-/** Whether a `catch` around the call takes an exit. */
-function isCaught(file: FileFacts, call: Call): boolean {
-  for (const ancestor of ancestorsOf(file, call)) {
-    if (ancestor.kind !== 'try') continue;
-    const takesExit = ancestor.catch.some(({ patterns: [kind, reason] }) => reason && !(kind?.kind === 'atom' && kind.value !== 'exit'));
-    if (takesExit) return true;
-  }
-  return false;
 }

@@ -1,18 +1,8 @@
 import { codeAround } from '../../analysis/code';
-import { placeOf } from '../../analysis/linking';
+import { placeOf, runnersOf } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf, sameValue } from '../../analysis/values';
-import {
-  ancestorsOf,
-  callsTo,
-  exprsIn,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  moduleOf,
-  onceFor,
-  parentOf,
-} from '../../elixir/facts';
+import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
@@ -274,7 +264,7 @@ export default {
     const isLocal = (source: Call | undefined) => project && source?.module === 'Horde.Registry' && areRegistriesAlone(project);
     for (const call of callsTo(file, [...raising, terminating])) {
       const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
-      if (!pid || isRescued(file, call) || tellsNodesApart(file, call)) continue;
+      if (!pid || runnersOf(file, call).includes('rescue') || tellsNodesApart(file, call)) continue;
       if (call.name === 'terminate_child' && !isLocalName(file, call.args[0])) continue;
       const source = clusterSourceOf(code, file, pid);
       const evidence = source ? found(source) : evidenceFor(file, pid, project);
@@ -289,7 +279,8 @@ export default {
     for (const capture of raising.flatMap((name) => file.captures.get(name) ?? [])) {
       const parent = parentOf(file, capture);
       const list = parent?.kind === 'call' && parent.module === 'Enum' ? parent.args[0] : undefined;
-      const source = list && list !== capture && !isRescued(file, capture) ? clusterSourceOf(code, file, list) : undefined;
+      const source =
+        list && list !== capture && !runnersOf(file, capture).includes('rescue') ? clusterSourceOf(code, file, list) : undefined;
       if (source && !isLocal(source) && !tellsNodesApart(file, capture))
         yield { range: capture.range, message: message(capture, capture.arity), ...weightOf(source), related: [found(source)] };
     }
@@ -367,11 +358,6 @@ function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
       return { message: 'It belongs to several nodes.', range: e.range };
   }
   return undefined;
-}
-
-function isRescued(file: FileFacts, e: Expr): boolean {
-  for (const ancestor of ancestorsOf(file, e)) if (ancestor.kind === 'try' && ancestor.rescue.length > 0) return true;
-  return false;
 }
 
 /** Whether the project starts registries of Horde and gives none of them members: then each node has its own, with only its own processes. */

@@ -1,4 +1,6 @@
+import { isTruthTest } from '../../analysis/answers';
 import { bindingAt, usesOf } from '../../analysis/bindings';
+import { mayMatch, namesTag } from '../../analysis/patterns';
 import {
   ancestorsOf,
   callsTo,
@@ -12,7 +14,7 @@ import {
 import type { Call, Clause, Expr } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { isLocal, isWrapper, matchesTagged, namesTag, type Use, usesOfValue } from '../../project/usage/remote';
+import { isLocal, isWrapper, type Use, usesOfValue } from '../../project/usage/remote';
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
@@ -214,7 +216,7 @@ function resultUse(file: FileFacts, call: Call): Expr | undefined {
 /** One use that looks for the failure guards the others. */
 function looksAt(use: Use): boolean {
   if (use.kind === 'matched') {
-    const open = use.clauses !== undefined && use.patterns.some((p) => matchesTagged(p, 'badrpc'));
+    const open = use.clauses !== undefined && use.patterns.some((p) => mayMatch(p, ['badrpc', undefined]));
     return open || use.patterns.some((p) => namesTag(p, 'badrpc'));
   }
   if (use.kind !== 'operand') return false;
@@ -230,7 +232,7 @@ function unhandled(call: Call, use: Use): Finding | undefined {
   if (use.kind === 'matched') {
     const blind = use.clauses ? undefined : use.patterns.find(takesReasonForValue);
     if (blind) return { range: blind.range, message: blindMatch, related: [source] };
-    if (use.patterns.some((p) => matchesTagged(p, 'badrpc'))) return undefined;
+    if (use.patterns.some((p) => mayMatch(p, ['badrpc', undefined]))) return undefined;
     if (use.clauses) return { range: call.range, severity, message: `${failed}, which no clause matches. Add one.` };
     if (use.at.kind !== 'match') return undefined;
     return { range: call.range, severity, message: `${failed} and this match crashes. Handle it if that is not meant.` };
@@ -252,17 +254,6 @@ const failed = 'Where the call fails, or the node is down, the answer is `{:badr
 
 const truthy =
   'Where the call fails, or the node is down, the answer is `{:badrpc, reason}`, which counts as true here. Compare it, or handle the failure first.';
-
-/** `if :rpc.call(…)`, `if value = :rpc.call(…)`, `:rpc.call(…) && …`: a failure is a tuple, and so is true. */
-function isTruthTest(file: FileFacts, call: Call): boolean {
-  const parent = parentOf(file, call);
-  if (parent?.kind === 'if') return parent.condition === call;
-  if (parent?.kind === 'binary') return (parent.operator === '&&' || parent.operator === '||') && parent.left === call;
-  if (parent?.kind === 'unary') return parent.operator === '!';
-  if (parent?.kind !== 'match' || parent.pattern.kind !== 'variable') return false;
-  const holder = parentOf(file, parent);
-  return holder?.kind === 'if' && holder.condition === parent;
-}
 
 const blindMatch =
   'This also matches `{:badrpc, reason}`, the answer when the node is down, and takes the reason for the value. Match the tag.';

@@ -1,4 +1,5 @@
 import { bindingOf } from '../../analysis/bindings';
+import { runnersOf } from '../../analysis/linking';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -75,7 +76,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, stops)) {
-      if (!isFound(file, call) || isCaught(file, call) || !hasMore(file, call)) continue;
+      if (!isFound(file, call) || runnersOf(file, call).includes('catch') || !hasMore(file, call)) continue;
       yield {
         range: call.callee,
         message: 'If the process has ended since it was looked up, this exits with `:noproc`, and what follows never runs. Catch `:exit`.',
@@ -88,11 +89,6 @@ export default {
 function isFound(file: FileFacts, { args: [target] }: Call): boolean {
   const source = target?.kind === 'variable' ? bindingOf(file, target)?.source : undefined;
   return source?.from === 'value' && source.expr.kind === 'call' && /^(?:whereis|lookup)(?:_|$)/.test(source.expr.name);
-}
-
-function isCaught(file: FileFacts, call: Call): boolean {
-  for (const ancestor of ancestorsOf(file, call)) if (ancestor.kind === 'try' && ancestor.catch.length > 0) return true;
-  return false;
 }
 
 /** Whether the function has something left to do, and not only to say. */

@@ -1,7 +1,8 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { entriesOf, textOf as knownText, lookUp, type Value } from '../../analysis/evaluation/value';
-import { ancestorsOf, type FileFacts } from '../../elixir/facts';
-import type { Expr, Pair } from '../../elixir/ir';
+import { branchesAround } from '../../analysis/values';
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Pair } from '../../elixir/ir';
 import { appendItem } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
@@ -166,9 +167,11 @@ export default {
     const once = topologies.filter((topology) => connectsOnce(file, topology));
     if (once.length === 0 || reconnectsOtherwise(file, context)) return;
     const others = topologies.filter((other) => other.strategy && !connectsOnce(file, other));
-    const branches = others.map((other) => branchesAround(file, other.options));
+    const branchesOf = ({ options }: TopologyExpr) =>
+      [functionClauseOf(file, options) ?? [], [...branchesAround(file, options)].map(({ within }) => within)].flat();
+    const branches = others.map((other) => branchesOf(other));
     for (const topology of once) {
-      const around = new Set(branchesAround(file, topology.options));
+      const around = new Set(branchesOf(topology));
       // Another one is there whenever this one is: no branch decides about it alone.
       const isCovered = branches.some((other) => other.every((branch) => around.has(branch)));
       const elsewhere = context.project && reconnectsElsewhere(context.project, file);
@@ -217,17 +220,6 @@ function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
       (environment === undefined || environment === 'prod') &&
       !/\.(?:Epmd|ErlangHosts|LocalEpmd)$/.test(strategy ?? ''),
   );
-}
-
-function branchesAround(file: FileFacts, e: Expr): readonly number[] {
-  const branches: number[] = [];
-  for (let below = e, above = [...ancestorsOf(file, e)]; above[0]; above = above.slice(1)) {
-    const [parent] = above;
-    const isBranch = parent.kind === 'clause' || (parent.kind === 'if' && below !== parent.condition);
-    if (isBranch) branches.push(below.id);
-    below = parent;
-  }
-  return branches;
 }
 
 function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Context): Finding {

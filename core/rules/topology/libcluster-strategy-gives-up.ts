@@ -1,9 +1,10 @@
 import { bindingOf } from '../../analysis/bindings';
 import { functionHome } from '../../analysis/homes';
+import { runnersOf } from '../../analysis/linking';
 import { mentions } from '../../analysis/node-events';
 import { type Origin, originsOf } from '../../analysis/origins';
-import { branchesAround, calledFunction, inputsOf, resultsOf } from '../../analysis/values';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
+import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOf } from '../../analysis/values';
+import { callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
@@ -265,23 +266,13 @@ function collectionOf(file: FileFacts, e: Expr): Expr {
 
 /** Whether the nodes are those that were found now, without those that the process remembers. */
 function isNewOnly(file: FileFacts, nodes: Expr): boolean {
-  const seen = new Set<number>();
-  const work: Expr[] = [nodes];
-  let isDifference = false;
-  for (let at = work.pop(); at; at = work.pop()) {
-    if (seen.has(at.id)) continue;
-    seen.add(at.id);
-    // What is connected has a part in it.
-    if (at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(`${at.module}.${at.name}`))
-      return false;
-    const known = subtracted(at);
-    const origins = known ? originsOf(file, known) : [];
-    // What is connected has a part in it.
-    if (origins.some((origin) => origin.kind === 'nodes')) return false;
-    isDifference ||= origins.some(isRemembered);
-    work.push(...(at.kind === 'call' ? handedOn(at) : inputsOf(file, at)));
-  }
-  return isDifference;
+  const parts = [...reachedFrom([nodes], (at) => (at.kind === 'call' ? handedOn(at) : inputsOf(file, at)))];
+  const known = parts.flatMap((at) => subtracted(at) ?? []).flatMap((at) => originsOf(file, at));
+  // What is connected has no part in it.
+  const asks = parts.some(
+    (at) => at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(`${at.module}.${at.name}`),
+  );
+  return !asks && !known.some(({ kind }) => kind === 'nodes') && known.some(isRemembered);
 }
 
 /** A field of the state, a part of a parameter, or what a callback is given. */
@@ -304,7 +295,7 @@ function subtracted(e: Expr): Expr | undefined {
 
 function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): Iterable<Finding> {
   for (const call of exprsIn(file, module)) {
-    if (call.kind !== 'call' || moduleOf(file, call) !== module || isCaught(file, call)) continue;
+    if (call.kind !== 'call' || moduleOf(file, call) !== module || runnersOf(file, call).includes('rescue')) continue;
     const isBang = clients.includes(call.module ?? '') && call.name.endsWith('!');
     if (!isBang && !(isAsserted(file, call) && mayFail(file, call, project))) continue;
     yield {
@@ -330,12 +321,6 @@ function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined)
 }
 
 const isError = (e: Expr): boolean => tagOf(e) === 'error';
-
-function isCaught(file: FileFacts, e: Expr): boolean {
-  for (const ancestor of ancestorsOf(file, e))
-    if (ancestor.kind === 'try' && ancestor.rescue.length + ancestor.catch.length > 0) return true;
-  return false;
-}
 
 // --- looks again only after it went well
 
@@ -366,8 +351,7 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
 const isPlanning = (e: Expr): boolean => e.kind === 'call' && planning.includes(`${e.module}.${e.name}`);
 
 /** Whether the call plans a message to its own process, itself or as a function of the module that only does so. */
-const plansLook = (file: FileFacts, call: Call): boolean =>
-  isPlanning(call) || (calledFunction(file, call)?.clauses.some(({ clause }) => isPlanning(clause.body)) ?? false);
+const plansLook = (file: FileFacts, call: Call): boolean => isPlanning(call) || definitionsOf(file, call).some(isPlanning);
 
 /** The clause for what went wrong, beside the one that went well. */
 function failedBranch(branch: Expr, within: Expr): Clause | undefined {

@@ -18,6 +18,7 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import type { Binary, Call, Expr, Variable } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
@@ -34,7 +35,6 @@ export interface Comparison {
   readonly right: Expr;
 }
 
-const differenceCalls: ReadonlySet<string> = new Set(['DateTime.diff', 'NaiveDateTime.diff', 'Time.diff', 'Timex.diff', ':timer.now_diff']);
 const comparisonCalls = /^(?:DateTime|NaiveDateTime|Time|Timex)\.(?:compare|after\?|before\?)$/;
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 
@@ -46,7 +46,7 @@ export const differencesIn = onceFor((file: FileFacts): readonly Difference[] =>
   for (const expr of file.exprs) {
     if (expr.kind === 'binary' && expr.operator === '-') {
       for (const left of addends(expr.left)) found.push({ expr, left, right: expr.right });
-    } else if (expr.kind === 'call' && differenceCalls.has(`${expr.module}.${expr.name}`)) {
+    } else if (expr.kind === 'call' && doesAny(expr, 'subtracts time')) {
       const [left, right] = expr.args;
       if (left && right) found.push({ expr, left, right });
     }
@@ -159,7 +159,7 @@ export const leaves = (file: FileFacts, e: Expr): boolean => knownLeaving(e, fil
 const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
   let below = e;
   for (const parent of ancestorsOf(file, e)) {
-    if (differenceCalls.has(callName(parent)) || comparisonCalls.test(callName(parent))) return false;
+    if ((parent.kind === 'call' && doesAny(parent, 'subtracts time')) || comparisonCalls.test(callName(parent))) return false;
     if (parent.kind === 'binary' && (comparisons.has(parent.operator) || /^[-=!]/.test(parent.operator))) return false;
     if (parent.kind === 'call')
       return !/^(?:Logger|Kernel|Process|System|DateTime|NaiveDateTime|Time|Timex|:telemetry|:erlang)\./.test(callName(parent));

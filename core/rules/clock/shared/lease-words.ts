@@ -2,10 +2,10 @@
 
 import { bindingOf } from '../../../analysis/bindings';
 import { originsOf } from '../../../analysis/origins';
+import { reachedFrom } from '../../../analysis/values';
 import { namesLease, wordsIn } from '../../../analysis/words';
 import { type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
-import { step } from '../../../elixir/step-budget';
 
 /** Expiries of which somebody outside decides, in wall-clock time: credentials and accounts. */
 const outside = /^(?:jwks|tokens?|sessions?|users?)$/;
@@ -28,15 +28,12 @@ export function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
 /** The names by which a value is reached: `lease.expiry` is `lease` and `expiry`, of a variable also what it was taken out of. */
 export function namesOf(file: FileFacts, e: Expr): readonly string[] {
   const names = new Set<string>();
-  const reached = new Set([e]);
-  // What is added while this goes on is reached, too: each expression once, however many ways lead to it.
-  for (const next of reached) for (const part of partsNamedIn(file, next, names)) reached.add(part);
+  reachedFrom([e], (at) => partsNamedIn(file, at, names));
   return [...names];
 }
 
 /** Adds the names that stand in `e` itself, and returns what else it is reached by. */
 function partsNamedIn(file: FileFacts, e: Expr, names: Set<string>): readonly Expr[] {
-  step();
   switch (e.kind) {
     case 'variable': {
       const source = bindingOf(file, e)?.source;

@@ -1,8 +1,8 @@
 /** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
 
-import { calledFunction, definitionOf } from '../../../analysis/values';
-import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { definitionOf, exprsRunBy } from '../../../analysis/values';
+import { ancestorsOf, callsTo, type FileFacts, findFunction, groupBy, type ModuleDef } from '../../../elixir/facts';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
 import { machineTags } from '../../../libraries/ra';
 import type { ProjectContext } from '../../../project/project';
@@ -26,53 +26,16 @@ function startedMachines(file: FileFacts): readonly string[] {
   return [...names];
 }
 
-/** Everything that runs on each replica when a command is applied: calls in the clauses of `apply/3` and in the functions of the module that they call. */
-function appliedCalls(file: FileFacts, machine: ModuleDef): readonly Call[] {
-  const found: Call[] = [];
-  const seen = new Set<FunctionClause>();
-  const pending: FunctionClause[] = [...(findFunction(machine, 'apply', 3)?.clauses ?? [])];
-  for (let clause = pending.pop(); clause; clause = pending.pop()) {
-    if (seen.has(clause)) continue;
-    seen.add(clause);
-    for (const e of descendants(clause.clause)) {
-      if (e.kind !== 'call' || isInEffect(file, e)) continue;
-      found.push(e);
-      const def = calledFunction(file, e);
-      if (def?.module === machine) pending.push(...def.clauses);
-    }
-  }
-  return found.sort((a, b) => a.range.start - b.range.start || a.id - b.id);
+/** The calls that each replica runs for `apply/3`, by what is wrong with them, so that one cause is told once. */
+export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
+  const clauses = findFunction(machine, 'apply', 3)?.clauses.map(({ clause }) => clause) ?? [];
+  const calls = exprsRunBy(file, clauses, (e) => isEffect(file, e)).filter((e) => e.kind === 'call');
+  for (const [cause, [first, ...others]] of groupBy(calls, causeOf)) if (cause && first) yield [cause, [first, ...others]] as const;
 }
 
-/** The same calls by what is wrong with them, so that one cause is told once. */
-export function appliedCallsBy<Cause>(
-  file: FileFacts,
-  machine: ModuleDef,
-  causeOf: (call: Call) => Cause | undefined,
-): Map<Cause, [Call, ...Call[]]> {
-  const groups = new Map<Cause, [Call, ...Call[]]>();
-  for (const call of appliedCalls(file, machine)) {
-    const cause = causeOf(call);
-    if (cause === undefined) continue;
-    const group = groups.get(cause);
-    if (group) group.push(call);
-    else groups.set(cause, [call]);
-  }
-  return groups;
-}
-
-/** Inside a function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */
-function isInEffect(file: FileFacts, e: Expr): boolean {
-  let inFunction = false;
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (ancestor.kind === 'fn') inFunction = true;
-    else if (inFunction && ancestor.kind === 'tuple') {
-      const [tag] = ancestor.items;
-      if (tag?.kind === 'atom' && /^(?:log|log_ext|mod_call|aux)$/.test(tag.value)) return true;
-    }
-  }
-  return false;
-}
+/** A function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */
+const isEffect = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'fn' && [...ancestorsOf(file, e)].some((around) => /^(?:log|log_ext|mod_call|aux)$/.test(tagOf(around) ?? ''));
 
 /** Starts of clusters and servers that are given the machine and, behind it, the first members. */
 function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly members: Expr }[] {

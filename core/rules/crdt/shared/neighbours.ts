@@ -1,10 +1,11 @@
 /** `delta_crdt`: which replicas are told of which. */
 
 import { bindingOf } from '../../../analysis/bindings';
+import { constantOf } from '../../../analysis/evaluation/evaluate';
 import { definitionOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
-import { constantsOf, startsIn } from '../../../project/sites';
+import { startsIn } from '../../../project/sites';
 
 /** `DeltaCrdt.set_neighbours(crdt, neighbours)`, with the neighbours where they are written out. */
 export interface Neighbours {
@@ -26,10 +27,8 @@ export function neighboursIn(file: FileFacts): readonly Neighbours[] {
 /** Which replica of this node an expression stands for, the same for each mention: one that is started in the file; undefined for any other. */
 export function localReplica(file: FileFacts, e: Expr): string | undefined {
   const value = definitionOf(file, e);
-  if (value.kind === 'alias' || value.kind === 'atom') {
-    const name = value.kind === 'alias' ? value.name : `:${value.value}`;
-    return startedNames(file).has(name) ? name : undefined;
-  }
+  const named = constantOf(file, value);
+  if (named !== undefined) return startedNames(file).has(named) ? named : undefined;
   const source = value.kind === 'variable' ? bindingOf(file, value)?.source : undefined;
   if (source?.from !== 'value' || source.expr.kind !== 'call') return undefined;
   const { module, name, id } = source.expr;
@@ -40,5 +39,5 @@ export function localReplica(file: FileFacts, e: Expr): string | undefined {
 
 const startedNames = onceFor((file: FileFacts): ReadonlySet<string> => {
   const names = startsIn(file).flatMap(({ module, options }) => (module === 'DeltaCrdt' && keywordValue(options, 'name')) || []);
-  return new Set(names.flatMap((name) => constantsOf(definitionOf(file, name))));
+  return new Set(names.flatMap((name) => constantOf(file, name) ?? []));
 });

@@ -1,8 +1,9 @@
 /** Mnesia: tables, where their copies are, and what becomes of them in a partition. */
 
 import { bindingOf } from '../../../analysis/bindings';
-import { isDirtyActivity, protectionOf } from '../../../analysis/protection';
-import { type Columns, columnsSet, undoesNothing } from '../../../analysis/rows';
+import { constantOf } from '../../../analysis/evaluation/evaluate';
+import { isDirtyActivity } from '../../../analysis/otp-locks';
+import { protectionOf } from '../../../analysis/protection';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../../elixir/ir';
@@ -32,8 +33,7 @@ export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
 /** Whether the option of the table is `true`. */
 export function isOn(file: FileFacts, table: MnesiaTable, option: string): boolean {
   const value = keywordValue(table.options, option);
-  const literal = value && definitionOf(file, value);
-  return literal !== undefined && !(literal.kind === 'atom' && (literal.value === 'false' || literal.value === 'nil'));
+  return value !== undefined && !/^:(?:false|nil)$/.test(constantOf(file, value) ?? '');
 }
 
 /** A row that is read, changed and written back, while another process or node may write it. */
@@ -44,9 +44,6 @@ export interface RowUpdate {
   readonly kind: 'dirty' | 'outside';
   /** The value is a number of the row that something is added to, or taken from. */
   readonly counts: boolean;
-  readonly table: Expr | undefined;
-  /** What it sets, where it copies the rest of the row. */
-  readonly sets: Columns | undefined;
 }
 
 interface RowRead {
@@ -77,18 +74,10 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
       if (inTransaction && (transaction === transactionAround(file, read.call) || readsAgain(file, transaction))) continue;
       if (!inTransaction && !read.call.name.startsWith('dirty_') && !isInDirtyActivity(file, read.call)) continue;
       const kind = inTransaction ? 'outside' : 'dirty';
-      const sets = columnsSet(file, record, read.call, 2);
-      return [{ read: read.call, write, kind, counts: changed.kind === 'binary', table: read.table, sets }];
+      return [{ read: read.call, write, kind, counts: changed.kind === 'binary' }];
     }
     return [];
   });
-}
-
-/** Whether nothing that the other updates of the same table do is undone by this one. */
-export function isAlone(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
-  if (sets === undefined) return false;
-  const undone = updates.filter((other) => other.write !== write && !undoesNothing(sets, [other.sets]));
-  return !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
 
 function rowReads(file: FileFacts): readonly RowRead[] {
@@ -149,16 +138,12 @@ function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
 /** One process, or a lock, or a transaction of something else around the call. */
 function isGuarded(file: FileFacts, call: Call): boolean {
   const protection = protectionOf(file, call);
-  return protection !== undefined && !(protection.kind === 'transaction' && isMnesia(protection.by));
-}
-
-function isMnesia(call: Call | undefined): boolean {
-  return call !== undefined && /^(?::mnesia|Memento)$/.test(call.module ?? '');
+  return protection !== undefined && !(protection.kind === 'transaction' && /^(?::mnesia|Memento)\./.test(protection.by ?? ''));
 }
 
 function transactionAround(file: FileFacts, e: Expr): Call | undefined {
   for (const ancestor of ancestorsOf(file, e)) {
-    if (ancestor.kind !== 'call' || !isMnesia(ancestor)) continue;
+    if (ancestor.kind !== 'call' || !/^(?::mnesia|Memento)$/.test(ancestor.module ?? '')) continue;
     if (/^(?:sync_)?transaction!?$/.test(ancestor.name) || (ancestor.name === 'activity' && !isDirtyActivity(ancestor))) return ancestor;
   }
   return undefined;

@@ -2,7 +2,7 @@
 
 import { mayHaveHiddenClauses } from '../../../analysis/messages';
 import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from '../../../analysis/node-events';
-import { ownCallbacksOf } from '../../../analysis/processes';
+import { isInOwnProcess } from '../../../analysis/processes';
 import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import type { Call, Clause, Expr } from '../../../elixir/ir';
 import { descendants } from '../../../elixir/ir';
@@ -49,7 +49,7 @@ function mayHaveOtherClauses(module: ModuleDef): boolean {
 
 /** Whether the call is made by the process of the module, and not by one that calls its functions or that it starts. */
 function isOfProcess(file: FileFacts, call: Call): boolean {
-  if (ownCallbacksOf(file, call).length === 0) return false;
+  if (!isInOwnProcess(file, call)) return false;
   return ![...ancestorsOf(file, call)].some((e) => e.kind === 'fn');
 }
 

@@ -1,8 +1,8 @@
 /** Callbacks of `Phoenix.Tracker` and `Phoenix.Presence` that run on every node for each change, in the process of the tracker. */
 
 import { isInTask } from '../../../analysis/processes';
-import { calledFunction, everyCallSeen } from '../../../analysis/values';
-import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef } from '../../../elixir/facts';
+import { exprsRunBy } from '../../../analysis/values';
+import type { FileFacts, FunctionDef } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 
 const callbacks: Readonly<Record<string, readonly string[]>> = {
@@ -13,8 +13,8 @@ const callbacks: Readonly<Record<string, readonly string[]>> = {
 /** A function of a tracker that runs on every node for each change. */
 export interface DiffCallback {
   readonly def: FunctionDef;
-  /** The clauses of the callback, and those of the private functions that run for it. */
-  readonly clauses: readonly FunctionClause[];
+  /** Its calls and the functions that it hands on, also in the functions of the file that it runs. */
+  readonly calls: readonly (Call | Capture)[];
 }
 
 /** The callbacks of all trackers of the file. */
@@ -22,23 +22,10 @@ export function diffCallbacks(file: FileFacts): readonly DiffCallback[] {
   return file.modules.flatMap((module) => {
     const names = module.behaviours.flatMap((behaviour) => callbacks[behaviour] ?? []);
     const defs = module.functions.filter((def) => names.includes(`${def.name}/${def.arity}`));
-    return defs.map((def) => ({ def, clauses: reachedBy(file, def) }));
+    return defs.map((def) => {
+      const clauses = def.clauses.map(({ clause }) => clause);
+      const run = exprsRunBy(file, clauses, (e) => e.kind === 'call' && e.module === module.name && isInTask(file, e));
+      return { def, calls: run.filter((e) => e.kind === 'call' || e.kind === 'capture') };
+    });
   });
-}
-
-function reachedBy(file: FileFacts, def: FunctionDef): readonly FunctionClause[] {
-  const reached = new Set<FunctionDef>([def]);
-  for (const each of reached) {
-    for (const call of callsInside(file, each.clauses)) {
-      const callee = call.kind === 'call' ? calledFunction(file, call) : undefined;
-      if (callee && everyCallSeen(file, callee) && !isInTask(file, call)) reached.add(callee);
-    }
-  }
-  return [...reached].flatMap((each) => each.clauses);
-}
-
-/** The calls that stand in the clauses, and the functions that are handed on there, in the order of the text. */
-export function callsInside(file: FileFacts, clauses: readonly FunctionClause[]): readonly (Call | Capture)[] {
-  const inOrder = [...clauses].sort((a, b) => a.ids.start - b.ids.start);
-  return inOrder.flatMap((clause) => exprsIn(file, clause).filter((e) => e.kind === 'call' || e.kind === 'capture'));
 }

@@ -1,7 +1,7 @@
 /** Forming a cluster: where code decides that this node is the first one, from what it can see. */
 
 import { originsOf } from '../../../analysis/origins';
-import { branchesAround, inputsOf, precedes } from '../../../analysis/values';
+import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 
@@ -66,17 +66,8 @@ function saysAlone(file: FileFacts, e: Expr, holds: boolean): boolean {
 const isNone = (e: Expr): boolean => (e.kind === 'list' && e.items.length === 0 && !e.tail) || (e.kind === 'integer' && e.value === 0);
 
 /** Whether a value is computed from the visible nodes. */
-function asksNodes(file: FileFacts, e: Expr): boolean {
-  const seen = new Set<number>();
-  const stack: Expr[] = [e];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    if (next.kind === 'call' && originsOf(file, next).some((o) => o.kind === 'nodes')) return true;
-    stack.push(...inputsOf(file, next));
-  }
-  return false;
-}
+const asksNodes = (file: FileFacts, e: Expr): boolean =>
+  [...dependenciesOf(file, e)].some((part) => part.kind === 'call' && originsOf(file, part).some(({ kind }) => kind === 'nodes'));
 
 const sleepsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));
 

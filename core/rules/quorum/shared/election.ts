@@ -3,9 +3,9 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { patternIds } from '../../../analysis/field-writes';
 import { allOrigins, originsOf } from '../../../analysis/origins';
-import { branchesAround, calledFunction, callersOf, definitionOf, inputsOf, resultsOf } from '../../../analysis/values';
+import { branchesAround, calledFunction, callSitesOf, definitionOf, dependenciesOf, resultsOf } from '../../../analysis/values';
 import { wordsIn, wordsOf } from '../../../analysis/words';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import type { Range } from '../../../text/positions';
 
@@ -28,7 +28,7 @@ export function claimsIn(file: FileFacts): readonly Expr[] {
     const def = functionClauseOf(file, claim)?.def;
     const [condition] = branchesAround(file, claim);
     // The set grows while it is walked: callers of callers are claims too.
-    if (def && !condition && def.clauses.length === 1) for (const call of callersOf(file, def)) claims.add(call);
+    if (def && !condition && def.clauses.length === 1) for (const call of callSitesOf(file, def)) claims.add(call);
   }
   return [...claims];
 }
@@ -193,17 +193,8 @@ export function isGuarded(exprs: Iterable<Expr>): boolean {
   return false;
 }
 
-/** Tells of each module of the file, and of the text outside of modules, whether anything in it guards: worked out when it is first asked. */
-export function guardedModules(file: FileFacts): (module: ModuleDef | undefined) => boolean {
-  const known = new Map<ModuleDef | undefined, boolean>();
-  return (module) => {
-    const before = known.get(module);
-    if (before !== undefined) return before;
-    const guarded = isGuarded(exprsIn(file, module ?? file));
-    known.set(module, guarded);
-    return guarded;
-  };
-}
+/** Whether anything in the module guards. */
+export const hasGuard = onceFor((about: ModuleDef | FileFacts, file: FileFacts) => isGuarded(exprsIn(file, about)));
 
 /** In modules that are named for elections, and that nothing guards: the visible nodes, this one included, among which they elect. */
 export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
@@ -298,15 +289,5 @@ export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {
 }
 
 /** The pick from which a value is computed. */
-export function pickBehind(file: FileFacts, value: Expr): Pick | undefined {
-  const seen = new Set<number>();
-  const stack = [value];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    const pick = pickOf(file, next);
-    if (pick) return pick;
-    stack.push(...inputsOf(file, next));
-  }
-  return undefined;
-}
+export const pickBehind = (file: FileFacts, value: Expr): Pick | undefined =>
+  [...dependenciesOf(file, value)].flatMap((e) => pickOf(file, e) ?? [])[0];

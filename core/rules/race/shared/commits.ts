@@ -6,7 +6,8 @@ import { findIn, libraryOf, placeOf, type Search, type Spot, searchFor, stepAt }
 import { cacheChangedBy, contentsOf } from '../../../analysis/local-caches';
 import { sourceOf } from '../../../analysis/sources';
 import type { Step } from '../../../analysis/summary';
-import { calledFunction, inputsOf, precedes, sameValue } from '../../../analysis/values';
+import { behaviourTaking } from '../../../analysis/summary';
+import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values';
 import { type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, children, type Expr } from '../../../elixir/ir';
 import { broadcastWords, doesAny, libraryModuleOf, modulesThat, type Named, splitName, wordsFor } from '../../../libraries/functions';
@@ -237,19 +238,10 @@ function ofOneThing(file: FileFacts, a: Call, b: Call): boolean {
 }
 
 const bindingsBehind = onceFor((call: Call, file: FileFacts): ReadonlySet<Binding> => {
-  const found = new Set<Binding>();
-  const seen = new Set<number>();
-  const stack: Expr[] = [...call.args];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    // A row that only refers to the thing is another one: `where: role.user_id == ^id`.
-    if (next.kind === 'binary' && [next.left, next.right].some((side) => side.kind === 'field' && side.name.endsWith('_id'))) continue;
-    const binding = next.kind === 'variable' ? bindingOf(file, next) : undefined;
-    if (binding && binding.name !== 'conn') found.add(binding);
-    stack.push(...inputsOf(file, next));
-  }
-  return found;
+  // A row that only refers to the thing is another one: `where: role.user_id == ^id`.
+  const refers = (e: Expr) => e.kind === 'binary' && [e.left, e.right].some((side) => side.kind === 'field' && side.name.endsWith('_id'));
+  const parts = [...reachedFrom(call.args, (e) => (refers(e) ? [] : inputsOf(file, e)))];
+  return new Set(parts.flatMap((e) => (e.kind === 'variable' && !behaviourTaking(e) && bindingOf(file, e)) || []));
 });
 
 function onceByName<Answer>(answer: (name: string) => Answer): (name: string) => Answer {

@@ -9,5 +9,6 @@ import type { ProjectFacts } from '../../../project/project';
 /** A race needs two processes. The callers of a package are not known. */
 export function unlessOneWriter(file: FileFacts, write: Call, project: ProjectFacts | undefined): Pick<Finding, 'unless'> {
   const call = project && !project.package && spotOf(file, write);
-  return call ? { unless: [{ unless: 'one server runs it', call }] } : {};
+  const conditions = ['one server runs it', 'its callers hold a lock'] as const;
+  return call ? { unless: conditions.map((unless) => ({ unless, call })) } : {};
 }

@@ -1,9 +1,9 @@
 /** How `:syn` resolves the conflict of two processes with one name. */
 
 import { bindingOf } from '../../../analysis/bindings';
-import { branchesAround, calledFunction, inputsOf, resultsOf, sameValue } from '../../../analysis/values';
+import { branchesAround, clausesCalledBy, exprsRunBy, inputsOf, reachedFrom, resultsOf, sameValue } from '../../../analysis/values';
 import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../../elixir/facts';
-import { type Call, children, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, descendants, type Expr } from '../../../elixir/ir';
 
 /** The functions of the file that resolve conflicts. */
 export function conflictResolvers(file: FileFacts): readonly FunctionDef[] {
@@ -23,62 +23,29 @@ const stops =
 export const raisesWhenGone = (call: Call): boolean => stops.test(`${call.module}.${call.name}`);
 
 /** Calls that end a process on every node that runs the clause: no condition around them asks for a node, here or in functions of the module. */
-export function endingsOnEveryNode(file: FileFacts, clause: FunctionClause): readonly Ending[] {
-  const found: Ending[] = [];
-  const seen = new Set<FunctionClause>();
-  const work: { readonly e: Expr; readonly contained: boolean }[] = [{ e: clause.clause.body, contained: false }];
-  for (let next = work.pop(); next; next = work.pop()) {
-    const { e } = next;
-    const contained = next.contained || e.kind === 'fn' || (e.kind === 'try' && e.catch.length > 0);
-    if (e.kind === 'if' && asksForNode(e.condition)) continue;
-    if (e.kind === 'case' && asksForNode(e.subject)) continue;
-    if (e.kind === 'clause' && e.guard && asksForNode(e.guard)) continue;
-    if (e.kind === 'call') {
-      const isExit = e.name === 'exit' && e.args.length === 2 && /^(?:Process|:erlang)$/.test(e.module ?? '');
-      if (isExit || raisesWhenGone(e)) found.push({ call: e, contained });
-      for (const called of calledFunction(file, e)?.clauses ?? []) {
-        if (!seen.has(called)) work.push({ e: called.clause, contained });
-        seen.add(called);
-      }
-    }
-    for (const child of children(e)) work.push({ e: child, contained });
-  }
-  return found.sort((a, b) => a.call.range.start - b.call.range.start);
+export function endingsOnEveryNode(file: FileFacts, { clause }: FunctionClause): readonly Ending[] {
+  const open = exprsRunBy(file, [clause], (e) => asksForNode(e) || e.kind === 'fn' || (e.kind === 'try' && e.catch.length > 0));
+  const calls = exprsRunBy(file, [clause], asksForNode).filter((e) => e.kind === 'call');
+  const isExit = ({ module = '', name, args }: Call) => name === 'exit' && args.length === 2 && /^(?:Process|:erlang)$/.test(module);
+  return calls.filter((call) => isExit(call) || raisesWhenGone(call)).map((call) => ({ call, contained: !open.includes(call) }));
 }
 
-const asksForNode = (condition: Expr): boolean => [...descendants(condition)].some((e) => e.kind === 'call' && e.name === 'node');
-
-/** All that is reached from `start`, each once. */
-function reachedFrom<Item>(start: readonly Item[], next: (item: Item) => readonly Item[]): readonly Item[] {
-  const found = new Set<Item>();
-  const work = [...start];
-  for (let at = work.pop(); at !== undefined; at = work.pop()) {
-    if (found.has(at)) continue;
-    found.add(at);
-    work.push(...next(at));
-  }
-  return [...found];
+function asksForNode(e: Expr): boolean {
+  const asked = e.kind === 'if' ? e.condition : e.kind === 'case' ? e.subject : e.kind === 'clause' ? e.guard : undefined;
+  return asked !== undefined && [...descendants(asked)].some((part) => part.kind === 'call' && part.name === 'node');
 }
 
 /** All that decides which process the clause answers: what the answer is made of and the conditions around it, also in functions of the module. */
-export function decidingOf(file: FileFacts, clause: FunctionClause): readonly Expr[] {
+export function decidingOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
-    const called = at.kind === 'call' ? calledFunction(file, at) : undefined;
-    const clauses = at.kind === 'fn' ? at.clauses : (called?.clauses.map((each) => each.clause) ?? []);
+    const clauses = at.kind === 'fn' ? at.clauses : clausesCalledBy(file, at);
     const answers = clauses.flatMap((each) => [...resultsOf(each.body), ...(each.guard ? [each.guard] : [])]);
     return [...inputsOf(file, at), ...conditionsOf(file, at), ...answers];
   });
 }
 
-/** Calls that run when the clause does, in the functions of the module that it calls too. */
-export function callsReachedFrom(file: FileFacts, clause: FunctionClause): readonly Call[] {
-  const callsOf = ({ clause: { body } }: FunctionClause) => [...descendants(body)].filter((e) => e.kind === 'call');
-  const clauses = reachedFrom([clause], (at) => callsOf(at).flatMap((call) => calledFunction(file, call)?.clauses ?? []));
-  return clauses.flatMap(callsOf);
-}
-
 /** What the clause can answer, followed through variables and their branches to expressions of the function itself. */
-export function answersOf(file: FileFacts, clause: FunctionClause): readonly Expr[] {
+export function answersOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
     const source = at.kind === 'variable' ? bindingOf(file, at)?.source : undefined;
     return source?.from === 'value' && functionClauseOf(file, source.expr) === clause ? resultsOf(source.expr) : [];

@@ -1,10 +1,12 @@
 /** Processes that a process was told of: they may be on any node that can reach it. */
 
-import { bindingAt, bindingOf, type Path, usesOf } from '../../../analysis/bindings';
+import { answersOf } from '../../../analysis/answers';
+import { bindingOf } from '../../../analysis/bindings';
 import { fieldWrites } from '../../../analysis/field-writes';
 import { fieldName, type Origin, originsOf } from '../../../analysis/origins';
+import { partOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import type { Call, Expr, Variable } from '../../../elixir/ir';
+import type { Expr, Variable } from '../../../elixir/ir';
 
 /** Whether the value is taken from a message that its process received, now or when it was put into the state or a table of ETS. */
 export function isSentProcess(file: FileFacts, e: Expr): boolean {
@@ -31,25 +33,11 @@ function isMessage(origin: Origin): boolean {
 function isKeptInTable(file: FileFacts, e: Variable): boolean {
   const source = bindingOf(file, e)?.source;
   if (source?.from !== 'argument' || source.index !== 0) return false;
-  if (!takersOf(file, source.fn).some((call) => call.module === ':ets' && /^fold[lr]$/.test(call.name))) return false;
+  const takers = answersOf(file, source.fn).map((use) => parentOf(file, use));
+  if (!takers.some((call) => call?.kind === 'call' && call.module === ':ets' && /^fold[lr]$/.test(call.name))) return false;
   return callsTo(file, [':ets.insert/2', ':ets.insert_new/2']).some((insert) => {
     const [, row] = insert.args;
-    const item = row && moduleOf(file, insert) === moduleOf(file, e) ? itemAt(row, source.path) : undefined;
+    const item = row && moduleOf(file, insert) === moduleOf(file, e) ? partOf(row, source.path) : undefined;
     return item !== undefined && originsOf(file, item).some(isMessage);
   });
-}
-
-/** The calls that are given the function, also by the variable to which it is bound. */
-function takersOf(file: FileFacts, fn: Expr): readonly Call[] {
-  const parent = parentOf(file, fn);
-  if (parent?.kind === 'call') return [parent];
-  const binding = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? bindingAt(file, parent.pattern) : undefined;
-  const uses = binding ? usesOf(file, binding) : [];
-  return uses.map((use) => parentOf(file, use)).filter((by) => by?.kind === 'call');
-}
-
-function itemAt(row: Expr, path: Path): Expr | undefined {
-  const [step, ...rest] = path;
-  if (step?.step !== 'tuple' || rest.length > 0 || row.kind !== 'tuple' || row.items.length !== step.size) return undefined;
-  return row.items[step.index];
 }

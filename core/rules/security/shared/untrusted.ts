@@ -2,7 +2,7 @@
 
 import { type Binding, bindingOf, type Path } from '../../../analysis/bindings';
 import { behaviourTaking } from '../../../analysis/summary';
-import { calledFunction, callersOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values';
+import { calledFunction, callSitesOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Clause, type Expr, keywordValue } from '../../../elixir/ir';
 
@@ -176,7 +176,7 @@ function fromParameter(
   if (entry) return entry;
   if (clause.patterns.length === 2 && index === 0 && def.name === 'handle_info') return fromMessage(clause, binding.at);
   if (hops === 0 || !everyCallSeen(search.file, def)) return undefined;
-  return firstOf(callersOf(search.file, def), (call) => {
+  return firstOf(callSitesOf(search.file, def), (call) => {
     const arg = call.args.length === def.arity ? call.args[index] : undefined;
     return arg && sourceOf(search, arg, path, hops - 1);
   });

@@ -1,6 +1,7 @@
 /** Hash rings, and the nodes that are put into them. */
 
 import { bindingOf } from '../../../analysis/bindings';
+import { namesThisNode } from '../../../analysis/known-functions';
 import { type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
@@ -86,13 +87,9 @@ export function mentionsThisNode(file: FileFacts, module: ModuleDef | undefined)
 }
 
 const mentioning = onceFor((file: FileFacts) => {
-  const mentions = file.exprs.filter((e) => isThisNode(e) && ![...ancestorsOf(file, e)].slice(0, 1).some(isComparison));
+  const mentions = file.exprs.filter((e) => namesThisNode(e) && ![...ancestorsOf(file, e)].slice(0, 1).some(isComparison));
   return new Set(mentions.map((e) => moduleOf(file, e)));
 });
-
-function isThisNode(e: Expr): boolean {
-  return e.kind === 'call' && e.args.length === 0 && /^(?:Kernel\.node|Node\.self|:erlang\.node)$/.test(`${e.module}.${e.name}`);
-}
 
 function isComparison(e: Expr): boolean {
   return e.kind === 'binary' && /^[!=]==?$/.test(e.operator);
