@@ -21,7 +21,7 @@ export default {
     milliseconds; its default is \`:infinity\`. So when the network splits and heals, both sides stay apart until someone restarts a node, and
     everything that was to converge does not. A node that boots while its peers are down stays alone as well.
 
-    Silent for development and tests, for nodes that are all on this host, beside another topology that does reconnect, and where the project
+    Silent for development and tests, for nodes that are all on one host, beside another topology that does reconnect, and where the project
     calls \`Node.connect/1\` itself. Information where the configuration can choose another strategy.
 
     The fix makes it try every 30 seconds; a node that is connected already costs nothing. \`Epmd\` reads \`timeout:\` since libcluster 3.3.3: with an
@@ -157,6 +157,13 @@ export default {
             ]
           ]`,
     },
+    {
+      title: 'Two nodes on one machine',
+      path: 'config/config.exs',
+      good: `
+        config :libcluster,
+          topologies: [shop: [strategy: Cluster.Strategy.Epmd, config: [hosts: [:a@laptop, :b@laptop]]]]`,
+    },
   ],
   triggers: { words: ['Epmd', 'ErlangHosts'] },
 
@@ -199,10 +206,12 @@ function connectsOnce(file: FileFacts, topology: TopologyExpr): boolean {
   }
 }
 
-/** Whether there is no host but this one: no network can come between. */
+/** Whether all nodes are on one machine: no network can come between. */
 function areLocal(hosts: Value): boolean {
   if (hosts.kind !== 'list' || hosts.open) return false;
-  return hosts.items.every((item) => /@(?:localhost|127\.|::1)/.test(knownText(item) ?? ''));
+  const machines = hosts.items.map((item) => knownText(item)?.split('@')[1] ?? '');
+  const isShared = (machine: string): boolean => machines.length > 1 && machine !== '' && machine === machines[0];
+  return machines.every(isShared) || machines.every((machine) => /^(?:localhost|127\.|::1)/.test(machine));
 }
 
 const connects = ['Node.connect', ':net_kernel.connect_node'];
