@@ -3,12 +3,13 @@
 import { type Code, codeAround } from '../../core/analysis/code';
 import { libraryOf, placeOf, type Spot, spotOf, stepAt, summaryAround } from '../../core/analysis/linking';
 import { type Entry, entriesOf, entriesOfFunction, lifetimeOf } from '../../core/analysis/processes';
+import type { FileFacts } from '../../core/elixir/facts';
 import type { Doing } from '../../core/libraries/library';
 import type { Related } from '../../core/lint/rule';
 import { startedOnDemand } from '../../core/project/on-demand';
 import type { ProjectFacts } from '../../core/project/project';
 import { isOnOneNode } from '../../core/project/single';
-import { namedStartsIn } from '../../core/project/usage/cluster-names';
+import { placeOfClusterName } from '../../core/project/usage/cluster-names';
 import { lineAt, lineStarts, type Range } from '../../core/text/positions';
 import { createLinter, type Linted } from '../../core/workspace/linting';
 import { Failure } from './failure';
@@ -73,7 +74,9 @@ function explain(
     .slice(0, mostShown)
     .flatMap((entry) => [
       runnerOf(entry),
-      ...[...startsOf(entry, project), ...entry.through.map((call) => callOf(code, call))].map((one) => `  ${place(one)}: ${one.message}`),
+      ...[...startsOf(file, entry, project), ...entry.through.map((call) => callOf(code, call))].map(
+        (one) => `  ${place(one)}: ${one.message}`,
+      ),
     ]);
   if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
   if (all.length > 0) return [...all, ...runners].join('\n');
@@ -102,28 +105,22 @@ function runnerOf(entry: Entry): string {
 }
 
 /** On which nodes the process of a callback runs, and how many of it. */
-function startsOf({ kind, by }: Entry, project: ProjectFacts | undefined): readonly Related[] {
-  const file = kind === 'callback' ? project?.code.homeOf(by.module) : undefined;
-  if (!project || !file) return [];
-  const name = namedStartsIn(file, project).find(({ clause }) => clause.def.module.name === by.module)?.name;
-  if (name)
-    return [
-      {
-        message: 'the cluster has one process of this name, on any node',
-        path: (name.made ?? file).path,
-        range: (name.made ?? name.at).range,
-      },
-    ];
+function startsOf(file: FileFacts, { kind, by }: Entry, project: ProjectFacts | undefined): readonly Related[] {
+  if (!project || kind !== 'callback') return [];
+  const name = placeOfClusterName(file, project.code, by.module);
+  if (name) return [{ ...name, message: 'the cluster has one process of this name, on any node' }];
   return [
     ...(project.children.get(by.module) ?? []).map((at) => ({
       ...at,
       message: isOnOneNode(project, at) ? 'one node of the cluster starts it' : 'each node that runs this supervisor starts it',
     })),
-    ...(startedOnDemand(file, project).get(by.module) ?? []).map(({ file: { path }, call, horde }) => ({
-      path,
-      range: call.callee,
-      message: `it is started on demand${horde ? ', on any node' : ''}`,
-    })),
+    ...startedOnDemand(project.code)
+      .filter(({ module }) => module === by.module)
+      .map(({ path, range, horde }) => ({
+        path,
+        range,
+        message: `it is started on demand${horde ? ', on any node' : ''}`,
+      })),
   ];
 }
 

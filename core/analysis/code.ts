@@ -1,6 +1,7 @@
 /** All code of a project, summarised file by file where somebody asks for it. */
 
-import { type FileFacts, findModule, groupBy, onceFor } from '../elixir/facts';
+import { type FileFacts, groupBy, onceFor, type Part } from '../elixir/facts';
+import type { Expr } from '../elixir/ir';
 import { splitName } from '../libraries/functions';
 import type { Place } from '../text/positions';
 import { lastGoodSummary } from './last-good';
@@ -11,6 +12,18 @@ import { type FileSummary, type ModuleSummary, type Summary, summarise } from '.
 
 /** What must stand in the text of a file, all of it, for the file to be parsed. The rarest word comes first. */
 export type Words = readonly [string | RegExp, ...(string | RegExp)[]];
+
+/** What a function finds in one file. It is kept with the file, so the function must be the same one each time, and depend on nothing else. */
+export type Find<Item> = NoInfer<Derive<readonly Plain<Item>[]>> & Derive<readonly Item[]>;
+
+/** Data without IR and without functions. */
+type Plain<Data> = Data extends Expr | Part | ((...args: never) => unknown)
+  ? never
+  : Data extends ReadonlySet<string>
+    ? Data
+    : Data extends ReadonlyMap<string, infer Item>
+      ? ReadonlyMap<string, Plain<Item>>
+      : { readonly [Key in keyof Data]: Plain<Data[Key]> };
 
 /** The code that runs: without tests. */
 export interface Code {
@@ -34,17 +47,16 @@ export interface Code {
   mentions(word: string): boolean;
   /** The files in whose text all the words stand, in the order of their paths. */
   filesWith(words: Words): readonly FileSummary[];
-  /** What a function finds in each of these files, as plain data. It is kept with the file, so the function must be the same one each time. */
-  gather<Item>(words: Words, find: Derive<readonly Item[]>): readonly Item[];
+  /** What a function finds in each of these files. */
+  gather<Item>(words: Words, find: Find<Item>): readonly Item[];
   /** The same of the files that may define a module. */
-  gatherAt<Item>(module: string, find: Derive<readonly Item[]>): readonly Item[];
-  /** The IR of these files, for what no summary tells. It is not kept: choose words that few files have. */
-  factsWith(words: Words): readonly FileFacts[];
-  /** The IR of the files that call `Module.function`. */
-  factsCalling(name: string): readonly FileFacts[];
-  factsAt(path: string): FileFacts | undefined;
-  /** The file that defines a module, be it only for tests. */
-  homeOf(module: string | undefined): FileFacts | undefined;
+  gatherAt<Item>(module: string, find: Find<Item>): readonly Item[];
+  /** The same of the files that call `Module.function`. */
+  gatherCalling<Item>(name: string, find: Find<Item>): readonly Item[];
+  /** The same of one file. */
+  gatherIn<Item>(path: string, find: Find<Item>): readonly Item[];
+  /** Whether the project has the module, be it only for tests. */
+  defines(module: string): boolean;
   /** Where `Module.function` is called. */
   callsTo(name: string): readonly Place[];
   /** Whether it is called, or stands in a file that does not parse. */
@@ -83,8 +95,7 @@ export function codeOf(sources: Sources): Code {
       return source.has(directly) || ((isEverywhere || homesOf(module).includes(source) || source.has(renamed)) && source.has(word));
     });
   }
-  const callingFacts = (name: string): readonly FileFacts[] =>
-    calling(splitName(name).module, lastPart(name)).map((source) => source.facts());
+  const naming = (name: string): readonly SourceFile[] => calling(splitName(name).module, lastPart(name));
 
   const modules = new Map<string, Module | undefined>();
   const find = (name: string): Module | undefined => {
@@ -142,19 +153,21 @@ export function codeOf(sources: Sources): Code {
     filesWith: (words) => holding(words).map(lastGoodSummary),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
-    factsWith: (words) => holding(words).map((source) => source.facts()),
-    factsCalling: (name) => callingFacts(name).filter(({ calls }) => calls.has(name)),
-    factsAt: (path) => sources.at(path)?.facts(),
-    homeOf(module = '') {
-      const homes = [...homesOf(module), ...sources.homesOf(module)];
-      return homes.find((home) => findModule(home.facts(), module))?.facts();
-    },
+    gatherCalling: (name, find) => naming(name).flatMap((source) => (source.derived(calleesIn).ranges[name] ? source.derived(find) : [])),
+    gatherIn: (path, find) => sources.at(path)?.derived(find) ?? [],
+    defines: (module) => sources.homesOf(module).some((home) => lastGoodSummary(home).modules.some(({ name }) => name === module)),
     callsTo: (name) =>
-      callingFacts(name).flatMap(({ path, calls }) => (calls.get(name) ?? []).map(({ callee }) => ({ path, range: callee }))),
-    mayCall: (name) => callingFacts(name).some(({ calls, broken }) => broken || calls.has(name)),
+      naming(name).flatMap(({ path, derived }) => derived(calleesIn).ranges[name]?.map((range) => ({ path, range })) ?? []),
+    mayCall: (name) => naming(name).some(({ derived }) => derived(calleesIn).broken || name in derived(calleesIn).ranges),
     names: (word) => holding(partsOf(word)).some((source) => source.derived(namesIn).has(word)),
   };
 }
+
+/** The calls as they are written. The steps of a summary also have captures and child specifications. */
+const calleesIn = ({ calls, broken }: FileFacts) => ({
+  broken,
+  ranges: Object.fromEntries([...calls].map(([name, all]) => [name, all.map(({ callee }) => callee)])),
+});
 
 /** Without the functions that the module overrides. */
 function expansionsOf({ name, inherited }: ModuleSummary, own: readonly Summary[], macros: Macros): readonly FileSummary[] {

@@ -22,7 +22,7 @@ export const writersOf = (code: Code, name: string) => code.gather([name], field
 const fieldsSetIn = (file: FileFacts) =>
   file.modules.map((module) => ({ path: file.path, module: module.name, fields: [...collectWrites(file, module).keys()] }));
 
-const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
+export const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
 const putting: ReadonlySet<string> = new Set([
   'Map.put',
   'Map.replace',

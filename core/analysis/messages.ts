@@ -3,6 +3,7 @@
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import type { Code } from './code';
+import type { ModuleSummary } from './summary';
 
 /** Whether any clause of the module, of `handle_info` or another function or a `receive`, takes a tuple of this tag and size. */
 export function takesMessage(file: FileFacts, module: ModuleDef, tag: string, size: number): boolean {
@@ -24,9 +25,11 @@ function tagsOf(pattern: Expr): readonly string[] {
 const plain = /^(?:GenServer|GenStage|Agent|Supervisor|DynamicSupervisor|Application|Task|GenStateMachine|Connection|Phoenix\..*)$/;
 
 /** Whether clauses may come from a macro that is not known. */
-export function mayHaveHiddenClauses(module: ModuleDef, code?: Code): boolean {
+export function mayHaveHiddenClauses(module: ModuleDef | ModuleSummary, code?: Code): boolean {
   return module.uses.some(({ module: used }) => {
     if (plain.test(used)) return false;
-    return !code?.moduleNamed(used) || code.homeOf(used)?.text.includes('handle_info');
+    return !code?.moduleNamed(used) || code.gatherAt(used, namesHandleInfo).includes(true);
   });
 }
+
+const namesHandleInfo = ({ text }: FileFacts) => [text.includes('handle_info')];

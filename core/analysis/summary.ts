@@ -7,7 +7,7 @@ import { knownBehaviours, libraryModuleOf, splitName } from '../libraries/functi
 import { libraries } from '../libraries/index';
 import type { Range } from '../text/positions';
 import { bindingOf, boundTo } from './bindings';
-import { constantOf, evaluate } from './evaluation/evaluate';
+import { constantOf, evaluate, numberOf } from './evaluation/evaluate';
 import type { Value } from './evaluation/value';
 import { guardsNothing } from './otp-locks';
 import { mayMatch } from './patterns';
@@ -77,7 +77,7 @@ export interface Step {
 
 /** A value, as far as it can be said without the code around it. */
 export interface Term {
-  /** An atom, a module or a text; of a tuple its first element. */
+  /** An atom, a module, a number or a text; of a tuple its first element. */
   readonly constant?: string;
   /** The index of the parameter that it is. */
   readonly parameter?: number;
@@ -196,7 +196,7 @@ function ofScript(file: FileFacts): Summary {
 }
 
 /** Modules whose functions do nothing that a rule asks for but to run the functions that they are given. */
-const plain: ReadonlySet<string> = new Set([
+export const plain: ReadonlySet<string> = new Set([
   ...'Access Atom Base Date DateTime Enum Float Integer IO Kernel Keyword List Logger Map MapSet NaiveDateTime'.split(' '),
   ...'Path Range Regex Stream String Time Tuple URI'.split(' '),
   ...libraries.flatMap(({ pureModules = [] }) => pureModules),
@@ -310,7 +310,7 @@ function termOf(file: FileFacts, e: Expr): Term {
 }
 
 /** The index of the parameter that a variable is. */
-function parameterOf(file: FileFacts, e: Expr): number | undefined {
+export function parameterOf(file: FileFacts, e: Expr): number | undefined {
   const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
   return source?.from === 'parameter' && source.path.length === 0 ? source.index : undefined;
 }
@@ -349,6 +349,8 @@ const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field')
 /** Of a tuple its first element. */
 function leadingConstant(file: FileFacts, e: Expr): string | undefined {
   const made = definitionOf(file, e, 2);
+  if (made.kind === 'binary' ? made.operator === '*' : made.kind === 'call' && made.module === ':timer')
+    return numberOf(file, made)?.toString();
   return made.kind === 'tuple' ? made.items[0] && leadingConstant(file, made.items[0]) : constantOf(file, made);
 }
 

@@ -3,7 +3,7 @@
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/evaluation/value';
 import type { SourceFile } from '../analysis/sources';
-import { type FileFacts, moduleOf, onceFor } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';
 import type { Range } from '../text/positions';
@@ -214,7 +214,7 @@ function* settingsOf(file: FileFacts, call: Call, budget: Budget): Generator<Con
       const name = keyOf(key);
       if (name === undefined) continue;
       const range = { start: second.range.start, end: third.range.end };
-      yield* setting(file, app.value, [name], { range, keyRange: second.range }, value, budget);
+      yield* setting(file, app.value, [name], { range, key: second }, value, budget);
     }
   }
 }
@@ -222,7 +222,7 @@ function* settingsOf(file: FileFacts, call: Call, budget: Budget): Generator<Con
 function* below(file: FileFacts, app: string, keys: readonly string[], value: Value, budget: Budget): Generator<ConfigEntry> {
   const entries: readonly Entry[] = value.kind === 'list' ? (entriesOf(value) ?? []) : [];
   for (const entry of entries) {
-    yield* setting(file, app, [...keys, entry.name], { range: entry.expr.range, keyRange: entry.key.expr.range }, entry.value, budget);
+    yield* setting(file, app, [...keys, entry.name], { range: entry.expr.range, key: entry.key.expr }, entry.value, budget);
   }
 }
 
@@ -230,11 +230,12 @@ function* setting(
   file: FileFacts,
   app: string,
   keys: readonly string[],
-  place: { readonly range: Range; readonly keyRange: Range },
+  { range, key }: { readonly range: Range; readonly key: Expr },
   value: Value,
   budget: Budget,
 ): Generator<ConfigEntry> {
   if (budget.left-- <= 0 || keys.length > keyLimit) return;
-  yield { app, keys, value: value.expr, path: file.path, ...place };
+  const conditions = [...ancestorsOf(file, key)].filter(({ kind }) => kind === 'if' || kind === 'case' || kind === 'cond').length;
+  yield { app, keys, value: value.expr, evaluated: value, conditions, path: file.path, range, keyRange: key.range };
   yield* below(file, app, keys, value, budget);
 }

@@ -9,14 +9,14 @@ import { lastPart } from '../analysis/sources';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
 import { type Call, isAtom } from '../elixir/ir';
 import { functionsThat, libraryFunctionOf, namesOf, splitName } from '../libraries/functions';
-import type { Place, Range } from '../text/positions';
+import { contains, type Place, type Range } from '../text/positions';
 import { childrenIn } from './children';
 import type { MixFacts } from './mix';
 import type { ProjectFacts, Topology } from './project';
 import { hostsOf, membersOf, topologiesIn } from './topologies';
 
 /** The modules that supervisors start, with the places where they are named. */
-export function childrenOf(code: Code): ReadonlyMap<string, readonly Place[]> {
+export function childrenOf(code: Code): ProjectFacts['children'] {
   const children = groupBy(
     code.gather(
       [/Supervisor|Application\b(?!\.)|child_spec/, /children|child_spec|workers|Supervisor\.(?:start_link|init)|supervise\b/],
@@ -27,7 +27,11 @@ export function childrenOf(code: Code): ReadonlyMap<string, readonly Place[]> {
   return new Map([...children].map(([module, all]) => [module, all.map(({ place }) => place)]));
 }
 
-const placedChildren = (file: FileFacts) => childrenIn(file).map(({ module, range }) => ({ module, place: { path: file.path, range } }));
+const placedChildren = (file: FileFacts) =>
+  childrenIn(file).map(({ module, range }) => {
+    const supervisor = file.modules.filter((each) => contains(each.range, range)).at(-1)?.name;
+    return { module, place: { path: file.path, range, supervisor } };
+  });
 
 export const topologiesOf = (code: Code): readonly Topology[] => code.gather([/topolog|Cluster|[Ll]ibcluster/], placedTopologies);
 

@@ -1,76 +1,81 @@
 /** Processes that a supervisor starts on demand: the children of `start_child`. */
 
-import { bindingOf } from '../analysis/bindings';
-import { type Code, codeAround } from '../analysis/code';
+import type { Code } from '../analysis/code';
+import { parameterOf } from '../analysis/summary';
 import { definitionOf, resultsOf } from '../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor } from '../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { keywordValue } from '../elixir/ir';
 import { functionsThat } from '../libraries/functions';
-import type { ProjectFacts } from './project';
+import type { Place, Range } from '../text/positions';
 
-export interface StartedChild {
+/** It stands at the call of `start_child`, or of the function around it that is given the specification. */
+export interface StartedChild extends Place {
   /** Full name of the module that is started. */
   readonly module: string;
-  /** What `start_link` is given, where it is written. */
-  readonly argument?: Expr;
+  /** Where it is written what `start_link` is given. */
+  readonly argument?: Range;
   /** Of the specification, where it says so: `temporary`. */
   readonly restart?: string;
-  /** The file in which the specification stands. */
-  readonly file: FileFacts;
-  /** The call of `start_child`, or of the function around it that is given the specification. */
-  readonly call: Call;
+  /** The function that starts it: `Module.function`. */
+  readonly by: string;
   /** Whether `Horde` starts it, and starts it again on another node. */
   readonly horde: boolean;
 }
 
 const starts = functionsThat('starts child').map((name) => `${name}/2`);
 
-/** What is started on demand, by the name of its module: in the whole project, or in the file where that is all there is. */
-export function startedOnDemand(file: FileFacts, project: ProjectFacts | undefined): ReadonlyMap<string, readonly StartedChild[]> {
-  return startedIn(codeAround(file, project));
+/** What is started on demand. */
+export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
+  code.gather(['start_child'], startsIn).flatMap(({ by, horde, children, parameter }) => {
+    if (parameter === undefined) return children.map((child) => ({ ...child, horde }));
+    // A function of a supervisor of the project's own, which is given the specification.
+    const passed = code.gatherCalling(by, passedChildrenIn).filter(({ to, at, child }) => to === by && at === parameter && child.by !== by);
+    return passed.map(({ child }) => ({ ...child, horde }));
+  }),
+);
+
+const startsIn = (file: FileFacts) =>
+  callsTo(file, starts).map((call) => {
+    const spec = definitionOf(file, call.args[1] as Expr);
+    const children = resultsOf(spec).flatMap((result) => childAt(file, call, result));
+    return {
+      by: functionAround(file, call),
+      horde: call.module?.startsWith('Horde.') ?? false,
+      children,
+      parameter: parameterOf(file, spec),
+    };
+  });
+
+/** The arguments that may be child specifications. */
+const passedChildrenIn = (file: FileFacts) =>
+  [...file.calls].flatMap(([to, calls]) =>
+    calls.flatMap((call) =>
+      call.args.flatMap((arg, at) => childAt(file, call, definitionOf(file, arg)).map((child) => ({ to, at, child }))),
+    ),
+  );
+
+function childAt(file: FileFacts, call: Call, spec: Expr): readonly Omit<StartedChild, 'horde'>[] {
+  const child = childOf(file, spec);
+  return child ? [{ ...child, path: file.path, range: call.callee, by: functionAround(file, call) }] : [];
 }
 
-const startedIn = onceFor((code: Code) => {
-  const children = code.factsWith(['start_child']).flatMap((file) => callsTo(file, starts).flatMap((call) => childrenOf(file, call, code)));
-  return groupBy(children, (child) => child.module);
-});
-
-function childrenOf(file: FileFacts, call: Call, code: Code): readonly StartedChild[] {
-  const [, spec] = call.args;
-  if (!spec) return [];
-  const horde = call.module?.startsWith('Horde.') ?? false;
-  const given = definitionOf(file, spec);
-  const source = given.kind === 'variable' ? bindingOf(file, given)?.source : undefined;
-  if (source?.from !== 'parameter' || source.path.length > 0) {
-    return resultsOf(given).flatMap((result) => {
-      const child = childOf(file, result);
-      return child ? [{ ...child, file, call, horde }] : [];
-    });
-  }
-  // A function of a supervisor of the project's own, which is given the specification.
-  const { def } = source.clause;
-  const callers = (other: FileFacts): readonly StartedChild[] =>
-    callsTo(other, [`${def.module.name}.${def.name}/${def.arity}`]).flatMap((by) => {
-      const passed = by.args[source.index];
-      const child = passed && functionClauseOf(other, by)?.def !== def ? childOf(other, definitionOf(other, passed)) : undefined;
-      return child ? [{ ...child, file: other, call: by, horde }] : [];
-    });
-  return code.factsCalling(`${def.module.name}.${def.name}`).flatMap(callers);
-}
+const functionAround = (file: FileFacts, e: Expr): string => `${moduleOf(file, e)?.name}.${functionClauseOf(file, e)?.def.name}`;
 
 /** What a child specification starts: `Module`, `{Module, argument}`, a map, or one that is made of another. */
 function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
   if (spec.kind === 'alias') return { module: spec.name };
   if (spec.kind === 'tuple') {
     const [module, argument] = spec.items;
-    return module?.kind === 'alias' && argument && spec.items.length === 2 ? { module: module.name, argument } : undefined;
+    return module?.kind === 'alias' && argument && spec.items.length === 2 ? { module: module.name, argument: argument.range } : undefined;
   }
   if (spec.kind === 'map') {
     const start = keywordValue(spec, 'start');
     const [module, , given] = start?.kind === 'tuple' ? start.items : [];
     const argument = given?.kind === 'list' ? given.items[0] : undefined;
-    return module?.kind === 'alias' ? { module: module.name, ...(argument && { argument }), ...restartIn(spec) } : undefined;
+    return module?.kind === 'alias'
+      ? { module: module.name, ...(argument && { argument: argument.range }), ...restartIn(spec) }
+      : undefined;
   }
   const [first, second] = spec.kind === 'call' ? spec.args : [];
   if (spec.kind !== 'call' || !first) return undefined;
@@ -78,7 +83,7 @@ function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'ar
     const child = childOf(file, definitionOf(file, first));
     return child && { ...child, ...restartIn(second) };
   }
-  if (spec.name === 'child_spec' && spec.module !== undefined) return { module: spec.module, argument: first };
+  if (spec.name === 'child_spec' && spec.module !== undefined) return { module: spec.module, argument: first.range };
   return undefined;
 }
 

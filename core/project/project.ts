@@ -1,6 +1,7 @@
 /** What is known of a project beyond one file: types. Built by `build.ts` from texts and facts. */
 
 import type { Code } from '../analysis/code';
+import type { Value } from '../analysis/evaluation/value';
 import type { Expr } from '../elixir/ir';
 import type { Versions } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
@@ -54,7 +55,12 @@ export interface ProjectFacts {
   /** Whatever is asked of its Elixir files. */
   readonly code: Code;
   /** Every module named in a child list of a supervisor, or in the `child_spec` of another one; the place of a wrapper holds that of its child. */
-  readonly children: ReadonlyMap<string, readonly Place[]>;
+  readonly children: ReadonlyMap<string, readonly ChildPlace[]>;
+}
+
+export interface ChildPlace extends Place {
+  /** The module that lists the child. */
+  readonly supervisor: string | undefined;
 }
 
 /** What is known beside the file that a question is about. */
@@ -91,6 +97,9 @@ export interface ConfigEntry extends Place {
   readonly keys: readonly string[];
   /** The literal, also where a variable names it; `range` is the entry as written, key and value. */
   readonly value: Expr;
+  readonly evaluated: Value;
+  /** How many `if`, `case` and `cond` it stands in. */
+  readonly conditions: number;
   readonly keyRange: Range;
   readonly environment?: Environment;
 }

@@ -1,9 +1,9 @@
 /** Places where code starts or uses a module, with what they give it. */
 
-import { partsOf, type Words } from '../analysis/code';
+import { type Find, partsOf, type Words } from '../analysis/code';
 import { optionsIn } from '../analysis/evaluation/evaluate';
 import { originsOf } from '../analysis/origins';
-import { type Derive, sourceOf } from '../analysis/sources';
+import { sourceOf } from '../analysis/sources';
 import { definitionOf } from '../analysis/values';
 import { visibleNodesBehind } from '../analysis/visible-nodes';
 import { type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
@@ -146,7 +146,7 @@ export interface Around {
 }
 
 /** `code.gather`, with the file as it is now in place of what the project has of it. */
-export function gatherAround<Item extends Place>({ project, file }: Around, words: Words, find: Derive<readonly Item[]>): readonly Item[] {
+export function gatherAround<Item extends Place>({ project, file }: Around, words: Words, find: Find<Item>): readonly Item[] {
   const others = project?.code.gather(words, find).filter(({ path }) => path !== file?.path) ?? [];
   return file ? [...sourceOf(file).derived(find), ...others] : others;
 }

@@ -191,7 +191,7 @@ test('the cluster: topologies, children, modules, calls, replicas and the signs 
   );
   assert.deepEqual([...facts.children.keys()], ['Cluster.Supervisor', 'Shop.Stock', 'Highlander', 'Shop.Billing']);
   assert.equal(facts.at(facts.children.get('Highlander')?.[0]), '{Highlander, {Shop.Billing, interval: 5_000}}');
-  assert.equal(facts.code.homeOf('Shop.Stock')?.path, 'lib/shop/stock.ex');
+  assert.equal(facts.code.gatherAt('Shop.Stock', ({ path }) => [path])[0], 'lib/shop/stock.ex');
   assert.deepEqual(facts.code.moduleNamed('Shop.Stock')?.behaviours, ['GenServer']);
   assert.deepEqual(
     facts.code.callsTo(':erpc.call').map((place) => [place.path, facts.at(place)]),
@@ -408,4 +408,16 @@ test('hostile texts take neither the process nor the time', () => {
   assert.deepEqual(built.replicas, []);
   assert.ok(built.config.length < 100_000);
   assert.ok(built.config.some(({ app }) => app === 'd'));
+});
+
+test('the types refuse IR and functions in what is gathered', () => {
+  const { code } = project(shop);
+  // @ts-expect-error an expression
+  code.gatherAt('Shop.Stock', (file) => [{ deep: [{ at: file.exprs[0] }] }]);
+  // @ts-expect-error a module
+  code.gatherAt('Shop.Stock', (file) => file.modules);
+  // @ts-expect-error a file
+  code.gatherAt('Shop.Stock', (file) => [{ file }]);
+  // @ts-expect-error a function
+  code.gatherAt('Shop.Stock', (file) => [{ path: () => file.path }]);
 });

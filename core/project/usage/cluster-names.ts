@@ -1,16 +1,18 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
+import type { Code } from '../../analysis/code';
 import { containedIn } from '../../analysis/contents';
+import { type Callee, calleeOf, described, perFunction, perModule } from '../../analysis/descriptions';
 import { optionsIn } from '../../analysis/evaluation/evaluate';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
 import {
+  callsIn,
   callsTo,
   exprsIn,
   type FileFacts,
   type FunctionClause,
-  type FunctionDef,
   functionClauseOf,
   type ModuleDef,
   moduleOf,
@@ -33,8 +35,7 @@ export interface ClusterName {
 }
 
 /** A name that is the only answer of a function, with the place of its tuple. */
-interface MadeName extends Place, Pick<FunctionDef, 'arity' | 'minArity'> {
-  readonly by: string;
+interface MadeName extends Place {
   readonly registry: string;
   readonly shared: ReturnType<typeof isSharedName>;
   readonly isOfThisNode: boolean;
@@ -49,10 +50,7 @@ export function clusterNameOf(file: FileFacts, e: Expr, project?: ProjectFacts):
   if (at.kind === 'tuple') return writtenName(at);
   const otherwise = defaultOf(at);
   if (otherwise) return clusterNameOf(file, otherwise, project);
-  if (at.kind !== 'call' || at.module === undefined) return undefined;
-  const made = project?.code
-    .gatherAt(at.module, madeNamesIn)
-    .find(({ by, minArity, arity }) => by === `${at.module}.${at.name}` && minArity <= at.args.length && at.args.length <= arity);
+  const made = project && at.kind === 'call' ? described(file, project.code, calleeOf(at), madeNamesIn) : undefined;
   return made && { registry: made.registry, term: at, at, made };
 }
 
@@ -62,16 +60,14 @@ function defaultOf(e: Expr): Expr | undefined {
   return e.kind === 'call' && e.module === 'Keyword' && /^(?:get|pop)$/.test(e.name) ? e.args[2] : undefined;
 }
 
-function madeNamesIn(file: FileFacts): readonly MadeName[] {
-  const functions = file.modules.flatMap((module) => module.functions);
-  return functions.flatMap(({ module, name, arity, minArity, clauses }) => {
+const madeNamesIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }): MadeName | undefined => {
     const [result, ...more] = clauses.flatMap(({ clause }) => resultsOf(clause.body));
     const made = result && more.length === 0 && clusterNameOf(file, result);
-    if (!made) return [];
-    const about = { registry: made.registry, shared: isSharedName(file, made.term), isOfThisNode: isOfThisNode(file, made) };
-    return { by: `${module.name}.${name}`, arity, minArity, path: file.path, range: made.at.range, ...about };
+    if (!made) return undefined;
+    const { registry, term, at } = made;
+    return { path: file.path, range: at.range, registry, shared: isSharedName(file, term), isOfThisNode: isOfThisNode(file, made) };
   });
-}
 
 /** Whether the name holds something that no other node has. */
 export function isOfThisNode(file: FileFacts, { term, made }: ClusterName): boolean {
@@ -92,14 +88,33 @@ const starters = ['GenServer', 'Agent', 'GenStage', 'GenStateMachine', 'Partitio
 
 /** The name that a call like `GenServer.start_link(module, argument, name: …)` gives its process, where it is one of the whole cluster. */
 export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts): ClusterName | undefined {
-  const { module, args } = call;
-  if (!/^start(?:_link|_monitor)?$/.test(call.name) || module === undefined) return undefined;
-  if (module === ':gen_statem' || module === ':gen_server')
-    return args.length === 4 && args[0] ? clusterNameOf(file, args[0], project) : undefined;
-  const last = starters.includes(module) ? args.at(-1) : undefined;
-  const name = last && optionsIn(file, last).get('name');
+  const name = nameGivenBy(file, call);
   return name && clusterNameOf(file, name, project);
 }
+
+function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
+  const { module, args } = call;
+  if (!/^start(?:_link|_monitor)?$/.test(call.name) || module === undefined) return undefined;
+  if (module === ':gen_statem' || module === ':gen_server') return args.length === 4 ? args[0] : undefined;
+  const last = starters.includes(module) ? args.at(-1) : undefined;
+  return last && optionsIn(file, last).get('name');
+}
+
+/** Where the name is written that `start_link` of a module gives its process in the whole cluster. */
+export function placeOfClusterName(file: FileFacts, code: Code, module: string): Place | undefined {
+  const names = described(file, code, module, startNamesIn) ?? [];
+  return names.flatMap((name) => ('range' in name ? name : (described(file, code, name, madeNamesIn) ?? [])))[0];
+}
+
+const startNamesIn = (file: FileFacts) =>
+  perModule(file, (module) =>
+    callsIn(file, module).flatMap((call): readonly (Place | Callee)[] => {
+      const given = functionClauseOf(file, call)?.def.name === 'start_link' && moduleOf(file, call) === module && nameGivenBy(file, call);
+      if (!given) return [];
+      const [name, maker] = [clusterNameOf(file, given), definitionOf(file, given)];
+      return name ? [{ path: file.path, range: name.at.range }] : maker.kind === 'call' ? [calleeOf(maker)] : [];
+    }),
+  );
 
 /** A `start_link` that gives its process a name in the whole cluster. */
 export interface NamedStart {

@@ -136,16 +136,14 @@ export default {
         [right, left],
       ] as const) {
         if (reported.has(expr.id) || moduleOf(file, expr)?.schema) continue;
-        const [first, second] = [now, then].map((side) => structClockField(file, side, 'wall', context.project));
+        const [first, second] = [now, then].map((side) => structClockField(file, side, context.project));
         if (first && second) {
           reported.add(expr.id);
           yield {
             range: expr.range,
             ...weight([purposeOf(file, expr)]),
             message: message(`${first.name}\` and \`${second.name}`),
-            related: [...first.writes, ...second.writes]
-              .slice(0, 3)
-              .map((w) => ({ message: 'Set here.', range: w.value.range, path: w.path })),
+            related: [...first.writes, ...second.writes].slice(0, 3).map((w) => ({ message: 'Set here.', ...w })),
           };
         }
         if (!isReading(file, now, 'wall') && !clockField(file, now, 'wall', false)) continue;

@@ -281,20 +281,19 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
       if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
       const name = `${module.name}.${def.name}`;
       const related = context.project.code
-        .factsCalling(name)
-        .flatMap((other) => (other.path === file.path ? [] : measuredWith(other, `${name}/0`)));
+        .gatherCalling(name, measurementsIn)
+        .filter(({ clock, path }) => clock === name && path !== file.path)
+        .map(({ path, range }) => ({ message: 'Here the time between two readings is taken.', range, path }));
       if (related.length > 0) yield { range: reading.range, message: sharedMessage, related };
     }
   }
 }
 
-/** The differences of two results of the function in another file. */
-function measuredWith(file: FileFacts, mfa: string): Related[] {
-  const calls = new Set(callsTo(file, [mfa]));
-  if (calls.size < 2) return [];
-  return differencesIn(file)
-    .filter(({ left, right }) =>
-      [left, right].every((side) => originsOf(file, side).every((o) => o.kind === 'call' && o.path.length === 0 && calls.has(o.at))),
-    )
-    .map(({ expr }) => ({ message: 'Here the time between two readings is taken.', range: expr.range, path: file.path }));
+/** The differences of two results of one function. */
+function measurementsIn(file: FileFacts) {
+  return differencesIn(file).flatMap(({ expr, left, right }) => {
+    const origins = [...originsOf(file, left), ...originsOf(file, right)];
+    const [clock, ...others] = new Set(origins.map((o) => (o.kind === 'call' && o.path.length === 0 ? `${o.at.module}.${o.at.name}` : '')));
+    return clock && others.length === 0 && callsTo(file, [`${clock}/0`]).length > 1 ? { clock, path: file.path, range: expr.range } : [];
+  });
 }

@@ -279,7 +279,8 @@ export default {
         range: place.keyRange,
         message:
           'No supervisor starts `Cluster.Supervisor`: these topologies are never read, and the nodes stay alone. Add it to a supervision tree.',
-        severity: context.project && isCommentedOut(context.project) ? 'info' : 'warning',
+        // No code names it, so it is commented out.
+        severity: context.project?.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
       };
     }
   },
@@ -433,11 +434,6 @@ const moments = {
 } as const;
 
 // --- the whole project
-
-const isCommentedOut = (project: ProjectFacts): boolean =>
-  project.code
-    .factsWith(['Cluster.Supervisor'])
-    .some((file) => file.comments.some(({ range }) => textOf(file, range).includes('Cluster.Supervisor')));
 
 /** Where topologies are configured for a `Cluster.Supervisor` that no file mentions. */
 function neverStarted(project: ProjectFacts): ConfigEntry | undefined {

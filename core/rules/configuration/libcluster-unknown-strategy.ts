@@ -1,6 +1,6 @@
+import { codeAround } from '../../analysis/code';
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { lookUp } from '../../analysis/evaluation/value';
-import { moduleHome } from '../../analysis/homes';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
 import { replace } from '../../lint/fix';
@@ -135,7 +135,7 @@ const namespace = 'Cluster.Strategy';
 function isUnknown(file: FileFacts, context: Context, name: string): boolean {
   if (name !== namespace && !name.startsWith(`${namespace}.`)) return false;
   const { project } = context;
-  if (strategies.has(name) || foreignStrategies.has(name) || moduleHome(file, name, project?.code)) return false;
+  if (strategies.has(name) || foreignStrategies.has(name) || codeAround(file, project).defines(name)) return false;
   return !project || ![...project.dependencies.keys()].some((dependency) => dependency.startsWith('libcluster_'));
 }
 

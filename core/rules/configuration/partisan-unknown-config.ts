@@ -235,7 +235,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   const isInvented =
     entry.value.kind === 'atom'
       ? /^(?:partisan_\w+|hyparview|full_?mesh|pluggable|default|client_server|static)$/.test(name)
-      : /^Partisan\./.test(name) && !context.project?.code.homeOf(name);
+      : /^Partisan\./.test(name) && !context.project?.code.defines(name);
   if (partisanManagers.has(name) || !isInvented) return;
   const meant = partisanManagerFor(name);
   yield {

@@ -1,7 +1,7 @@
 import { hasEffect } from '../../analysis/effects';
 import { findInFunction, placeOf, searchFor } from '../../analysis/linking';
 import { exprsAt, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
-import { descendants, type Expr, keywordPair } from '../../elixir/ir';
+import { descendants, type Expr, keywordPair, keywordValue } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
@@ -178,14 +178,13 @@ function jobForOne(project: ProjectFacts, scheduler: string): Related | undefine
   );
   const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;
   for (const { keys, value, path } of settings) {
-    const config = project.code.factsAt(path);
-    if (!config || keys.length !== 2 || keys[1] !== 'jobs') continue;
-    for (const task of descendants(value)) {
+    if (keys.length !== 2 || keys[1] !== 'jobs') continue;
+    const parts = [...descendants(value)];
+    const jobs = new Map(parts.map((job) => [keywordValue(job, 'task'), job]));
+    for (const task of parts) {
       const [module, name, args] = task.kind === 'tuple' ? task.items : [];
       if (module?.kind !== 'alias' || name?.kind !== 'atom' || args?.kind !== 'list') continue;
-      const pair = parentOf(config, task);
-      const options = pair?.kind === 'pair' ? parentOf(config, pair) : undefined;
-      const strategy = strategyOf(keywordPair(options, 'run_strategy')?.value ?? byDefault);
+      const strategy = strategyOf(keywordValue(jobs.get(task), 'run_strategy') ?? byDefault);
       if (strategy === 'Quantum.RunStrategy.Local') continue;
       if (strategy === 'Quantum.RunStrategy.Random') return { message: 'This job is meant for one node.', path, range: task.range };
       for (const runs of project.code.functionsNamed(`${module.name}.${name.value}`)) {

@@ -157,7 +157,7 @@ function namesDirectory(project: ProjectFacts): boolean {
 
 function isDeployed(project: ProjectFacts): boolean {
   if (project.release.length > 0 || project.replicas.length > 0) return true;
-  return ['runtime', 'prod', 'releases'].some((name) => project.code.factsAt(`config/${name}.exs`));
+  return project.config.some(({ path }) => /^config\/(?:runtime|prod|releases)\.exs$/.test(path));
 }
 
 function addressedName(project: ProjectFacts): Place | undefined {

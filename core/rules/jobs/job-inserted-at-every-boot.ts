@@ -1,7 +1,7 @@
 import type { Summary } from '../../analysis/summary';
 import { definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts, type ModuleDef } from '../../elixir/facts';
-import { type Call, type Expr, keywordPair } from '../../elixir/ir';
+import { callsTo } from '../../elixir/facts';
+import { type Expr, keywordPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
@@ -142,9 +142,9 @@ export default {
     const { project } = context;
     if (!project) return;
     for (const insert of callsTo(file, ['Oban.insert', 'Oban.insert!'])) {
-      const worker = workerOf(file, insert, project);
-      const callback = worker && !isUnique(worker.module) ? startCallbackOf(file, insert, context) : undefined;
-      if (!callback || worker?.isUnique || !runsOnEachNode(callback, project)) continue;
+      const callback =
+        insert.args.some((arg) => mayBeThereTwice(definitionOf(file, arg, 2), project)) && startCallbackOf(file, insert, context);
+      if (!callback || !runsOnEachNode(callback, project)) continue;
       yield {
         range: insert.callee,
         message:
@@ -154,30 +154,13 @@ export default {
   },
 } satisfies Rule;
 
-interface Work {
-  readonly module: ModuleDef;
-  /** As the job is made. */
-  readonly isUnique: boolean;
+/** Whether it is a job of a worker of the project, and neither says `unique:`. */
+function mayBeThereTwice(job: Expr, { code }: ProjectFacts): boolean {
+  if (job.kind !== 'call' || job.name !== 'new' || job.module === undefined) return false;
+  const [, options] = job.args;
+  if (options && (options.kind !== 'list' || keywordPair(options, 'unique'))) return false;
+  return code.gatherAt(job.module, workersIn).some(({ name, isUnique }) => name === job.module && !isUnique);
 }
-
-/** The worker of the job that is inserted, where the project has it. */
-function workerOf(file: FileFacts, insert: Call, project: ProjectFacts): Work | undefined {
-  for (const arg of insert.args) {
-    const job: Expr = definitionOf(file, arg, 2);
-    if (job.kind !== 'call' || job.name !== 'new' || job.module === undefined) continue;
-    const home = project.code.homeOf(job.module);
-    const module = home && workersIn(home).find(({ name }) => name === job.module);
-    return (
-      module && {
-        module,
-        isUnique: job.args[1] !== undefined && job.args[1].kind !== 'list' ? true : keywordPair(job.args[1], 'unique') !== undefined,
-      }
-    );
-  }
-  return undefined;
-}
-
-const isUnique = (worker: ModuleDef): boolean => worker.uses.some(({ options }) => keywordPair(options, 'unique') !== undefined);
 
 /** An application, a supervisor, or a process that is a child of one, and not of one that runs it on a single node. */
 function runsOnEachNode({ module, behaviour }: Summary, project: ProjectFacts): boolean {

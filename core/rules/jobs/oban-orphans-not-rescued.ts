@@ -1,11 +1,10 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import type { Value } from '../../analysis/evaluation/value';
-import { ancestorsOf, exprsAt, type FileFacts, groupBy, type ModuleDef, textOf } from '../../elixir/facts';
-import { descendants, type Expr, isAtom, keywordValue, stringValue } from '../../elixir/ir';
+import { textOf, type Value } from '../../analysis/evaluation/value';
+import { type FileFacts, groupBy } from '../../elixir/facts';
+import { descendants, type Expr, isAtom, stringValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
+import { type ConfigEntry, compareVersions, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
-import { hasCrontab, hasOneAttempt, isProduction, workersIn } from './shared/oban';
+import { hasCrontab, isProduction, type Worker, workersIn } from './shared/oban';
 
 const application = {
   'lib/mail.ex':
@@ -201,40 +200,31 @@ export default {
       if (key !== 'queues' || keys.length !== 2 || seen.has(instance)) continue;
       seen.add(instance);
       const settings = production.filter((other) => other.app === app && other.keys[0] === name);
-      const lists = holding(project, settings.filter(isSetting('plugins')));
+      const lists = holding(settings.filter(isSetting('plugins')));
       const range = lists.length === 0 && name === 'Oban' ? queuesIn(file, settings) : pluginsIn(file, lists);
       if (!range) continue;
       if (!hasQueues(settings) || settings.some(neverLeads) || settings.some(isSetting('lifeline')) || settings.some(isSetting('testing')))
         continue;
-      if (lists.some((other) => mayRescue(project, other)) || isRescuedByAnother(project, production, settings) || isNamedInCode(project))
-        continue;
+      if (lists.some(mayRescue) || isRescuedByAnother(production, settings)) continue;
+      if (project.code.gather([/Lifeline|"executing"/], rescuesIn).length > 0) continue;
       const workers = project.code
-        .factsWith([/use Oban(?:\.Pro)?\.Worker/])
-        .flatMap(workersIn)
-        .filter((worker) => !hasOneAttempt(worker) || isUniqueForEver(worker));
+        .gather([/use Oban(?:\.Pro)?\.Worker/], workersIn)
+        .filter((worker) => !worker.hasOneAttempt || worker.isUniqueForEver);
       if (workers.length === 0) continue;
       yield {
         range,
-        ...(!workers.some(isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
+        ...(!workers.some((worker) => worker.isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
         message: 'Jobs of a node that is killed stay `executing` for ever, and no other node takes them. Add `Oban.Plugins.Lifeline`.',
       };
     }
   },
 } satisfies Rule;
 
-/** Whether a job that stays `executing` keeps all later ones out. */
-function isUniqueForEver({ uses }: ModuleDef): boolean {
-  return uses.some(({ options }) => {
-    const [period, states] = ['period', 'states'].map((key) => keywordValue(keywordValue(options, 'unique'), key));
-    return isAtom(period, 'infinity') && (states?.kind !== 'list' || states.items.some((state) => isAtom(state, 'executing')));
-  });
-}
-
 /** Whether the application relies on its jobs: several kinds of them, or a unique one, do not come again by the crontab. */
-function reliesOn(workers: readonly ModuleDef[], settings: readonly ConfigEntry[]): boolean {
+function reliesOn(workers: readonly Worker[], settings: readonly ConfigEntry[]): boolean {
   const named = settings.filter(hasCrontab).flatMap(({ value }) => [...descendants(value)]);
   const lost = workers.filter(({ name }) => !named.some((e) => e.kind === 'alias' && e.name === name));
-  return lost.length > 1 || lost.some(({ uses }) => uses.some(({ options }) => keywordValue(options, 'unique')));
+  return lost.length > 1 || lost.some(({ isUnique }) => isUnique);
 }
 
 const isSetting =
@@ -247,8 +237,8 @@ const neverLeads = (entry: ConfigEntry): boolean => isSetting('peer')(entry) && 
 
 /** The list of Oban's plugins, where it stands in this file and is wholly known. */
 function pluginsIn(file: FileFacts, lists: readonly ConfigEntry[]): Range | undefined {
-  const list = lists.find(({ path }) => path === file.path)?.value;
-  return list?.kind === 'list' && pluginsOf(file, list)?.some((plugin) => plugin.startsWith('Oban.')) ? list.range : undefined;
+  const list = lists.find(({ path }) => path === file.path);
+  return list?.value.kind === 'list' && pluginsOf(list)?.some((plugin) => plugin.startsWith('Oban.')) ? list.value.range : undefined;
 }
 
 /** Without any plugins, the finding stands where the queues are first set. */
@@ -262,61 +252,44 @@ function hasQueues(settings: readonly ConfigEntry[]): boolean {
 }
 
 /** The settings that may hold: the last one that stands under no condition but that of the environment, and those after it. */
-function holding(project: ProjectFacts, settings: readonly ConfigEntry[]): readonly ConfigEntry[] {
-  const certain = settings.map((entry) => {
-    const file = project.code.factsAt(entry.path);
-    const [at] = file ? exprsAt(file, entry.range) : [];
-    if (!file || !at) return false;
-    const conditions = [...ancestorsOf(file, at)].filter(({ kind }) => kind === 'if' || kind === 'case' || kind === 'cond');
-    return conditions.length === 0 || (conditions.length === 1 && entry.environment === 'prod' && !/prod\.exs$/.test(entry.path));
-  });
+function holding(settings: readonly ConfigEntry[]): readonly ConfigEntry[] {
+  const certain = settings.map(
+    ({ conditions, environment, path }) => conditions <= (environment === 'prod' && !/prod\.exs$/.test(path) ? 1 : 0),
+  );
   return settings.slice(Math.max(certain.lastIndexOf(true), 0));
 }
 
 /** The modules of a list of plugins that is wholly known. */
-function pluginsOf(file: FileFacts, plugins: Expr): readonly string[] | undefined {
-  const value = evaluate(file, plugins);
+function pluginsOf({ evaluated: value }: ConfigEntry): readonly string[] | undefined {
   if (value.kind !== 'list' || value.open) return undefined;
   const names = value.items.map((item: Value) => (item.kind === 'tuple' ? item.items[0] : item));
   return names.every((name) => name?.kind === 'module') ? names.map((name) => (name?.kind === 'module' ? name.name : '')) : undefined;
 }
 
-function mayRescue(project: ProjectFacts, { path, value }: ConfigEntry): boolean {
-  const file = project.code.factsAt(path);
-  const plugins = file && pluginsOf(file, value);
-  if (!plugins) return value.kind !== 'atom';
-  return plugins.some((plugin) => plugin.endsWith('Lifeline') || !plugin.startsWith('Oban.'));
+function mayRescue(entry: ConfigEntry): boolean {
+  return pluginsOf(entry)?.some((plugin) => plugin.endsWith('Lifeline') || !plugin.startsWith('Oban.')) ?? entry.value.kind !== 'atom';
 }
 
 /** Whether another Oban with the same table has Lifeline: it frees all jobs of the table, whatever their queues. */
-function isRescuedByAnother(project: ProjectFacts, production: readonly ConfigEntry[], settings: readonly ConfigEntry[]): boolean {
-  const table = tableOf(project, settings);
+function isRescuedByAnother(production: readonly ConfigEntry[], settings: readonly ConfigEntry[]): boolean {
+  const table = tableOf(settings);
   const instances = groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`);
   return [...instances.values()].some((other) => {
-    if (other[0] === settings[0] || tableOf(project, other) !== table) return false;
-    return (
-      other.some(isSetting('lifeline')) || holding(project, other.filter(isSetting('plugins'))).some((entry) => mayRescue(project, entry))
-    );
+    if (other[0] === settings[0] || tableOf(other) !== table) return false;
+    return other.some(isSetting('lifeline')) || holding(other.filter(isSetting('plugins'))).some(mayRescue);
   });
 }
 
-/** The repository and prefix, as written. */
-function tableOf(project: ProjectFacts, settings: readonly ConfigEntry[]): string {
-  const written = ['repo', 'prefix'].map((name) => {
-    const entry = settings.filter(isSetting(name)).at(-1);
-    const file = entry && project.code.factsAt(entry.path);
-    return file ? textOf(file, entry.value.range) : '';
-  });
-  return written.join(' ');
+/** The repository and prefix. */
+function tableOf(settings: readonly ConfigEntry[]): string {
+  const values = ['repo', 'prefix'].map((name) => settings.filter(isSetting(name)).at(-1)?.evaluated);
+  return values.map((value) => value && (textOf(value) ?? '?')).join(' ');
 }
 
-/** Whether code names Lifeline, and may add the plugin when Oban starts, or looks for jobs that are `executing` itself. */
-function isNamedInCode(project: ProjectFacts): boolean {
-  for (const file of project.code.factsWith([/Lifeline|"executing"/])) {
-    if (/\.exs$/.test(file.path) || !isProduction(file.path)) continue;
-    if (file.exprs.some((e) => e.kind === 'alias' && /Lifeline$/.test(e.name))) return true;
-    const isAboutJobs = file.exprs.some((e) => e.kind === 'alias' && e.name === 'Oban.Job');
-    if (isAboutJobs && file.exprs.some((e) => stringValue(e) === 'executing')) return true;
-  }
-  return false;
+/** Where code names Lifeline, and may add the plugin when Oban starts, or looks for jobs that are `executing` itself. */
+function rescuesIn({ path, exprs }: FileFacts): readonly Range[] {
+  if (path.endsWith('.exs') || !isProduction(path)) return [];
+  const isAboutJobs = exprs.some((e) => e.kind === 'alias' && e.name === 'Oban.Job');
+  const rescues = (e: Expr): boolean => (e.kind === 'alias' ? e.name.endsWith('Lifeline') : isAboutJobs && stringValue(e) === 'executing');
+  return exprs.filter(rescues).map(({ range }) => range);
 }

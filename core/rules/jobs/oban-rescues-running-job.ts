@@ -1,8 +1,7 @@
 import { lookUp } from '../../analysis/evaluation/value';
-import type { ModuleDef } from '../../elixir/facts';
-import type { Related, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { hasOneAttempt, lifeline, obanOptionsIn, optionsOfPlugin, periodOf, timeoutOf, workersIn } from './shared/oban';
+import { lifeline, obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './shared/oban';
 
 const hour = 3_600_000;
 
@@ -156,30 +155,19 @@ export default {
       if (!options || !slowest || rescued === undefined) continue;
       yield {
         range: (given ?? options).expr.range,
-        message: `After ${inWords(rescued)} a second node starts the job that the first still runs: \`${slowest.worker.name}\` may take ${inWords(slowest.milliseconds)}. Raise \`rescue_after\`.`,
-        related: [slowest, ...others].map(({ place }) => place),
+        message: `After ${inWords(rescued)} a second node starts the job that the first still runs: \`${slowest.name}\` may take ${inWords(slowest.milliseconds)}. Raise \`rescue_after\`.`,
+        related: [slowest, ...others].map(({ path, range }) => ({ message: 'How long a job may take.', path, range })),
       };
     }
   },
 } satisfies Rule;
 
-interface Slow {
-  readonly worker: ModuleDef;
-  readonly milliseconds: number;
-  readonly place: Related;
-}
-
 /** Workers whose jobs may take longer, the slowest first. */
-function slowerThan(project: ProjectFacts, limit: number): readonly Slow[] {
-  const found = project.code.factsWith(['Oban', 'def timeout']).flatMap((file) =>
-    workersIn(file).flatMap((worker): Slow[] => {
-      const timeout = timeoutOf(file, worker);
-      if (!timeout || timeout.milliseconds <= limit || hasOneAttempt(worker)) return [];
-      const place = { message: 'How long a job may take.', path: file.path, range: timeout.at.range };
-      return [{ worker, milliseconds: timeout.milliseconds, place }];
-    }),
-  );
-  return found.sort((a, b) => b.milliseconds - a.milliseconds);
+function slowerThan({ code }: ProjectFacts, limit: number) {
+  return code
+    .gather(['Oban', 'def timeout'], workersIn)
+    .flatMap(({ name, timeout, hasOneAttempt }) => (timeout && timeout.milliseconds > limit && !hasOneAttempt ? { name, ...timeout } : []))
+    .sort((a, b) => b.milliseconds - a.milliseconds);
 }
 
 function inWords(milliseconds: number): string {

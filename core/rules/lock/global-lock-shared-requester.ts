@@ -162,12 +162,13 @@ function hasClusterName(file: FileFacts, { args }: Call): boolean {
  */
 function fixOf(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): Fix | undefined {
   const written = textOf(file, pair.range);
+  const resource = resourceOf(file, pair);
   const edits: TextEdit[] = [];
   for (const { name, args } of callsTo(file, locking)) {
     const [id] = args;
     const other = id && definitionOf(file, id);
     if (other?.kind !== 'tuple' || textOf(file, other.range) !== written) {
-      if (mayLock(file, other, file, pair)) return undefined;
+      if (mayEqual(resourceOf(file, other), resource)) return undefined;
       continue;
     }
     const binding = id?.kind === 'variable' ? bindingOf(file, id) : undefined;
@@ -175,34 +176,30 @@ function fixOf(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined):
     if (name !== 'trans' || args.length > 3 || !isOwn) return undefined;
     edits.push(replace(other.range, `{${written}, self()}`));
   }
-  for (const other of new Set(locking.flatMap((name) => project?.code.factsCalling(name) ?? []))) {
-    if (other.path === file.path) continue;
-    if (callsTo(other, locking).some(({ args: [id] }) => mayLock(other, id && definitionOf(other, id), file, pair))) return undefined;
-  }
+  const locks = locking.flatMap((name) => project?.code.gatherCalling(name, locksIn) ?? []);
+  if (locks.some((lock) => lock.path !== file.path && mayEqual(lock.resource, resource))) return undefined;
   return { title: 'Let the calling process be the requester', edits };
 }
 
 const locking = [':global.trans', ':global.set_lock', ':global.del_lock'];
 
-/** Whether a lock's id may name the resource of another one. */
-function mayLock(file: FileFacts, id: Expr | undefined, otherFile: FileFacts, { items: [resource] }: Tuple): boolean {
-  return id?.kind !== 'tuple' || !id.items[0] || !resource || mayEqual(file, id.items[0], otherFile, resource);
+/** A constant or a tuple; `null` where it is not known. */
+type Shape = string | null | { readonly items: readonly Shape[] };
+
+const locksIn = (file: FileFacts) =>
+  callsTo(file, locking).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id && definitionOf(file, id)) }));
+
+const resourceOf = (file: FileFacts, id: Expr | undefined): Shape =>
+  id?.kind === 'tuple' && id.items[0] ? shapeOf(file, id.items[0]) : null;
+
+function shapeOf(file: FileFacts, written: Expr, depth = 3): Shape {
+  const e = definitionOf(file, written);
+  if (e.kind === 'tuple' && depth > 0) return { items: e.items.map((item) => shapeOf(file, item, depth - 1)) };
+  return e.kind === 'atom' ? `:${e.value}` : e.kind === 'alias' ? e.name : (stringValue(e) ?? null);
 }
 
-function mayEqual(file: FileFacts, a: Expr, otherFile: FileFacts, b: Expr): boolean {
-  const [left, right] = [definitionOf(file, a), definitionOf(otherFile, b)];
-  if (left.kind === 'tuple' && right.kind === 'tuple') {
-    return (
-      left.items.length === right.items.length && left.items.every((item, i) => mayEqual(file, item, otherFile, right.items[i] as Expr))
-    );
-  }
-  const [one, other] = [constantOf(left), constantOf(right)];
-  return one === undefined || other === undefined || one === other;
-}
-
-/** A text that differs where values do; undefined where the value is not known. */
-function constantOf(e: Expr): string | undefined {
-  if (e.kind === 'atom') return `:${e.value}`;
-  if (e.kind === 'alias') return e.name;
-  return e.kind === 'tuple' ? '{}' : stringValue(e);
+function mayEqual(a: Shape, b: Shape): boolean {
+  if (a === null || b === null) return true;
+  if (typeof a === 'string' || typeof b === 'string') return a === b;
+  return a.items.length === b.items.length && a.items.every((item, i) => mayEqual(item, b.items[i] ?? null));
 }

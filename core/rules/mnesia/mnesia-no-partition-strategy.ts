@@ -145,16 +145,19 @@ interface Replicated {
 }
 
 /** The first replicated table of the project, where it is in this file. */
-function firstReplicated(file: FileFacts, project: ProjectFacts): Replicated | undefined {
-  const files = project.code.factsWith([/:mnesia|Memento/]).filter((f) => f.path !== file.path && !isTest(f.path));
-  const isFirst = (of: (f: FileFacts) => Replicated | undefined): boolean => !files.some((f) => f.path < file.path && of(f));
-  const created = replicatedTable(file);
-  if (created) return isFirst(replicatedTable) ? created : undefined;
-  const all = [file, ...files];
+function firstReplicated(file: FileFacts, { code }: ProjectFacts): Replicated | undefined {
+  const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && !isTest(path));
+  const earlier = others.filter(({ path }) => path < file.path);
+  const [own] = replicationIn(file);
+  if (own.created) return earlier.some(({ created }) => created) ? undefined : own.created;
   // A copy that is added later counts where no table is seen to be replicated, or to be protected, from the start.
-  if (all.some((f) => replicatedTable(f) || tablesIn(f).some((table) => !table.options || isOn(f, table, 'majority')))) return undefined;
-  const added = addedCopy(file);
-  return added && isFirst(addedCopy) ? added : undefined;
+  if ([own, ...others].some(({ created, mayBeProtected }) => created || mayBeProtected)) return undefined;
+  return earlier.some(({ added }) => added) ? undefined : own.added;
+}
+
+function replicationIn(file: FileFacts) {
+  const mayBeProtected = tablesIn(file).some((table) => !table.options || isOn(file, table, 'majority'));
+  return [{ path: file.path, created: replicatedTable(file), added: addedCopy(file), mayBeProtected }] as const;
 }
 
 function replicatedTable(file: FileFacts): Replicated | undefined {

@@ -1,10 +1,11 @@
 import { bindingOf } from '../../analysis/bindings';
-import { functionHome, moduleHome } from '../../analysis/homes';
+import { type Callee, calleeOf, described, perFunction } from '../../analysis/descriptions';
 import { type Origin, originsOf } from '../../analysis/origins';
 import { branchesAround, calledFunction, definitionOf } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
-import { callsIn, callsTo, type FileFacts, type FunctionClause, findFunction, moduleOf, onceFor } from '../../elixir/facts';
+import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, tagOf } from '../../elixir/ir';
+import { step } from '../../elixir/step-budget';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -140,7 +141,7 @@ export default {
       const end = module.functions.find(({ callback }) => callback === 'Phoenix.Channel.terminate/2');
       for (const clause of end?.clauses ?? []) {
         for (const call of callsIn(file, clause)) {
-          const removal = isOfConnection(file, call) ? undefined : removalBy(project, file, call);
+          const removal = isOfConnection(file, call) ? undefined : removalBy(project, file, leadsOf(file, call));
           if (!removal) continue;
           yield {
             range: call.callee,
@@ -180,40 +181,49 @@ const ofConnection = onceFor((file: FileFacts): ReadonlySet<string> => {
 /** Functions between the end of the channel and the removal. */
 const depth = 4;
 
-/** Where a call removes an entry for all processes. */
-function removalBy(project: ProjectFacts, file: FileFacts, call: Call, hops = depth): Place | undefined {
-  if (hops === 0 || isCounted(file, call)) return undefined;
-  if (/^(?::ets|DeltaCrdt)$/.test(call.module ?? '') && call.name === 'delete' && call.args.length > 1)
-    return { path: file.path, range: call.range };
-  if (call.module === 'GenServer') return removalByServer(project, file, call);
-  const { file: home, def } = functionHome(file, call, project.code) ?? {};
-  if (!home || !def) return undefined;
-  const calls = def.clauses.flatMap((clause) => callsIn(home, clause));
-  if (calls.some((each) => isOfConnection(home, each))) return undefined;
-  for (const each of calls) {
-    const found = removalBy(project, home, each, hops - 1);
+/** A removal for all processes, or what may lead to one: a function, or the clauses of a server that take a message. */
+type Lead = Place | (Callee & { readonly tag?: string });
+
+function removalBy(project: ProjectFacts, file: FileFacts, leads: readonly Lead[], hops = depth): Place | undefined {
+  for (const lead of leads) {
+    step();
+    if ('range' in lead) return lead;
+    const found = lead.tag
+      ? described(file, project.code, lead, serverRemovalsIn)?.find(({ tag }) => tag === lead.tag)?.removal
+      : hops > 1 && removalBy(project, file, described(file, project.code, lead, leadsIn) ?? [], hops - 1);
     if (found) return found;
   }
   return undefined;
 }
 
-/** The same of a message to a server: to the one that is named, or whose client function this is. */
-function removalByServer(project: ProjectFacts, file: FileFacts, call: Call): Place | undefined {
-  const [server, message] = call.args;
-  const named = server && definitionOf(file, server);
-  const name = named?.kind === 'alias' ? named.name : moduleOf(file, call)?.name;
-  const { file: home, module } = moduleHome(file, name, project.code) ?? {};
-  const tag = tagOf(message);
-  const handler = module && findFunction(module, `handle_${call.name}`, call.name === 'call' ? 3 : 2);
-  if (!home || !handler || tag === undefined) return undefined;
-  for (const clause of handler.clauses) {
-    const [taken, from] = clause.clause.patterns;
-    const isAnonymous = call.name === 'cast' || (from?.kind === 'variable' && from.name.startsWith('_'));
-    const found = taken && tagOf(taken) === tag && isAnonymous ? removalIn(home, clause) : undefined;
-    if (found) return found;
-  }
-  return undefined;
+const leadsIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }) => {
+    const calls = clauses.flatMap((clause) => callsIn(file, clause));
+    return calls.some((call) => isOfConnection(file, call)) ? [] : calls.flatMap((call) => leadsOf(file, call));
+  });
+
+function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
+  if (isCounted(file, call)) return [];
+  if (/^(?::ets|DeltaCrdt)$/.test(call.module ?? '') && call.name === 'delete' && call.args.length > 1)
+    return [{ path: file.path, range: call.range }];
+  if (call.module !== 'GenServer') return [calleeOf(call)];
+  // The server that is named, or whose client function this is.
+  const named = call.args[0] && definitionOf(file, call.args[0]);
+  const module = named?.kind === 'alias' ? named.name : moduleOf(file, call)?.name;
+  const tag = tagOf(call.args[1]);
+  return tag ? [{ module, name: `handle_${call.name}`, arity: call.name === 'call' ? 3 : 2, tag }] : [];
 }
+
+/** What a server removes without looking at who asks. */
+const serverRemovalsIn = (file: FileFacts) =>
+  perFunction(file, ({ name, clauses }) =>
+    clauses.flatMap((clause) => {
+      const [taken, from] = clause.clause.patterns;
+      const isAnonymous = name === 'handle_cast' || (name === 'handle_call' && from?.kind === 'variable' && from.name.startsWith('_'));
+      const removal = isAnonymous && removalIn(file, clause);
+      return removal ? { tag: tagOf(taken), removal } : [];
+    }),
+  );
 
 const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject|:ets\.delete|DeltaCrdt\.delete)$/;
 

@@ -1,14 +1,14 @@
 import type { Code } from '../../analysis/code';
 import { placeOf, type Spot } from '../../analysis/linking';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { summaryOf } from '../../analysis/summary';
+import type { ModuleSummary } from '../../analysis/summary';
 import { isRun } from '../../analysis/unused';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
-import { findFunction, findModule, isProcess } from '../../elixir/facts';
+import { findFunction, isProcess } from '../../elixir/facts';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { evidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { broadcastsTo, mayTakeMessage, shown, subscriptionsOf } from './shared/broadcasts';
+import { broadcastsTo, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './shared/broadcasts';
 
 export default {
   id: 'pubsub-message-unhandled',
@@ -147,7 +147,8 @@ export default {
     for (const module of file.modules) {
       const range = findFunction(module, 'handle_info', 2)?.nameRange;
       if (!range) continue;
-      const missed = missedBy(file, module, project, project);
+      const listener = listenerOf(file, module);
+      const missed = missedBy(listener, project, project);
       if (missed.length > 0) {
         const message = `This process crashes on broadcasts that it subscribes to. Add a clause for ${listed(missed)}.`;
         const subscribed = missed
@@ -155,7 +156,7 @@ export default {
           .map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
         yield { range, message, related: [...missed.map(broadcastOf), ...subscribed] };
       } else if (previous && evidenceOf(project) === 'signs') {
-        const finding = betweenVersions(file, module, project, previous);
+        const finding = betweenVersions(listener, project, previous);
         // A page mounts again by itself, and this lasts only as long as the deployment.
         if (finding) yield { range, ...finding, ...(module.behaviours.includes('Phoenix.LiveView') && { severity: 'info' as const }) };
       }
@@ -163,27 +164,36 @@ export default {
   },
 } satisfies Rule;
 
-function betweenVersions(
-  file: FileFacts,
-  module: ModuleDef,
-  project: ProjectFacts,
-  previous: ProjectFacts,
-): Omit<Finding, 'range'> | undefined {
-  const oldFile = previous.code.homeOf(module.name);
-  const old = oldFile && findModule(oldFile, module.name);
+function betweenVersions(listener: Listener, project: ProjectFacts, previous: ProjectFacts): Omit<Finding, 'range'> | undefined {
+  const old = previous.code.gatherAt(listener.name, listenersIn).find(({ name }) => name === listener.name);
   if (!old) return undefined;
-  const before = missedBy(oldFile, old, previous, previous);
+  const before = missedBy(old, previous, previous);
   const isNew = ({ what }: Missed): boolean => !before.some((other) => other.what === what);
-  const added = missedBy(oldFile, old, previous, project).filter(isNew);
+  const added = missedBy(old, previous, project).filter(isNew);
   if (added.length > 0) {
     const message = `In a rolling deployment the old version of this process crashes on ${listed(added)}. Deploy the clause before the broadcast.`;
     return { message, related: added.map(broadcastOf) };
   }
-  const dropped = missedBy(file, module, project, previous).filter(isNew);
+  const dropped = missedBy(listener, project, previous).filter(isNew);
   if (dropped.length === 0) return undefined;
   return {
     message: `In a rolling deployment old nodes still broadcast ${listed(dropped)}, and this process crashes. Keep the clause for one more release.`,
   };
+}
+
+interface Listener {
+  readonly name: string;
+  readonly path: string;
+  /** What each clause of `handle_info/2` takes; undefined where no message can crash the process. */
+  readonly clauses: readonly (readonly Pattern[])[] | undefined;
+}
+
+const listenersIn = (file: FileFacts) => file.modules.map((module) => listenerOf(file, module));
+
+function listenerOf({ path, broken }: FileFacts, module: ModuleDef): Listener {
+  const clauses = findFunction(module, 'handle_info', 2)?.clauses.map(({ clause }) => patternsOf(clause.patterns[0]));
+  const isSafe = broken || !isProcess(module) || module.behaviours.includes('Phoenix.LiveComponent');
+  return { name: module.name, path, clauses: isSafe || clauses?.some(({ length }) => length === 0) ? undefined : clauses };
 }
 
 interface Missed {
@@ -193,18 +203,17 @@ interface Missed {
 }
 
 /** The messages of `sending` that a process of `own` subscribes to and has no clause for. They may be two versions of a project. */
-function missedBy(file: FileFacts, module: ModuleDef, own: ProjectFacts, sending: ProjectFacts): readonly Missed[] {
-  const handler = findFunction(module, 'handle_info', 2);
-  if (file.broken || !handler || !isProcess(module) || module.behaviours.includes('Phoenix.LiveComponent')) return [];
-  if (handler.clauses.some(({ clause }) => clause.patterns[0]?.kind === 'variable')) return [];
-  if (mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
+function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending: ProjectFacts): readonly Missed[] {
+  const module = clauses && own.code.moduleNamed(name);
+  if (!module || mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
   const missed = new Map<string, Missed>();
-  for (const subscription of callbacksOf(file, module).flatMap((by) => [...subscriptionsOf(own.code, by)])) {
+  const callbacks = own.code.functionsOf(name).filter((by) => by.path === path && by.callback !== undefined);
+  for (const subscription of callbacks.flatMap((by) => [...subscriptionsOf(own.code, by)])) {
     for (const { message, at } of broadcastsTo(sending.code, subscription.topic)) {
       const what = shown(message);
       // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
-      if (isSentOn || missed.has(what) || handler.clauses.some(({ clause }) => mayTakeMessage(clause, message))) continue;
+      if (isSentOn || missed.has(what) || clauses.some((patterns) => patterns.every((pattern) => mayMatch(pattern, message)))) continue;
       if (!isApplication(sending) || isRun(sending.code, at.by)) missed.set(what, { what, at, subscription: subscription.at });
     }
   }
@@ -217,8 +226,5 @@ const listed = (missed: readonly Missed[]): string =>
 const broadcastOf = ({ what, at }: Missed): Related => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
 
 /** `attach_hook(socket, :toasts, :handle_info, …)` takes messages of a page before its own clauses do: which ones, its function decides. */
-const hasHooks = ({ behaviours }: ModuleDef, code: Code): boolean =>
+const hasHooks = ({ behaviours }: ModuleSummary, code: Code): boolean =>
   behaviours.includes('Phoenix.LiveView') && code.filesWith(['attach_hook', ':handle_info']).length > 0;
-
-const callbacksOf = (file: FileFacts, module: ModuleDef) =>
-  summaryOf(file).functions.filter((by) => by.module === module.name && by.callback !== undefined);

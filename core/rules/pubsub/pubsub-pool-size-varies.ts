@@ -2,8 +2,9 @@ import { definitionOf, inputsOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { settingOf } from '../../project/config';
+import { configIn, settingOf } from '../../project/config';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
+import { contains, type Place } from '../../text/positions';
 
 export default {
   id: 'pubsub-pool-size-varies',
@@ -93,8 +94,7 @@ export default {
       for (const { key, value } of sizesIn(options)) {
         const source = varyingSource(file, value, project);
         if (!source) continue;
-        const { call } = source;
-        const isVariable = !isMachine(call);
+        const { isVariable, path, range } = source;
         const name = key.kind === 'atom' ? key.value : '';
         yield {
           range: value.range,
@@ -102,7 +102,9 @@ export default {
             ? `Nodes with another \`${name}\` silently lose broadcasts. Make sure that this variable is the same on all of them, or write a number.`
             : `\`${name}\` follows the machine: between nodes that differ broadcasts are lost. Write a number.`,
           ...(isVariable && { severity: 'info' as const }),
-          ...(call !== value && { related: [{ message: 'The size comes from here.', range: call.range, path: source.file.path }] }),
+          ...((path !== file.path || !contains(range, value.range)) && {
+            related: [{ message: 'The size comes from here.', range, path }],
+          }),
         };
       }
     }
@@ -130,10 +132,13 @@ function hasOtherAdapter(file: FileFacts, options: Expr): boolean {
 const sizesIn = (options: Expr): readonly Pair[] =>
   pairsOf(options).filter(({ key }) => key.kind === 'atom' && /^(?:broadcast_)?pool_size$/.test(key.value));
 
-interface Source {
-  readonly file: FileFacts;
-  readonly call: Call;
+interface Source extends Place {
+  /** A variable of the environment; else the machine itself. */
+  readonly isVariable: boolean;
 }
+
+const varyingSettingsIn = (file: FileFacts) =>
+  configIn(file).map(({ range, value }) => ({ start: range.start, source: varyingSource(file, value, undefined) }));
 
 /** A call that the size is computed from, here or in the configuration, and that differs from machine to machine; a variable last. */
 function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | undefined): Source | undefined {
@@ -144,13 +149,14 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
     if (seen.has(next.id)) continue;
     seen.add(next.id);
     if (next.kind === 'call') {
-      if (isMachine(next)) return { file, call: next };
-      if (next.module === 'System' && /^(?:get_env|fetch_env!?)$/.test(next.name)) variable ??= { file, call: next };
+      if (isMachine(next)) return { path: file.path, range: next.range, isVariable: false };
+      if (next.module === 'System' && /^(?:get_env|fetch_env!?)$/.test(next.name))
+        variable ??= { path: file.path, range: next.range, isVariable: true };
     }
     const setting = project && settingRead(file, next, project.config);
-    const home = setting && project.code.factsAt(setting.path);
-    const configured = home && varyingSource(home, setting.value, undefined);
-    if (configured && isMachine(configured.call)) return configured;
+    const configured =
+      setting && project.code.gatherIn(setting.path, varyingSettingsIn).find(({ start }) => start === setting.range.start)?.source;
+    if (configured && !configured.isVariable) return configured;
     variable ??= configured;
     const defined = definitionOf(file, next);
     stack.push(...(defined === next ? inputsOf(file, next) : [defined]));

@@ -215,13 +215,11 @@ function subscribingBy(project: ProjectFacts, spot: Spot, hops = 3): Spot | unde
   const found = subscribes(code, spot, hops);
   if (!found || found === spot) return found;
   for (const by of calleesOf(code, stepAt(spot))) {
-    const file = code.factsAt(by.path);
     // `apply_action(socket, :show, params)`: what runs depends on the page.
-    if (!file || by.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
+    if (by.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
     for (const [at, { start }] of by.places.steps.entries()) {
       const to = subscribingBy(project, { by, at }, hops - 1);
-      const call = to && file.exprs.find((e) => e.kind === 'call' && e.callee.start === start);
-      if (call && !isAsked(file, call)) return to;
+      if (to && code.gatherIn(by.path, unaskedCallsIn).includes(start)) return to;
     }
   }
   return undefined;
@@ -269,5 +267,7 @@ function isAsked(file: FileFacts, e: Expr): boolean {
   }
   return false;
 }
+
+const unaskedCallsIn = (file: FileFacts) => file.exprs.flatMap((e) => (e.kind === 'call' && !isAsked(file, e) ? e.callee.start : []));
 
 const isConnected = (condition: Expr): boolean => condition.kind === 'call' && condition.name === 'connected?';

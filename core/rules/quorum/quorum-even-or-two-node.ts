@@ -144,27 +144,23 @@ export default {
     if (!project.replicas.some(({ kind, count }) => kind === 'StatefulSet' && count % 2 === 0)) return;
     const size = project.clusterSize;
     if (!size || !isManifest(size.path) || size.size % 2 !== 0) return;
-    for (const file of project.code.factsWith([/start_cluster|majority|Quorum/])) {
-      const open = electoratesIn(file).find(({ voters }) => voters === undefined);
-      if (!open) continue;
-      const related = { message: 'They vote here.', range: open.range, path: file.path };
-      for (const finding of findings(size.size, size.range, related)) yield { path: size.path, ...finding };
-      return;
-    }
+    const open = project.code.gather([/start_cluster|majority|Quorum/], electoratesIn).find(({ voters }) => voters === undefined);
+    if (!open) return;
+    for (const finding of findings(size.size, size.range, { message: 'They vote here.', ...placeOf(open) }))
+      yield { path: size.path, ...finding };
   },
 } satisfies Rule;
 
 /** Who votes, where a majority of them decides; without a number where the code leaves it open. */
-interface Electorate {
-  readonly range: Range;
-  readonly voters?: number;
+interface Electorate extends Place {
+  readonly voters: number | undefined;
 }
 
 function electoratesIn(file: FileFacts): readonly Electorate[] {
   // A developer's two nodes are no cluster.
   if (/(?:^|\/)config\/(?:dev|test)\.exs$/.test(file.path)) return [];
   const found: Electorate[] = [];
-  const add = (range: Range, voters: number | undefined): void => void found.push({ range, ...(voters !== undefined && { voters }) });
+  const add = (range: Range, voters: number | undefined): void => void found.push({ path: file.path, range, voters });
   for (const call of callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster'])) {
     const members = call.args[call.args.length >= 4 ? 3 : 1];
     if (members && definitionOf(file, members).kind !== 'tuple') add(members.range, countOf(file, members));

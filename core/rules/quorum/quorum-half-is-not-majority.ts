@@ -289,12 +289,15 @@ function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { projec
   }
   const def = functionClauseOf(file, expr)?.def;
   const name = def ? `${def.module.name}.${def.name}` : '';
-  const callers = project?.code.factsCalling(name).filter(({ path }) => path !== file.path) ?? [];
-  return (
-    callers.some((caller) => quorumComparisonsIn(caller).length > 0) ||
-    choosesCase(file, expr) ||
-    [file, ...callers].some((caller) => callsTo(caller, [name]).some((call) => choosesCase(caller, call)))
-  );
+  if ([expr, ...callsTo(file, [name])].some((answer) => choosesCase(file, answer))) return true;
+  return project?.code.gatherCalling(name, weighedIn).some(({ path, names }) => path !== file.path && names.includes(name)) ?? false;
+}
+
+/** The functions whose answers choose a case; all that a file calls if it counts a quorum itself. */
+function weighedIn(file: FileFacts) {
+  const counts = quorumComparisonsIn(file).length > 0;
+  const names = [...file.calls].flatMap(([name, calls]) => (counts || calls.some((call) => choosesCase(file, call)) ? name : []));
+  return [{ path: file.path, names }];
 }
 
 /** Whether an answer is a condition of a `cond`, or what a `case` looks at. */

@@ -1,13 +1,12 @@
 import { type Code, codeAround, onceInCode } from '../../analysis/code';
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { calleesOf, libraryOf, placeOf, type Spot } from '../../analysis/linking';
+import { calleesOf, libraryOf, placeOf, type Spot, someWayTo } from '../../analysis/linking';
 import { roleOf } from '../../analysis/role';
 import { lastPart } from '../../analysis/sources';
-import type { Step, Summary } from '../../analysis/summary';
+import type { Step } from '../../analysis/summary';
 import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
-import type { Context, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
-import { startCallbackOf } from '../../project/usage/startup';
+import { isAtStart } from '../../project/usage/startup';
 import type { Range } from '../../text/positions';
 
 const names = `
@@ -132,7 +131,7 @@ export default {
       const owners = new Map<string, number>();
       for (const [at, { module }] of children.entries()) for (const name of [module, ...tablesOf(code, module)]) owners.set(name, at);
       for (const [at, { module, range }] of children.entries()) {
-        const uses = beginnings.get(module) ?? usesAtStart(code, module, context);
+        const uses = beginnings.get(module) ?? usesAtStart(code, module);
         beginnings.set(module, uses);
         const found = uses.find(({ name }) => (owners.get(name) ?? at) > at && children[owners.get(name) ?? at]?.module !== module);
         const other = found && children[owners.get(found.name) ?? at];
@@ -168,10 +167,10 @@ interface Use {
   readonly isLater: boolean;
 }
 
-function usesAtStart(code: Code, module: string, context: Context): readonly Use[] {
+function usesAtStart(code: Code, module: string): readonly Use[] {
   const functions = code.functionsOf(module);
   const callbacks = functions.filter(({ callback = '' }) => /^GenServer\.(?:init\/1|handle_(?:continue|info)\/2)$/.test(callback));
-  const messages = callbacks.length > 0 ? firstMessages(module, functions, context) : new Map<string, number>();
+  const messages = callbacks.length > 0 ? firstMessages(code, module) : new Map<string, number>();
   return callbacks.flatMap((by) =>
     by.steps.flatMap(({ clause }, at): readonly Use[] => {
       const after = by.name === 'handle_info' ? messages.get(by.heads[clause]?.[0] ?? '') : 0;
@@ -185,18 +184,14 @@ function usesAtStart(code: Code, module: string, context: Context): readonly Use
 const moments = 5000;
 
 /** What a process sends itself when it starts, and after how many milliseconds it gets it, where those are few. */
-function firstMessages(module: string, functions: readonly Summary[], context: Context): ReadonlyMap<string, number> {
+function firstMessages(code: Code, module: string): ReadonlyMap<string, number> {
   const messages = new Map<string, number>();
-  for (const { path, steps, places } of functions) {
-    const file = context.project?.code.factsAt(path);
-    for (const [at, { calls, args }] of steps.entries()) {
+  for (const by of code.functionsOf(module)) {
+    for (const [at, { calls, args }] of by.steps.entries()) {
       const message = args[1]?.constant;
-      if (!file || message === undefined || !/^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) continue;
-      const call = file.calls.get(calls)?.find(({ range }) => range.start === places.steps[at]?.start);
-      const time = calls.endsWith('_after') && call?.args[2] ? evaluate(file, call.args[2]) : undefined;
-      const after = time?.kind === 'number' ? time.value : calls.endsWith('_after') ? undefined : 0;
-      const isOwn = call && startCallbackOf(file, call, context)?.module === module;
-      if (isOwn && after !== undefined && after <= moments) messages.set(message, after);
+      if (message === undefined || !/^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) continue;
+      const after = calls.endsWith('_after') ? Number(args[2]?.constant) : 0;
+      if (after <= moments && someWayTo(code, { by, at }, isAtStart)?.by.module === module) messages.set(message, after);
     }
   }
   return messages;

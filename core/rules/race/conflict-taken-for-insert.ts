@@ -1,9 +1,10 @@
 import { type Branch, branchesFor, takesError } from '../../analysis/answers';
+import { described } from '../../analysis/descriptions';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo } from './shared/commits';
-import { primaryKeyOf, schemaOf } from './shared/schemas';
+import { schemaOf, schemasDefinedIn } from './shared/schemas';
 
 const event = (key: string): string => `
   defmodule Shop.Event do
@@ -120,7 +121,7 @@ export default {
     for (const insert of file.exprs) {
       if (insert.kind !== 'call' || !isIgnoring(insert)) continue;
       const schema = schemaOf(file, insert.args[0]);
-      const key = schema === undefined ? undefined : primaryKeyOf(schema, file, project);
+      const key = described(file, project?.code, schema, schemasDefinedIn)?.key;
       const branches = branchesFor(file, insert);
       const tests = branches.flatMap((branch) => nilTests(branch, key?.name ?? 'id'));
       const [test] = tests;

@@ -5,7 +5,7 @@ import { dependsOn } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
-import type { Context, Finding, Rule } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import { agentApi, libraryStores, overwriting, ownStores } from './shared/stores';
 
 /** A write to something that is named like a store, or may be renamed by an alias. */
@@ -153,7 +153,7 @@ export default {
       '`Agent.update/2` with a function of the current value',
     );
     for (const [module, api] of ownStores(file)) {
-      if (isPureData(module, context)) continue;
+      if (context.project?.code.defines(module) && context.project.code.gatherAt(module, onlyComputes).includes(true)) continue;
       const updates = lostUpdates(file, api).filter((update) => !isConditional(file, update) && !isOfOneProcess(file, update));
       yield* findings(updates, 'one atomic update, or a write that fails when the version has changed');
     }
@@ -181,12 +181,10 @@ function isOwnAgent(file: FileFacts, { write: { store } }: LostUpdate): boolean 
   );
 }
 
-/** A module of the project that keeps nothing: it calls no store, process or file, so that its functions only compute. */
-function isPureData(module: string, context: Context): boolean {
-  const file = context.project?.code.homeOf(module);
-  if (!file) return false;
-  if ([...file.calls.keys()].some((name) => keeping.has(libraryModuleOf(splitName(name).module)))) return false;
-  return !file.modules.some((m) => m.behaviours.length > 0 || m.uses.length > 0);
+/** Whether a file keeps nothing: it calls no store, process or file. */
+function onlyComputes({ calls, modules }: FileFacts): readonly boolean[] {
+  const keeps = [...calls.keys()].some((name) => keeping.has(libraryModuleOf(splitName(name).module)));
+  return [!keeps && !modules.some((m) => m.behaviours.length > 0 || m.uses.length > 0)];
 }
 
 /** A table or state that is handed in is mostly the affair of the process that handed it. */

@@ -1,8 +1,8 @@
 import { codeAround } from '../../analysis/code';
+import { described } from '../../analysis/descriptions';
 import { requests } from '../../analysis/effects';
 import { findIn, spotsIn } from '../../analysis/linking';
 import { isInOwnProcess } from '../../analysis/processes';
-import { definitionOf } from '../../analysis/values';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -11,7 +11,7 @@ import type { ProjectFacts } from '../../project/project';
 import { statementsIn, transactionOf } from './shared/commits';
 import { holdsRowLock } from './shared/repo';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './shared/repo-conditional-inserts';
-import { primaryKeyOf, tableOf } from './shared/schemas';
+import { schemasDefinedIn } from './shared/schemas';
 
 export default {
   id: 'repo-check-then-insert',
@@ -200,15 +200,13 @@ export default {
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file, project)) {
-      const { asked, insert, made } = found;
+      const { asked, insert, raises } = found;
       const clause = functionClauseOf(file, insert);
       if (!clause || holdsRowLock(clause.clause) || isInOwnProcess(file, insert)) continue;
-      const table = tableOf(found.schema, file, project);
+      const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
       const isSafe =
-        table === undefined || !found.columns
-          ? undefined
-          : isKey(found.columns, primaryKeyOf(found.schema, file, project)?.name) || isUnique(project, table, found.columns);
-      if (isSafe !== false && !raises(made)) continue;
+        table === undefined || !found.columns ? undefined : isKey(found.columns, key?.name) || isUnique(project, table, found.columns);
+      if (isSafe !== false && !raises) continue;
       const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
       yield {
         range: insert.callee,
@@ -223,12 +221,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Whether a conflict is no error that is returned: of `insert!`, and of a struct, which has no constraints that name the index. */
-function raises({ file, call }: ConditionalInsert['made']): boolean {
-  const [row] = call.args;
-  return call.name.endsWith('!') || (row !== undefined && definitionOf(file, row).kind === 'map');
-}
 
 /** Whether the second request has seconds and not microseconds: another system is asked between the look-up and the insert, or before the commit. */
 function waitsMeanwhile(

@@ -1,14 +1,16 @@
+import { codeAround } from '../../analysis/code';
+import { described, perModule } from '../../analysis/descriptions';
 import { optionsIn } from '../../analysis/evaluation/evaluate';
-import { type ModuleHome, moduleHome } from '../../analysis/homes';
 import { roleOf } from '../../analysis/role';
-import { callSitesOf, definitionOf, resultsOf } from '../../analysis/values';
-import { atomsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import { type Call, descendants } from '../../elixir/ir';
+import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
+import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
+import { type Call, isAtom } from '../../elixir/ir';
 import { registries, singletons, wordsFor } from '../../libraries/functions';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import { childrenIn } from '../../project/children';
 import { runsSeveral } from '../../project/evidence';
 import { restartIn, type StartedChild, startedOnDemand } from '../../project/on-demand';
-import type { ProjectFacts } from '../../project/project';
+import type { ChildPlace, ProjectFacts } from '../../project/project';
 import type { TakenAnswer } from '../../project/usage/already-started';
 import {
   clusterNameOf,
@@ -19,8 +21,7 @@ import {
   type NamedStart,
   namedStartsIn,
 } from '../../project/usage/cluster-names';
-import type { Place } from '../../text/positions';
-import { contains } from '../../text/positions';
+import { contains, type Place, type Range } from '../../text/positions';
 
 export default {
   id: 'global-name-already-started',
@@ -393,7 +394,8 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     isSharedClusterName(file, start.name) ?? (taken.kind === 'foreign' && !isOfThisNode(file, start.name) ? 'given' : undefined);
   if (shared === undefined) return undefined;
   const children = project ? staticChildren(project, module) : [];
-  const [everywhere] = shared === 'same' ? children : children.filter((place) => project && isGivenTheSame(project, place));
+  const [everywhere] =
+    shared === 'same' ? children : children.filter(({ path, range }) => project?.code.gatherIn(path, givenTheSameIn).includes(range.start));
   const related: Related[] = [
     {
       message: 'The whole cluster has one process of this name.',
@@ -405,9 +407,9 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   else {
     // Whoever uses `:syn` looks a name up before, and its conflicts are resolved by the project itself.
     if (start.name.registry === ':syn') return undefined;
-    const started = onDemand(file, start.clause.def.module, start.name.registry, shared, project);
+    const started = onDemand(file, module, start.name.registry, shared, project);
     if (started) {
-      related.push({ message: 'A supervisor starts it here.', range: started.call.callee, path: started.file.path });
+      related.push({ message: 'A supervisor starts it here.', range: started.range, path: started.path });
       return { range: taken.at === start.call ? start.call.callee : taken.at.range, ...dies(taken, started, start.name.registry), related };
     }
     // Under a wrapper that starts it on one node.
@@ -445,23 +447,31 @@ function dies({ kind }: Pick<TakenAnswer, 'kind'>, { horde }: StartedChild, regi
 /** The place where a supervisor starts the process on demand, and would start it again when it is stopped for having the name of another. */
 function onDemand(
   file: FileFacts,
-  module: ModuleDef,
+  module: string,
   registry: string,
   shared: 'same' | 'given',
   project: ProjectFacts | undefined,
 ): StartedChild | undefined {
-  const restart = restartOf(module);
-  const started = startedOnDemand(file, project).get(module.name) ?? [];
+  const code = codeAround(file, project);
+  const { restart, trapsExits, takesConflict } = described(file, code, module, serversIn) ?? {};
+  const started = startedOnDemand(code).filter((child) => child.module === module);
   // Horde only tells a process that traps exits: it goes on, or stops for a reason after which only a permanent one is started again.
-  const atoms = atomsIn(module, file);
-  const isTold = registry !== ':global' && atoms.has('trap_exit');
+  const isTold = registry !== ':global' && trapsExits;
   return started.find((child) => {
     const mode = child.restart ?? restart;
-    if (mode === 'temporary' || (isTold && (mode === 'transient' || !atoms.has('name_conflict')))) return false;
+    if (mode === 'temporary' || (isTold && (mode === 'transient' || !takesConflict))) return false;
     // Without Horde, a name that is made for each process is started once, by the node that made it.
-    return child.horde || shared === 'same' || mayBeStartedAlready(child);
+    return child.horde || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
   });
 }
+
+const serversIn = (file: FileFacts) =>
+  perModule(file, (module) => ({
+    restart: restartOf(module),
+    trapsExits: atomsIn(module, file).has('trap_exit'),
+    takesConflict: atomsIn(module, file).has('name_conflict'),
+    passesName: passesName(file, module),
+  }));
 
 function restartOf(module: ModuleDef): string | undefined {
   const spec = findFunction(module, 'child_spec', 1);
@@ -469,14 +479,12 @@ function restartOf(module: ModuleDef): string | undefined {
   return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
 }
 
-/** Whether the function that starts the process expects that somebody else may have started it. */
-function mayBeStartedAlready({ file, call }: StartedChild): boolean {
-  const clause = functionClauseOf(file, call);
-  const around = clause ? [clause, ...callSitesOf(file, clause.def).map((by) => functionClauseOf(file, by))] : [];
-  return around.some((at) => {
-    const parts = at ? [...descendants(at.clause)] : [];
-    return parts.some((e) => (e.kind === 'atom' ? e.value === 'already_started' : e.kind === 'call' && lookupOf(file, e) !== undefined));
-  });
+/** The function clauses that expect that somebody else may have started a process, or whose callers do. */
+function expectingIn(file: FileFacts): readonly Range[] {
+  const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
+  const clauses = [...new Set(signs.flatMap((e) => functionClauseOf(file, e) ?? []))];
+  const called = clauses.flatMap((clause) => callsIn(file, clause)).flatMap((call) => calledFunction(file, call)?.clauses ?? []);
+  return [...clauses, ...called].map(({ clause }) => clause.range);
 }
 
 /** The places at which supervisors start the module on every node. */
@@ -485,24 +493,18 @@ function staticChildren(project: ProjectFacts, module: string): readonly Place[]
 }
 
 /** Whether the child, or one of the supervisors above it, runs on one node of the cluster. */
-function isWrapped(project: ProjectFacts, place: Place, hops = 3): boolean {
+function isWrapped(project: ProjectFacts, place: ChildPlace, hops = 3): boolean {
   const wrapped = singletons.flatMap((name) => project.children.get(name) ?? []);
   if (wrapped.some((w) => w.path === place.path && contains(w.range, place.range))) return true;
-  const supervisor = project.code
-    .factsAt(place.path)
-    ?.modules.filter(({ range }) => contains(range, place.range))
-    .at(-1);
-  const above = supervisor && hops > 0 ? (project.children.get(supervisor.name) ?? []) : [];
+  const above = place.supervisor && hops > 0 ? (project.children.get(place.supervisor) ?? []) : [];
   return above.length > 0 && above.every((each) => isWrapped(project, each, hops - 1));
 }
 
-/** Whether what the child is given where it is listed is the same on every node. */
-function isGivenTheSame(project: ProjectFacts, { path, range }: Place): boolean {
-  const file = project.code.factsAt(path);
-  const child = file?.exprs.find((e) => e.kind === 'tuple' && e.range.start === range.start && e.range.end === range.end);
-  const argument = child?.kind === 'tuple' ? child.items[1] : undefined;
-  return file !== undefined && argument !== undefined && isSharedName(file, argument) === 'same';
-}
+/** Where children are listed with an argument that is the same on every node. */
+const givenTheSameIn = (file: FileFacts) =>
+  childrenIn(file)
+    .flatMap(({ range }) => exprsAt(file, range))
+    .flatMap((e) => (e.kind === 'tuple' && e.items[1] && isSharedName(file, e.items[1]) === 'same' ? e.range.start : []));
 
 /** Children that are given their name where they are listed: `{MyApp.Counter, name: {:global, :counter}}`. */
 function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
@@ -512,11 +514,10 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const value = optionsIn(file, options).get('name');
     const name = value && clusterNameOf(file, value, project);
     const shared = name && isSharedClusterName(file, name);
-    const child = shared && moduleHome(file, module.name, project.code);
-    if (!value || !child || !passesName(child)) continue;
+    if (!shared || !described(file, project.code, module.name, serversIn)?.passesName) continue;
     const isChild = staticChildren(project, module.name).some((p) => p.path === file.path && p.range.start === e.range.start);
-    const started = isChild ? undefined : onDemand(child.file, child.module, name.registry, shared, project);
-    if (started?.argument === options && name.registry !== ':syn') {
+    const started = isChild ? undefined : onDemand(file, module.name, name.registry, shared, project);
+    if (started?.path === file.path && started.argument?.start === options.range.start && name.registry !== ':syn') {
       yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry) };
     }
     if (!isChild || shared !== 'same') continue;
@@ -530,7 +531,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
 }
 
 /** Whether `start_link` of the module starts a process with the name that it is given, and answers what that answers. */
-function passesName({ file, module }: ModuleHome): boolean {
+function passesName(file: FileFacts, module: ModuleDef): boolean {
   const start = findFunction(module, 'start_link', 1);
   return start?.clauses.some(({ clause }) => resultsOf(clause.body).some((r) => r.kind === 'call' && isGivenName(file, r))) ?? false;
 }

@@ -1,11 +1,11 @@
-import { moduleHome } from '../../analysis/homes';
+import { type Code, codeAround } from '../../analysis/code';
+import { described, perModule } from '../../analysis/descriptions';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
 import { definitionOf, resultsOf } from '../../analysis/values';
-import { callsTo, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
+import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { startedOnDemand } from '../../project/on-demand';
-import type { ProjectFacts } from '../../project/project';
 
 const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
 
@@ -126,34 +126,29 @@ export default {
 
   *check(file, { project }) {
     for (const call of callsTo(file, starting)) {
-      const module = call.args.length >= 4 ? startedBy(file, call, project) : undefined;
-      const message = module && !mayHaveHiddenClauses(module) ? missing(module) : undefined;
-      if (!module || !message) continue;
-      const path = project?.code.homeOf(module.name)?.path;
-      const isElsewhere = !file.modules.includes(module) && path !== undefined;
-      yield {
-        range: call.callee,
-        message,
-        related: [{ message: 'It starts this process.', range: module.nameRange, ...(isElsewhere && { path }) }],
-      };
+      const server = call.args.length >= 4 ? startedBy(file, call, codeAround(file, project)) : undefined;
+      if (server?.message)
+        yield { range: call.callee, message: server.message, related: [{ message: 'It starts this process.', ...server.place }] };
     }
   },
 } satisfies Rule;
 
 /** The `GenServer` that `module.function(…)` starts, itself or as the child of a supervisor. */
-function startedBy(file: FileFacts, { args }: Call, project: ProjectFacts | undefined): ModuleDef | undefined {
-  const module = args[1] && definitionOf(file, args[1]);
-  const found = module?.kind === 'alias' ? moduleHome(file, module.name, project?.code)?.module : undefined;
-  if (!found || found.behaviours.includes('GenServer')) return found;
+function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code) {
+  const module = given && definitionOf(file, given);
+  if (module?.kind !== 'alias') return undefined;
+  const server = described(file, code, module.name, serversIn);
+  if (server || name?.kind !== 'atom') return server;
   // A function of a supervisor, which starts the child.
-  const by = args[2]?.kind === 'atom' ? args[2].value : undefined;
-  const children = [...startedOnDemand(file, project)].filter(([, starts]) =>
-    starts.some(({ file: home, call }) => home.modules.includes(found) && functionClauseOf(home, call)?.def.name === by),
-  );
-  const [name] = children.length === 1 && children[0] ? children[0] : [];
-  const child = moduleHome(file, name, project?.code)?.module;
-  return child?.behaviours.includes('GenServer') ? child : undefined;
+  const [child, other] = new Set(startedOnDemand(code).flatMap((each) => (each.by === `${module.name}.${name.value}` ? each.module : [])));
+  return other ? undefined : described(file, code, child, serversIn);
 }
+
+const serversIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    if (!module.behaviours.includes('GenServer')) return undefined;
+    return { message: mayHaveHiddenClauses(module) ? undefined : missing(module), place: { path: file.path, range: module.nameRange } };
+  });
 
 /** What the first message does that the process does not take. */
 function missing(module: ModuleDef): string | undefined {

@@ -200,7 +200,7 @@ export default {
     const version = versionOf(project, 'syn');
     if (!project || (version !== undefined && compareVersions(version, '3') < 0) || hasResolver(file, project)) return;
     const place = registration(file);
-    const isFirst = place && !project.code.factsWith([/:syn\b/]).some((f) => f.path < file.path && registration(f));
+    const isFirst = place && !project.code.gather([/:syn\b/], pathIfRegistering).some((path) => path < file.path);
     if (!place || !isFirst) return;
     yield {
       range: place.kind === 'call' ? place.callee : place.range,
@@ -210,9 +210,12 @@ export default {
   },
 } satisfies Rule;
 
-function hasResolver(file: FileFacts, project: ProjectFacts): boolean {
-  return [file, ...project.code.factsWith(['resolve_registry_conflict'])].some((f) => conflictResolvers(f).length > 0);
+function hasResolver(file: FileFacts, { code }: ProjectFacts): boolean {
+  const functions = code.filesWith(['resolve_registry_conflict']).flatMap((each) => each.functions);
+  return conflictResolvers(file).length > 0 || functions.some(({ name, arity }) => name === 'resolve_registry_conflict' && arity === 4);
 }
+
+const pathIfRegistering = (file: FileFacts) => (registration(file) ? [file.path] : []);
 
 /** The first place of the file that registers a name with `:syn`. */
 function registration(file: FileFacts): Expr | undefined {

@@ -332,13 +332,14 @@ function broadcastOf(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
   if (origin?.kind !== 'parameter' || origin.index !== 0 || !origin.clause.def.callback?.endsWith('.handle_info/2')) return undefined;
   const tag = tagOf(origin.clause.clause.patterns[0]);
   if (tag === undefined) return undefined;
-  for (const by of new Set(project ? broadcasts.flatMap(project.code.factsCalling) : [file])) {
-    const call = callsTo(by, broadcasts).find(({ args }) => args.some((arg) => tagOf(arg) === tag));
-    if (call)
-      return { message: 'Processes of every node send it here.', range: call.callee, ...(by.path !== file.path && { path: by.path }) };
-  }
-  return undefined;
+  const sent = broadcasts
+    .flatMap((name) => codeAround(file, project).gatherCalling(name, broadcastsIn))
+    .find(({ tags }) => tags.includes(tag));
+  return sent && { message: 'Processes of every node send it here.', range: sent.range, path: sent.path };
 }
+
+const broadcastsIn = (file: FileFacts) =>
+  callsTo(file, broadcasts).map(({ args, callee }) => ({ tags: args.flatMap((arg) => tagOf(arg) ?? []), path: file.path, range: callee }));
 
 const broadcasts = functionsWhere(({ does, isEvent }) => does === 'tells all nodes' && !isEvent);
 

@@ -158,19 +158,18 @@ export default {
   triggers: { words: ['Strategy'], manifestWords: ['replicas', 'minReplicas', 'maxReplicas', 'scale', 'count', 'min_machines_running'] },
 
   *check(file, { project }) {
-    const listed = isFullMesh(project, file) ? largestList(file, meshedIn(file)) : undefined;
+    const listed = isFullMesh(project ?? { config: configIn(file), release: [] }) ? largestList(file, meshedIn(file)) : undefined;
     if (listed) yield finding(listed.range, listed.count);
   },
 
   *checkProject(project) {
     const most = [...project.replicas].sort((a, b) => b.count - a.count)[0];
     if (!most || most.count <= limit) return;
-    const files = [...new Set(project.topologies.map(({ path }) => path))].flatMap((path) => project.code.factsAt(path) ?? []);
-    const meshed = files.flatMap((file) => meshedIn(file).map((topology) => ({ file, topology })));
+    const meshes = project.topologies.flatMap(({ path }) => project.code.gatherIn(path, meshesIn));
+    const [first] = meshes;
     // Hosts that are listed are counted where they stand.
-    const first = meshed.find(({ topology }) => topology.strategyName !== undefined && topology.strategy);
-    if (!first?.topology.strategy || !isFullMesh(project, first.file) || files.some((file) => largestList(file, meshedIn(file)))) return;
-    const related = [{ message: 'This topology connects them.', range: first.topology.strategy.value.range, path: first.file.path }];
+    if (!first || !isFullMesh(project) || meshes.some(({ isListed }) => isListed)) return;
+    const related = [{ message: 'This topology connects them.', range: first.range, path: first.path }];
     yield { path: most.path, ...finding(most.range, most.count), related };
   },
 } satisfies Rule;
@@ -179,6 +178,13 @@ export default {
 function meshedIn(file: FileFacts): readonly TopologyExpr[] {
   const topologies = topologiesIn(file).filter(({ environment }) => environment === undefined || environment === 'prod');
   return topologies.filter((topology) => !isPartial(file, topology));
+}
+
+function meshesIn(file: FileFacts) {
+  const isListed = largestList(file, meshedIn(file)) !== undefined;
+  return meshedIn(file).flatMap(({ strategy, strategyName }) =>
+    strategy && strategyName ? { path: file.path, range: strategy.value.range, isListed } : [],
+  );
 }
 
 function finding(range: Range, count: number): Finding {
@@ -197,10 +203,10 @@ function isPartial(file: FileFacts, { connect }: TopologyExpr): boolean {
 }
 
 /** Whether nothing keeps the nodes from connecting each with every other one. */
-function isFullMesh(project: ProjectFacts | undefined, file: FileFacts): boolean {
-  const manager = settingOf(project ? project.config : configIn(file), 'partisan', ['peer_service_manager'])?.value;
+function isFullMesh({ config, release }: Pick<ProjectFacts, 'config' | 'release'>): boolean {
+  const manager = settingOf(config, 'partisan', ['peer_service_manager'])?.value;
   if (manager?.kind === 'atom' && partisanManagers.get(manager.value) === 'partial') return false;
-  return !project?.release.some(({ name, value }) => name === '-hidden' || (/connect_all$/.test(name) && value === 'false'));
+  return !release.some(({ name, value }) => name === '-hidden' || (/connect_all$/.test(name) && value === 'false'));
 }
 
 /** All hosts of the topologies together, where they are too many; the place is the longest list. */

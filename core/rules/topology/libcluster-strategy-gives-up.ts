@@ -1,5 +1,5 @@
 import { bindingOf } from '../../analysis/bindings';
-import { functionHome } from '../../analysis/homes';
+import { calleeOf, described, perFunction } from '../../analysis/descriptions';
 import { runnersOf } from '../../analysis/linking';
 import { mentions } from '../../analysis/node-events';
 import { type Origin, originsOf } from '../../analysis/origins';
@@ -315,10 +315,11 @@ function isAsserted(file: FileFacts, call: Call): boolean {
 
 /** Whether the function asks a service, or answers `{:error, …}` somewhere. */
 function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
-  if (clients.includes(call.module ?? '')) return true;
-  const def = functionHome(file, call, project?.code)?.def;
-  return (def?.clauses ?? []).some(({ clause }) => resultsOf(clause.body).some(isError));
+  return clients.includes(call.module ?? '') || described(file, project?.code, calleeOf(call), failingIn) === true;
 }
+
+const failingIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }) => clauses.some(({ clause }) => resultsOf(clause.body).some(isError)));
 
 const isError = (e: Expr): boolean => tagOf(e) === 'error';
 

@@ -1,8 +1,8 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
-import { fieldWrites, fieldWritesIn, patternIds, writersOf } from '../../../analysis/field-writes';
-import { moduleHome } from '../../../analysis/homes';
+import { described, perModule } from '../../../analysis/descriptions';
+import { fieldWrites, patternIds, writersOf, writesIn } from '../../../analysis/field-writes';
 import { type Clock, clockOf } from '../../../analysis/known-functions';
 import { allOrigins, fieldName, type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf, sameValue } from '../../../analysis/values';
@@ -17,9 +17,10 @@ import {
   onceFor,
   parentOf,
 } from '../../../elixir/facts';
-import type { Binary, Call, Expr, Variable } from '../../../elixir/ir';
+import { type Binary, type Call, type Expr, isAtom, type Variable } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
+import type { Place } from '../../../text/positions';
 
 /** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
 export interface Difference {
@@ -197,35 +198,35 @@ function callName(e: Expr): string {
 
 /**
  * Like `clockField`, for the field of a struct that the pattern names (`%State{} = state`) and that other modules of the project set: every
- * place of the project that sets a field of this name is a reading of the clock.
+ * place of the project that sets a field of this name is a reading of the wall clock.
  */
 export function structClockField(
   file: FileFacts,
   e: Expr,
-  clock: Clock,
   project: ProjectFacts | undefined,
-): { readonly name: string; readonly writes: readonly PlacedWrite[] } | undefined {
+): { readonly name: string; readonly writes: readonly Place[] } | undefined {
   const struct = e.kind === 'field' && e.subject.kind === 'variable' ? structOf(file, e.subject) : undefined;
   if (!project || e.kind !== 'field' || struct === undefined) return undefined;
-  const definition = moduleHome(file, struct, project.code)?.module;
-  if (!definition?.struct?.has(e.name) || definition.schema) return undefined;
-  const writes: PlacedWrite[] = [];
-  for (const path of new Set(writersOf(project.code, e.name).map((writer) => writer.path))) {
-    const other = project.code.factsAt(path) ?? file;
-    for (const module of other.modules) {
-      for (const value of fieldWritesIn(other, module, e.name)) {
-        if (value.kind === 'atom' && value.value === 'nil') continue;
-        if (!isReading(other, value, clock)) return undefined;
-        writes.push({ path, value });
-      }
-    }
+  if (!described(file, project.code, struct, structFieldsIn)?.includes(e.name)) return undefined;
+  const paths = new Set(writersOf(project.code, e.name).map(({ path }) => path));
+  const writes: Place[] = [];
+  for (const path of paths) {
+    const field = project.code.gatherIn(path, wallFieldsIn).find(({ name }) => name === e.name);
+    if (!field) return undefined;
+    writes.push(...field.ranges.map((range) => ({ path, range })));
   }
   return writes.length > 0 ? { name: e.name, writes } : undefined;
 }
 
-export interface PlacedWrite {
-  readonly path: string;
-  readonly value: Expr;
+const structFieldsIn = (file: FileFacts) => perModule(file, ({ struct, schema }) => (struct && !schema ? [...struct.keys()] : []));
+
+/** The fields that a file sets only to readings of the wall clock, or to `nil`. */
+function wallFieldsIn(file: FileFacts) {
+  const writes = file.modules.map((module) => writesIn(module, file));
+  return [...new Set(writes.flatMap((each) => [...each.keys()]))].flatMap((name) => {
+    const values = writes.flatMap((each) => each.get(name) ?? []).filter((value) => !isAtom(value, 'nil'));
+    return values.every((value) => isReading(file, value, 'wall')) ? { name, ranges: values.map(({ range }) => range) } : [];
+  });
 }
 
 /** The struct that the pattern around the variable's binding names. */

@@ -3,10 +3,11 @@
 import { evaluate } from '../../../analysis/evaluation/evaluate';
 import { lookUp, type Value } from '../../../analysis/evaluation/value';
 import { resultsOf } from '../../../analysis/values';
-import type { FileFacts, ModuleDef } from '../../../elixir/facts';
-import { descendants, type Expr, keywordPair, keywordValue } from '../../../elixir/ir';
+import { type FileFacts, findFunction } from '../../../elixir/facts';
+import { descendants, isAtom, keywordPair, keywordValue } from '../../../elixir/ir';
 import { environmentsAt, environmentsOfPath } from '../../../project/environment';
 import type { ConfigEntry } from '../../../project/project';
+import type { Place } from '../../../text/positions';
 
 /** A plugin, or since 2.24 a service, is named by its module or by its key. */
 export interface Plugin {
@@ -61,26 +62,31 @@ export function periodOf(value: Value | undefined): number | undefined {
   return amount?.kind === 'number' && size !== undefined ? amount.value * size : undefined;
 }
 
-/** The modules of the file that are workers. */
-export function workersIn(file: FileFacts): readonly ModuleDef[] {
-  return file.modules.filter((module) => module.uses.some(({ module: used }) => /^Oban(?:\.Pro)?\.Worker$/.test(used)));
+export interface Worker {
+  readonly name: string;
+  /** A job that was tried once is discarded, not started again. */
+  readonly hasOneAttempt: boolean;
+  readonly isUnique: boolean;
+  /** A job that stays `executing` keeps all later ones out. */
+  readonly isUniqueForEver: boolean;
+  /** How long a job may run, where `timeout/1` says so: the longest of its numbers. */
+  readonly timeout: (Place & { readonly milliseconds: number }) | undefined;
 }
 
-/** A job that was tried once is discarded, not started again. */
-export function hasOneAttempt({ uses }: ModuleDef): boolean {
-  return uses.some(({ options }) => {
-    const attempts = keywordValue(options, 'max_attempts');
-    return attempts?.kind === 'integer' && attempts.value === 1;
+export function workersIn(file: FileFacts): readonly Worker[] {
+  return file.modules.flatMap((module) => {
+    const use = module.uses.find(({ module: used }) => /^Oban(?:\.Pro)?\.Worker$/.test(used));
+    if (!use) return [];
+    const [attempts, unique] = ['max_attempts', 'unique'].map((key) => keywordValue(use.options, key));
+    const [period, states] = ['period', 'states'].map((key) => keywordValue(unique, key));
+    const results = findFunction(module, 'timeout', 1)?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+    const timeouts = results.map((e) => ({ milliseconds: periodOf(evaluate(file, e)) ?? 0, path: file.path, range: e.range }));
+    return {
+      name: module.name,
+      hasOneAttempt: attempts?.kind === 'integer' && attempts.value === 1,
+      isUnique: unique !== undefined,
+      isUniqueForEver: isAtom(period, 'infinity') && (states?.kind !== 'list' || states.items.some((state) => isAtom(state, 'executing'))),
+      timeout: timeouts.sort((a, b) => b.milliseconds - a.milliseconds)[0],
+    };
   });
-}
-
-/** How long a job of the worker may run, where its `timeout/1` says so: the longest of its numbers. */
-export function timeoutOf(file: FileFacts, worker: ModuleDef): { readonly milliseconds: number; readonly at: Expr } | undefined {
-  const clauses = worker.functions.find(({ name, arity }) => name === 'timeout' && arity === 1)?.clauses ?? [];
-  let longest: { readonly milliseconds: number; readonly at: Expr } | undefined;
-  for (const at of clauses.flatMap(({ clause }) => resultsOf(clause.body))) {
-    const value = evaluate(file, at);
-    if (value.kind === 'number' && value.value > (longest?.milliseconds ?? 0)) longest = { milliseconds: value.value, at };
-  }
-  return longest;
 }

@@ -1,6 +1,6 @@
 /** What the modules of the known libraries export, version by version, and the calls that name something else. */
 
-import { moduleHome } from '../../../analysis/homes';
+import { codeAround } from '../../../analysis/code';
 import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 import table from '../../../libraries/exports.tsv';
@@ -62,7 +62,7 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
   const known = modules();
   const consider = (module: string, library: LibraryModule, at: Call | Capture, arity: number): void => {
     if (always.test(at.name)) return;
-    if (moduleHome(file, module, context.project?.code)) return;
+    if (codeAround(file, context.project).defines(module)) return;
     const versions = versionsIn(context.project, module, library);
     const exports = merged(versions.map((v) => v.exports));
     if (versions.length === 0 || exports.get(at.name)?.includes(arity) || isConditional(file, at)) return;

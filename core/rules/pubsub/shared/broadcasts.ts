@@ -14,7 +14,7 @@ import {
 } from '../../../analysis/linking';
 import { lastPart } from '../../../analysis/sources';
 import type { Summary, Term } from '../../../analysis/summary';
-import type { Clause, Expr } from '../../../elixir/ir';
+import { atomOrTagOf, type Expr, keywordValue, stringValue } from '../../../elixir/ir';
 import { apart, step } from '../../../elixir/step-budget';
 import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
@@ -144,39 +144,29 @@ function messageOf({ constant, struct, size = 0 }: Term): Message | undefined {
   return constant !== undefined && (size > 0 ? /^[:A-Z]/ : /^:/).test(constant) ? { tag: constant, size } : undefined;
 }
 
-/** Whether a clause may take the message as its first argument: only a certain no is false. */
-export function mayTakeMessage({ patterns: [pattern] }: Clause, message: Message): boolean {
-  return !pattern || matches(pattern, message);
+/** What a pattern asks of a message; what is undefined may be anything. An atom is a tuple of size 0. */
+export type Pattern =
+  | { readonly kind: 'tuple'; readonly size: number; readonly tag: string | undefined }
+  | { readonly kind: 'map'; readonly struct: string | undefined; readonly event: string | undefined }
+  | { readonly kind: 'other' };
+
+/** A message has to match all of them: both sides of `=`, and none for a variable. */
+export function patternsOf(e: Expr | undefined): readonly Pattern[] {
+  if (e?.kind === 'match') return [...patternsOf(e.pattern), ...patternsOf(e.value)];
+  if (e?.kind === 'atom' || e?.kind === 'tuple')
+    return [{ kind: 'tuple', size: e.kind === 'atom' ? 0 : e.items.length, tag: atomOrTagOf(e) }];
+  if (e?.kind !== 'map') return e && ['string', 'list', 'integer', 'bitstring'].includes(e.kind) ? [{ kind: 'other' }] : [];
+  return [{ kind: 'map', struct: e.struct?.kind === 'alias' ? e.struct.name : undefined, event: stringValue(keywordValue(e, 'event')) }];
 }
 
-function matches(pattern: Expr, message: Message): boolean {
-  switch (pattern.kind) {
-    case 'match':
-      return matches(pattern.pattern, message) && matches(pattern.value, message);
-    case 'atom':
-      return 'tag' in message && message.size === 0 && `:${pattern.value}` === message.tag;
-    case 'tuple': {
-      const [tag] = pattern.items;
-      return 'tag' in message && message.size === pattern.items.length && (tag?.kind !== 'atom' || `:${tag.value}` === message.tag);
-    }
-    case 'map':
-      // An alias may come from a `use`.
-      if ('struct' in message) return pattern.struct?.kind !== 'alias' || lastPart(pattern.struct.name) === lastPart(message.struct);
-      return (
-        'event' in message &&
-        pattern.pairs.every(({ key, value }) => {
-          const isOther = value.kind === 'string' && value.parts.join('') !== message.event;
-          return key.kind !== 'atom' || key.value !== 'event' || !isOther;
-        })
-      );
-    case 'string':
-    case 'list':
-    case 'integer':
-    case 'bitstring':
-      return false;
-    default:
-      return true;
-  }
+/** Only a certain no is false. */
+export function mayMatch(pattern: Pattern, message: Message): boolean {
+  if ('tag' in message)
+    return pattern.kind === 'tuple' && pattern.size === message.size && (!pattern.tag || `:${pattern.tag}` === message.tag);
+  if (pattern.kind !== 'map') return false;
+  // An alias may come from a `use`.
+  if ('struct' in message) return !pattern.struct || lastPart(pattern.struct) === lastPart(message.struct);
+  return pattern.event === undefined || pattern.event === message.event;
 }
 
 export const shown = (message: Message): string => {

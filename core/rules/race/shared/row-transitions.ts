@@ -1,13 +1,14 @@
 /** Ecto: updates that move a row on from the state in which it was read, and do not ask whether it is still in it. */
 
 import { bindingOf } from '../../../analysis/bindings';
-import { branchesAround, dependenciesOf, precedes, resultsOf, sameValue } from '../../../analysis/values';
+import { type Callee, calleeOf, described, perFunction } from '../../../analysis/descriptions';
+import { branchesAround, dependenciesOf, precedes, resultsOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
+import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo } from './commits';
-import { calleeOf } from './repo-conditional-inserts';
-import { type Placed, resolve, type Scope, textOf, updatesBy } from './row-updates';
+import { type Reference, referenceTo, refersTo, textOf, updatesBy } from './row-updates';
 
 export interface Transition {
   readonly row: Expr;
@@ -25,192 +26,161 @@ export interface Transition {
 export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined): readonly Transition[] {
   return file.exprs.flatMap((update): readonly Transition[] => {
     if (update.kind !== 'call' || !functionClauseOf(file, update)) return [];
-    const scope = { file };
-    for (const { row, fields } of updatesBy({ scope, e: update }, project)) {
-      for (const [field, value] of row.scope === scope ? fields : []) {
-        const test = new Guard(file, project, row.e, field, value).around(update);
-        if (test) return [{ row: row.e, update, field, ...test }];
+    for (const { row, changes } of updatesBy(file, update, project)) {
+      if (!row) continue;
+      const tests = changes.length > 0 ? [...testsBefore(file, update, row)] : [];
+      for (const { field, value } of changes) {
+        const isRow = (of: Reference): boolean => refersTo(file, of, row);
+        // In a query each row has the field.
+        const isQueried = ({ id = -1 }: Reference): boolean => file.byId[id]?.kind === 'variable';
+        const ends = endedBy(file, project, field, value.text);
+        const test = tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow)));
+        if (test) return [{ row, update, field, ...test }];
       }
     }
     return [];
   });
 }
 
-type Test = Pick<Transition, 'test' | 'guarded' | 'read'>;
+/** What must hold of rows for code to run: that a field has a value or has not, that a function answers so, or several such things. */
+type Demand =
+  | { readonly of: Reference; readonly field: string; readonly value: string | undefined; readonly has: boolean }
+  | { readonly callee: Callee; readonly args: readonly Reference[]; readonly answer: 'true' | 'false' | 'ok' }
+  | { readonly needsAll: boolean; readonly parts: readonly Demand[] };
 
-/** Looks for what a row passes only as long as a field of it is not yet what an update makes it. */
-class Guard {
-  /** What the field is set to; undefined where it is computed, and so is not `nil`. */
-  private readonly set: string | undefined;
+const all = (parts: readonly Demand[]): Demand => ({ needsAll: true, parts });
+const nothing = all([]);
 
-  constructor(
-    private readonly file: FileFacts,
-    private readonly project: ProjectFacts | undefined,
-    private readonly row: Expr,
-    private readonly field: string,
-    value: Placed,
-  ) {
-    this.set = textOf(resolve(value).e);
-  }
-
-  around(update: Call): Test | undefined {
-    for (const { branch, within } of branchesAround(this.file, update)) {
-      const test = this.ofBranch(branch, within, update);
-      if (test) return { test, guarded: branch.kind === 'with' ? branch : within };
+/** Whether a demand is no longer met once a field of the row is set; to what is computed where `set` is undefined, and so not to `nil`. */
+function endedBy(file: FileFacts, project: ProjectFacts | undefined, field: string, set: string | undefined) {
+  return function ends(demand: Demand, isRow: (of: Reference) => boolean, hops = 3): boolean {
+    step();
+    if ('parts' in demand) {
+      const isEnded = (part: Demand): boolean => ends(part, isRow, hops);
+      return demand.needsAll ? demand.parts.some(isEnded) : demand.parts.length > 0 && demand.parts.every(isEnded);
     }
-    for (const block of ancestorsOf(this.file, update)) {
-      const test = block.kind === 'block' ? exitsOf(block).find((e) => precedes(this.file, e, update) && this.isLeft(e)) : undefined;
-      if (test) return { test, guarded: block };
+    if ('callee' in demand) {
+      const rows = demand.args.map(isRow);
+      const inner = hops > 0 && rows.includes(true) ? described(file, project?.code, demand.callee, demandsIn)?.[demand.answer] : undefined;
+      return inner !== undefined && ends(inner, ({ parameter = -1 }) => rows[parameter] === true, hops - 1);
     }
-    return this.ofRow(update);
-  }
+    const { of, value, has } = demand;
+    if (demand.field !== field || value === undefined || !isRow(of)) return false;
+    return has ? value !== set && (set !== undefined || value === 'nil' || value === 'false') : value === set;
+  };
+}
 
-  /** `if order.paid_at, do: Repo.rollback(:paid)` */
-  private isLeft({ condition, consequent, alternative }: If): boolean {
-    const scope = { file: this.file };
-    return (
-      (consequent !== undefined && leaves(consequent) && this.fails(scope, condition, false)) ||
-      (alternative !== undefined && leaves(alternative) && this.fails(scope, condition, true))
-    );
+/** What a row has passed on its way to an update, the nearest first. */
+function* testsBefore(
+  file: FileFacts,
+  update: Call,
+  row: Expr,
+): Iterable<Pick<Transition, 'test' | 'guarded' | 'read'> & { demand: Demand }> {
+  for (const { branch, within } of branchesAround(file, update)) {
+    for (const [test, demand] of testsOf(file, branch, within, update))
+      yield { test, demand, guarded: branch.kind === 'with' ? branch : within };
   }
-
-  private ofBranch(branch: Expr, within: Expr | Clause, update: Call): Expr | undefined {
-    const scope = { file: this.file };
-    switch (branch.kind) {
-      case 'if':
-        return this.fails(scope, branch.condition, within === branch.consequent) ? branch.condition : undefined;
-      case 'cond': {
-        const at = (branch.clauses as readonly Expr[]).indexOf(within);
-        return branch.clauses
-          .slice(0, at + 1)
-          .flatMap(({ patterns }) => patterns)
-          .find((condition, i) => this.fails(scope, condition, i === at));
-      }
-      case 'case': {
-        const at = (branch.clauses as readonly Expr[]).indexOf(within);
-        const own = branch.clauses[at]?.patterns[0];
-        if (own && this.refuses(scope, own, branch.subject)) return own;
-        const before = branch.clauses.slice(0, Math.max(at, 0)).flatMap(({ patterns, guard }) => (guard ? [] : patterns));
-        return this.isField(scope, branch.subject)
-          ? before.find((pattern) => textOf(pattern) === this.set && this.set !== undefined)
-          : undefined;
-      }
-      case 'with':
-        return branch.steps.find(
-          (step) => step.kind === 'arrow' && step.range.end <= update.range.start && this.refuses(scope, step.pattern, step.value),
-        );
-      default:
-        return undefined;
+  // `if order.paid_at, do: Repo.rollback(:paid)`
+  for (const guarded of ancestorsOf(file, update)) {
+    for (const test of guarded.kind === 'block' ? exitsOf(guarded) : []) {
+      if (precedes(file, test, update))
+        yield { test, guarded, demand: demandOf(file, test.condition, !(test.consequent && leaves(test.consequent))) };
     }
   }
+  // Where the row comes from: `%Order{paid_at: nil} = order`, `where: is_nil(o.paid_at)`.
+  const binding = row.kind === 'variable' ? bindingOf(file, row) : undefined;
+  const clause = functionClauseOf(file, update)?.clause;
+  if (!binding || !clause) return;
+  const guarded = binding.clause?.body ?? clause.body;
+  const holder = parentOf(file, binding.at);
+  if (holder?.kind === 'match') yield { test: holder, guarded, demand: fieldsOf(holder, { id: row.id }) };
+  if (clause.guard) yield { test: clause.guard, guarded, demand: demandOf(file, clause.guard, true) };
+  if (binding.source.from !== 'value' && binding.source.from !== 'element') return;
+  const read = [...dependenciesOf(file, binding.source.expr)].find(
+    (e): e is Call => e.kind === 'call' && isRepo(e) && /^(?:one|all|get_by)!?$/.test(e.name),
+  );
+  if (!read) return;
+  for (const test of dependenciesOf(file, read))
+    if (test.kind !== 'field') yield { test, guarded, read, demand: demandOf(file, test, true) };
+}
 
-  /** Where the row comes from: `%Order{paid_at: nil} = order`, `where: is_nil(o.paid_at)`. */
-  private ofRow(update: Call): Test | undefined {
-    const binding = this.row.kind === 'variable' ? bindingOf(this.file, this.row) : undefined;
-    const clause = functionClauseOf(this.file, update)?.clause;
-    if (!binding || !clause) return undefined;
-    const guarded = binding.clause?.body ?? clause.body;
-    const holder = parentOf(this.file, binding.at);
-    if (holder?.kind === 'match' && [holder.pattern, holder.value].some((pattern) => this.hasOther(pattern)))
-      return { test: holder, guarded };
-    if (clause.guard && this.fails({ file: this.file }, clause.guard, true)) return { test: clause.guard, guarded };
-    if (binding.source.from !== 'value' && binding.source.from !== 'element') return undefined;
-    const read = [...dependenciesOf(this.file, binding.source.expr)].find(
-      (e): e is Call => e.kind === 'call' && isRepo(e) && /^(?:one|all|get_by)!?$/.test(e.name),
-    );
-    const test = read && [...dependenciesOf(this.file, read)].find((e) => this.fails(undefined, e, true));
-    return test && { test, guarded, read };
+function* testsOf(file: FileFacts, branch: Expr, within: Expr, update: Call): Iterable<readonly [Expr, Demand]> {
+  if (branch.kind === 'if') yield [branch.condition, demandOf(file, branch.condition, within === branch.consequent)];
+  for (const e of branch.kind === 'with' ? branch.steps : []) {
+    if (e.kind === 'arrow' && e.range.end <= update.range.start) yield [e, matchOf(file, e.pattern, e.value)];
   }
-
-  /** Whether the row would not match any more: `:pending <- order.status`, `%{status: :pending} <- order`, `:ok <- check(order)`. */
-  private refuses(scope: Scope, pattern: Expr, value: Expr): boolean {
-    if (pattern.kind === 'tuple' && value.kind === 'tuple')
-      return pattern.items.some((item, i) => value.items[i] !== undefined && this.refuses(scope, item, value.items[i]));
-    if (this.isRow(scope, value)) return this.hasOther(pattern);
-    if (this.isField(scope, value)) return this.isOther(pattern);
-    const answer = textOf(pattern);
-    if (answer === 'true' || answer === 'false') return this.fails(scope, value, answer === 'true');
-    return answer === 'ok' && value.kind === 'call' && this.isRefusedBy(scope, value, (result) => textOf(result) === 'ok');
-  }
-
-  /** Whether a function of the project answers so only as long as the row is in the old state. */
-  private isRefusedBy(scope: Scope, call: Call, isYes: (result: Expr) => boolean): boolean {
-    const callee = isRepo(call) ? undefined : calleeOf({ file: scope.file, call }, this.project);
-    const at = call.args.findIndex((arg) => this.isRow(scope, arg));
-    if (!callee || at < 0) return false;
-    const inner = { file: callee.file, given: { by: scope, args: call.args } };
-    const yes = callee.def.clauses.filter(({ clause }) => resultsOf(clause.body).some(isYes));
-    return (
-      yes.length > 0 &&
-      yes.every(({ clause }) => {
-        const { body, patterns, guard } = clause;
-        if ((patterns[at] && this.hasOther(patterns[at])) || (guard && this.fails(inner, guard, true))) return true;
-        return (
-          body.kind === 'if' && this.fails(inner, body.condition, body.consequent !== undefined && resultsOf(body.consequent).some(isYes))
-        );
-      })
-    );
-  }
-
-  /** Whether a condition that was true, or false, is not so any more after the update. In a query (no scope) each row has the field. */
-  private fails(scope: Scope | undefined, e: Expr, wasTrue: boolean, hops = 3): boolean {
-    if (this.isField(scope, e)) return scope !== undefined && (this.set === 'nil' || this.set === 'false') === wasTrue;
-    if (e.kind === 'unary') return /^(?:not|!)$/.test(e.operator) && this.fails(scope, e.operand, !wasTrue, hops);
-    if (e.kind === 'binary') {
-      const { operator, left, right } = e;
-      if (/^(?:and|&&|or|\|\|)$/.test(operator)) {
-        const parts = [left, right];
-        const isAny = /^(?:and|&&)$/.test(operator) === wasTrue;
-        return isAny
-          ? parts.some((part) => this.fails(scope, part, wasTrue, hops))
-          : parts.every((part) => this.fails(scope, part, wasTrue, hops));
-      }
-      const other = this.isField(scope, left) ? right : this.isField(scope, right) ? left : undefined;
-      if (!other) return false;
-      if (operator === 'in')
-        return (
-          other.kind === 'list' &&
-          (wasTrue ? other.items.every((item) => this.isOther(item)) : other.items.some((item) => this.isSame(item)))
-        );
-      if (/^===?$/.test(operator)) return wasTrue ? this.isOther(other) : this.isSame(other);
-      return /^!==?$/.test(operator) && (wasTrue ? this.isSame(other) : this.isOther(other));
-    }
-    if (e.kind !== 'call') return false;
-    if (e.name === 'is_nil') return e.args[0] !== undefined && this.isField(scope, e.args[0]) && (this.set !== 'nil') === wasTrue;
-    if (!scope || hops === 0 || !e.args.some((arg) => this.isRow(scope, arg))) return false;
-    const callee = calleeOf({ file: scope.file, call: e }, this.project);
-    const [only, ...others] = callee?.def.clauses ?? [];
-    if (callee && only && others.length === 0)
-      return this.fails({ file: callee.file, given: { by: scope, args: e.args } }, only.clause.body, wasTrue, hops - 1);
-    return wasTrue && this.isRefusedBy(scope, e, (result) => textOf(result) !== 'false');
-  }
-
-  private isRow(scope: Scope, e: Expr): boolean {
-    const at = resolve({ scope, e });
-    return at.scope.file === this.file && (at.e === this.row || sameValue(this.file, at.e, this.row));
-  }
-
-  private isField(scope: Scope | undefined, e: Expr): boolean {
-    return e.kind === 'field' && e.name === this.field && (scope ? this.isRow(scope, e.subject) : e.subject.kind === 'variable');
-  }
-
-  /** Whether a pattern of the row asks for another value of the field. */
-  private hasOther(pattern: Expr): boolean {
-    return [...descendants(pattern)].some(
-      (e) => e.kind === 'map' && e.pairs.some(({ key, value }) => textOf(key) === this.field && this.isOther(value)),
-    );
-  }
-
-  /** Whether a constant is certainly not what the field is set to. */
-  private isOther(e: Expr): boolean {
-    const text = textOf(e);
-    return text !== undefined && text !== this.set && (this.set !== undefined || text === 'nil' || text === 'false');
-  }
-
-  private isSame(e: Expr): boolean {
-    return this.set !== undefined && textOf(e) === this.set;
+  if (branch.kind !== 'cond' && branch.kind !== 'case') return;
+  for (const clause of branch.clauses) {
+    const [test] = clause.patterns;
+    if (!test || clause.range.start > within.range.start) return;
+    if (branch.kind === 'cond') yield [test, demandOf(file, test, clause === within)];
+    else if (clause === within) yield [test, matchOf(file, test, branch.subject)];
+    else if (!clause.guard) yield [test, among(file, branch.subject, [textOf(test)], false)];
   }
 }
+
+/** That `e` is a field with one of the values, or with none of them. */
+function among(file: FileFacts, e: Expr | undefined, values: readonly (string | undefined)[], has: boolean): Demand {
+  if (e?.kind !== 'field') return nothing;
+  return { needsAll: !has, parts: values.map((value) => ({ of: referenceTo(file, e.subject), field: e.name, value, has })) };
+}
+
+/** What a pattern of a row asks of its fields. */
+function fieldsOf(pattern: Expr, of: Reference): Demand {
+  const pairs = [...descendants(pattern)].flatMap((e) => (e.kind === 'map' ? e.pairs : []));
+  return all(pairs.map(({ key, value }) => ({ of, field: textOf(key) ?? '', value: textOf(value), has: true })));
+}
+
+/** `:pending <- order.status`, `%{status: :pending} <- order`, `:ok <- check(order)`. */
+function matchOf(file: FileFacts, pattern: Expr, value: Expr): Demand {
+  if (pattern.kind === 'tuple' && value.kind === 'tuple')
+    return all(pattern.items.map((item, i) => (value.items[i] ? matchOf(file, item, value.items[i]) : nothing)));
+  const answer = textOf(pattern);
+  if (answer === undefined) return fieldsOf(pattern, referenceTo(file, value));
+  if (value.kind === 'field') return among(file, value, [answer], true);
+  if (answer === 'true' || answer === 'false') return demandOf(file, value, answer === 'true');
+  return answer === 'ok' ? answering(file, value, answer) : nothing;
+}
+
+const answering = (file: FileFacts, e: Expr, answer: 'true' | 'false' | 'ok'): Demand =>
+  e.kind === 'call' && !isRepo(e) ? { callee: calleeOf(e), args: e.args.map((arg) => referenceTo(file, arg)), answer } : nothing;
+
+/** That a condition is true, or false. */
+function demandOf(file: FileFacts, e: Expr, isTrue: boolean): Demand {
+  step();
+  if (e.kind === 'field') return among(file, e, ['nil', 'false'], !isTrue);
+  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return demandOf(file, e.operand, !isTrue);
+  if (e.kind === 'call' && e.name === 'is_nil') return among(file, e.args[0], ['nil'], isTrue);
+  if (e.kind !== 'binary') return answering(file, e, `${isTrue}`);
+  const { operator, left, right } = e;
+  if (/^(?:and|&&|or|\|\|)$/.test(operator))
+    return { needsAll: /^(?:and|&&)$/.test(operator) === isTrue, parts: [left, right].map((part) => demandOf(file, part, isTrue)) };
+  if (operator === 'in' && right.kind === 'list') return among(file, left, right.items.map(textOf), isTrue);
+  const [field, other] = left.kind === 'field' ? [left, right] : [right, left];
+  return /^[=!]==?$/.test(operator) ? among(file, field, [textOf(other)], operator.startsWith('=') === isTrue) : nothing;
+}
+
+/** What each function asks of its parameters before it gives an answer. */
+const demandsIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }) => {
+    const before = (isYes: (result: Expr) => boolean): Demand => ({
+      needsAll: false,
+      parts: clauses.flatMap(({ clause }) => (resultsOf(clause.body).some(isYes) ? demandOfClause(file, clause, isYes) : [])),
+    });
+    const body = clauses.length === 1 ? clauses[0]?.clause.body : undefined;
+    return {
+      ok: before((result) => textOf(result) === 'ok'),
+      true: body ? demandOf(file, body, true) : before((result) => textOf(result) !== 'false'),
+      false: body && demandOf(file, body, false),
+    };
+  });
+
+const demandOfClause = (file: FileFacts, { patterns, guard, body }: Clause, isYes: (result: Expr) => boolean): Demand =>
+  all([
+    ...patterns.map((pattern, parameter) => fieldsOf(pattern, { parameter })),
+    guard ? demandOf(file, guard, true) : nothing,
+    body.kind === 'if' ? demandOf(file, body.condition, body.consequent !== undefined && resultsOf(body.consequent).some(isYes)) : nothing,
+  ]);
 
 /** Whether code ends the function or the transaction. */
 const leaves = (code: Expr): boolean => resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));

@@ -1,31 +1,52 @@
 /** Ecto: what an update sets in which row, also where functions of the project make the changeset or do the update. */
 
 import { bindingOf } from '../../../analysis/bindings';
+import { type Callee, calleeOf, described, perFunction } from '../../../analysis/descriptions';
 import { does } from '../../../analysis/linking';
 import { rowsRead } from '../../../analysis/local-caches';
 import { allOrigins, originsOf } from '../../../analysis/origins';
-import { definitionOf, partOf, resultsOf, sameValue } from '../../../analysis/values';
-import { type FileFacts, type FunctionDef, onceFor } from '../../../elixir/facts';
+import { parameterOf, plain } from '../../../analysis/summary';
+import { definitionOf, resultsOf, sameValue } from '../../../analysis/values';
+import { callsIn, type FileFacts, findModule } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
+import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo } from './commits';
-import { calleeOf } from './repo-conditional-inserts';
 
-/** Code, and what its function was given where it is followed from a call. */
-export interface Scope {
-  readonly file: FileFacts;
-  readonly given?: { readonly by: Scope; readonly args: readonly Expr[] };
+/** Which value is meant: a parameter of its function, or by its id an expression of the file that is looked at. */
+export interface Reference {
+  readonly parameter?: number | undefined;
+  readonly id?: number;
 }
 
-export interface Placed {
-  readonly scope: Scope;
-  readonly e: Expr;
+/** A value on its way into a changeset. */
+interface Operand extends Reference {
+  readonly text?: string | undefined;
+  /** Of a map or a keyword list. */
+  readonly fields?: readonly Change[] | undefined;
+  /** Of a sum: the fields that it reads, and of which row where that is seen. */
+  readonly addends?: readonly (Addition & { readonly row?: Reference | undefined })[] | undefined;
+  readonly call?: Passing | undefined;
+}
+
+interface Change {
+  readonly field: string;
+  readonly value: Operand;
+  /** The id of the value as it is written, in the file that is looked at. */
+  readonly written?: number;
+}
+
+/** A call with what it is given. Of an update that is the changeset alone. */
+interface Passing extends Callee {
+  readonly isUpdate: boolean;
+  readonly args: readonly Operand[];
 }
 
 /** What an update of one row sets. */
 interface RowUpdate {
-  readonly row: Placed;
-  readonly fields: ReadonlyMap<string, Placed>;
+  /** Where it stands in the file that is looked at. */
+  readonly row: Expr | undefined;
+  readonly changes: readonly Change[];
 }
 
 interface Addition {
@@ -38,27 +59,22 @@ interface Addition {
 export interface FieldUpdate extends Addition {
   readonly update: Call;
   /** The new value, where it stands in this file. */
-  readonly value?: Expr;
+  readonly value: Expr | undefined;
   /** Where the row is read; absent where it is handed in. */
-  readonly read?: Call;
+  readonly read?: Call | undefined;
 }
 
 /** Every field that an update in this file sets to a number computed from what the row held. */
 export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined): readonly FieldUpdate[] {
-  const scope = { file };
   return file.exprs.flatMap((update): readonly FieldUpdate[] => {
     if (update.kind !== 'call') return [];
-    return [...updatesBy({ scope, e: update }, project, 0)].flatMap(({ row, fields }) => {
-      if (![...fields].some(([field, value]) => sumOf(field, value, row))) return [];
-      const read = row.scope === scope ? readOf(file, row.e, project) : undefined;
-      if (row.scope !== scope || !(read || isHandedIn(file, row.e))) return [];
-      return [...fields].flatMap(([field, value]) => {
-        const sum = sumOf(field, value, row);
-        return sum
-          ? [{ update, field, isMoney: sum.kind === 'call', ...(value.scope === scope && { value: value.e }), ...(read && { read }) }]
-          : [];
-      });
-    });
+    return updatesBy(file, update, project, 0).flatMap(({ row, changes }) =>
+      changes.flatMap(({ field, value, written = -1 }) => {
+        const sum = row && value.addends?.find((old) => old.field === field && (!old.row || refersTo(file, old.row, row)));
+        const read = sum && readOf(file, row, project);
+        return sum && (read || isHandedIn(file, row)) ? { update, field, isMoney: sum.isMoney, value: file.byId[written], read } : [];
+      }),
+    );
   });
 }
 
@@ -78,15 +94,10 @@ const isHandedIn = (file: FileFacts, row: Expr): boolean =>
 
 /** What a call adds to a field of a row, or takes from it; of another row than the one that is given. */
 export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, project: ProjectFacts | undefined): Addition | undefined {
-  const scope = { file };
-  for (const update of updatesBy({ scope, e: call }, project)) {
-    if (row && update.row.scope === scope && sameValue(file, update.row.e, row)) continue;
-    for (const [field, value] of update.fields) {
-      const sum = sumOf(field, value);
-      if (sum) return { field, isMoney: sum.kind === 'call' };
-    }
-  }
-  return undefined;
+  const updates = updatesBy(file, call, project).filter((update) => !(row && update.row && sameValue(file, update.row, row)));
+  return updates
+    .flatMap(({ changes }) => changes)
+    .flatMap(({ field, value }) => value.addends?.find((old) => old.field === field) ?? [])[0];
 }
 
 export const spendable = ['balance', 'credit', 'credits', 'money', 'stock', 'wallet', 'tokens'];
@@ -94,88 +105,121 @@ export const spendable = ['balance', 'credit', 'credits', 'money', 'stock', 'wal
 /** Whether somebody can spend it, and would miss it: money, credits, stock. */
 export const isWorth = ({ field, isMoney }: Addition): boolean => isMoney || field.split('_').some((word) => spendable.includes(word));
 
-/** `account.balance + amount`, `Decimal.add(account.balance, amount)`, as the new `balance` of that row. */
-function sumOf(field: string, value: Placed, row?: Placed): Expr | undefined {
-  const { scope, e } = resolve(value);
-  if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.map((arg) => sumOf(field, { scope, e: arg }, row)).find(Boolean);
-  const isSum = e.kind === 'binary' ? /^[-+*/]$/.test(e.operator) : e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
-  const isOld = (part: Expr): boolean => {
-    if (part.kind === 'field') return part.name === field && (!row || isSameRow(resolve({ scope, e: part.subject }), row));
-    // `%User{balance: balance} = user`
-    const source = part.kind === 'variable' ? bindingOf(scope.file, part)?.source : undefined;
-    const last = source && 'path' in source ? source.path.at(-1) : undefined;
-    return last?.step === 'key' && last.key === field;
-  };
-  return isSum && [...descendants(e)].some(isOld) ? e : undefined;
-}
-
-const isSameRow = (a: Placed, b: Placed): boolean => a.scope.file === b.scope.file && sameValue(a.scope.file, a.e, b.e);
-
 export const updateText = /(?:epo|Multi)\.update\b/;
 
 /** Updates of single rows that a call does, itself or through functions of the project. */
-export function* updatesBy({ scope, e: call }: Placed, project: ProjectFacts | undefined, hops = 2): Generator<RowUpdate> {
-  if (call.kind !== 'call') return;
-  const changeset = isRepo(call) ? (/^update!?$/.test(call.name) ? call.args[0] : undefined) : isStep(call) ? call.args[2] : undefined;
-  if (changeset) yield changesOf({ scope, e: changeset }, project);
-  const callee =
-    hops > 0 && call.args.length > 0 && !isRepo(call) ? calleeOf({ file: scope.file, call }, project, updateText, hops - 1) : undefined;
-  if (!callee || callee.def.clauses.length > 3) return;
-  const inner = { file: callee.file, given: { by: scope, args: call.args } };
-  for (const e of callsIn(callee.def)) yield* updatesBy({ scope: inner, e }, project, hops - 1);
+export function updatesBy(file: FileFacts, first: Call, project: ProjectFacts | undefined, depth = 2): readonly RowUpdate[] {
+  const mayUpdate = ({ module, name }: Call | Callee, hops: number) =>
+    hops > 0 && (findModule(file, module) || project?.code.mayReach(`${module}.${name}`, updateText, hops - 1));
+  const follow = (call: Passing, hops: number): readonly RowUpdate[] => {
+    if (call.isUpdate) return call.args.map((changeset) => changesOf(file, changeset, project));
+    const inside = described(file, project?.code, call, passingsIn)?.calls ?? [];
+    step(inside.length);
+    return inside
+      .filter((each) => each.isUpdate || mayUpdate(each, hops - 1))
+      .flatMap((each) => follow(givenTo(each, call.args), hops - 1));
+  };
+  return changesetOf(first) || mayUpdate(first, depth) ? passingOf(file, first).flatMap((call) => follow(call, depth)) : [];
 }
-
-/** The calls in a function that are given something. */
-const callsIn = onceFor((def: FunctionDef) =>
-  def.clauses.flatMap(({ clause }) => [...descendants(clause.body)]).filter((e): e is Call => e.kind === 'call' && e.args.length > 0),
-);
-
-const isStep = ({ module, name }: Call): boolean => module === 'Ecto.Multi' && name === 'update';
-
-/** What answers with a row, and takes none. */
-const finds = /^(?:get|fetch|find)/;
 
 /** The row at the beginning of a changeset, and the fields that are set on the way. */
-function changesOf(changeset: Placed, project: ProjectFacts | undefined): RowUpdate {
-  const fields = new Map<string, Placed>();
-  const { scope, e } = resolve(changeset);
-  // `Ecto.Multi.update(multi, :order, fn changes -> … end)`
-  const [made] = e.kind === 'fn' ? resultsOf(e.clauses[0]?.body ?? e) : [e];
-  let at = made === e || !made ? { scope, e } : resolve({ scope, e: made });
-  for (let hops = 0; hops < 20 && at.e.kind === 'call'; hops++) {
-    const { scope, e: call } = at;
-    const [base, given, single] = call.args;
-    if (!base || isRepo(call) || finds.test(call.name)) break;
-    if (/^(?:put|force)_change$/.test(call.name)) {
-      if (given?.kind === 'atom' && single && !fields.has(given.value)) fields.set(given.value, { scope, e: single });
-    } else {
-      const attributes = given && resolve({ scope, e: given });
-      for (const { key, value } of pairsOf(attributes?.e)) {
-        const name = textOf(key);
-        if (attributes && name !== undefined && !fields.has(name)) fields.set(name, { scope: attributes.scope, e: value });
-      }
-      const callee = call.module === 'Ecto.Changeset' ? undefined : calleeOf({ file: scope.file, call }, project);
-      const [result, ...others] = callee?.def.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
-      if (callee && result && others.length === 0) {
-        at = resolve({ scope: { file: callee.file, given: { by: scope, args: call.args } }, e: result });
-        continue;
-      }
-    }
-    at = resolve({ scope, e: base });
+function changesOf(file: FileFacts, changeset: Operand, project: ProjectFacts | undefined): RowUpdate {
+  const changes = new Map<string, Change>();
+  let at = changeset;
+  for (let hops = 0; hops < longestChain && at.call; hops++) {
+    const { args } = at.call;
+    for (const change of args[1]?.fields ?? []) if (!changes.has(change.field)) changes.set(change.field, change);
+    const result = described(file, project?.code, at.call, passingsIn)?.result;
+    at = result ? given(result, args) : (args[0] ?? {});
   }
-  return { row: at, fields };
+  return { row: file.byId[at.id ?? -1], changes: [...changes.values()] };
 }
 
-/** Through names and parameters, but not into the calls that find a row. */
-export function resolve({ scope, e }: Placed, hops = 12): Placed {
-  const on = (next: Expr | undefined, of = scope): Placed => (next && hops > 0 ? resolve({ scope: of, e: next }, hops - 1) : { scope, e });
-  if (e.kind === 'match') return on(e.value);
-  if (e.kind === 'block') return on(e.body.at(-1));
-  if (e.kind === 'attribute') return { scope, e: definitionOf(scope.file, e) };
-  const source = e.kind === 'variable' ? bindingOf(scope.file, e)?.source : undefined;
-  if (source?.from === 'parameter' && source.path.length === 0 && scope.given) return on(scope.given.args[source.index], scope.given.by);
-  const part = source?.from === 'value' ? partOf(source.expr, source.path) : undefined;
-  return part?.kind === 'call' && (isRepo(part) || finds.test(part.name)) ? { scope, e } : on(part);
+/** A value of a called function, with the arguments in the place of its parameters. */
+function given({ parameter, text, fields, addends, call }: Operand, args: readonly Operand[]): Operand {
+  step();
+  if (parameter !== undefined) return args[parameter] ?? {};
+  return {
+    text,
+    fields: fields?.map(({ field, value }) => ({ field, value: given(value, args) })),
+    addends: addends?.map((old) => ({ ...old, row: old.row && given(old.row, args) })),
+    call: call && givenTo(call, args),
+  };
+}
+
+const givenTo = (call: Passing, args: readonly Operand[]): Passing => ({ ...call, args: call.args.map((arg) => given(arg, args)) });
+
+/** What each function hands to others, and the changeset that it may answer with. */
+const passingsIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }) => {
+    const [result, other] = clauses.flatMap(({ clause }) => resultsOf(clause.body));
+    const calls = clauses.length > 3 ? [] : clauses.flatMap((clause) => callsIn(file, clause));
+    return { calls: calls.flatMap((call) => passingOf(file, call)), result: result && !other ? operandOf(file, result) : undefined };
+  });
+
+function changesetOf(call: Call): Expr | undefined {
+  if (!/^update!?$/.test(call.name)) return undefined;
+  return isRepo(call) ? call.args[0] : call.module === 'Ecto.Multi' ? call.args[2] : undefined;
+}
+
+function passingOf(file: FileFacts, call: Call): readonly Passing[] {
+  const changeset = changesetOf(call);
+  if (!changeset && (isRepo(call) || call.args.length === 0 || call.module === undefined || plain.has(call.module))) return [];
+  const args = (changeset ? [changeset] : call.args).map((arg) => operandOf(file, arg));
+  return [{ ...calleeOf(call), isUpdate: changeset !== undefined, args }];
+}
+
+const longestChain = 20;
+
+/** Calls are followed through their first arguments. With 1 hop left there are only fields, and with none only their values. */
+function operandOf(file: FileFacts, written: Expr, hops = longestChain): Operand {
+  const e = resolve(file, written);
+  // `Ecto.Multi.update(multi, :order, fn changes -> … end)`
+  const [made] = e.kind === 'fn' && e.clauses[0] && hops === longestChain ? resultsOf(e.clauses[0].body) : [];
+  if (made) return operandOf(file, made, hops - 1);
+  const own = { ...referenceTo(file, e), text: textOf(e), addends: addendsOf(file, e) };
+  if (e.kind !== 'call') return hops > 0 ? { ...own, fields: pairsOf(e).flatMap(({ key, value }) => changeOf(file, key, value)) } : own;
+  const [base, ...rest] = e.args;
+  if (hops < 2 || !base || findsRow(e)) return own;
+  const [key, value] = /^(?:put|force)_change$/.test(e.name) ? rest : [];
+  const others = key && value ? [{ fields: changeOf(file, key, value) }] : rest.map((arg) => operandOf(file, arg, 1));
+  return { ...own, call: { ...calleeOf(e), isUpdate: false, args: [operandOf(file, base, hops - 1), ...others] } };
+}
+
+function changeOf(file: FileFacts, key: Expr, value: Expr): readonly Change[] {
+  const field = textOf(key);
+  return field === undefined ? [] : [{ field, value: operandOf(file, value, 0), written: value.id }];
+}
+
+/** `balance` of `account.balance + amount` and of `Decimal.add(account.balance, amount)`. */
+function addendsOf(file: FileFacts, e: Expr): Operand['addends'] {
+  if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.flatMap((arg) => addendsOf(file, resolve(file, arg)) ?? []);
+  const isMoney = e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
+  if (!isMoney && !(e.kind === 'binary' && /^[-+*/]$/.test(e.operator))) return undefined;
+  return [...descendants(e)].flatMap((part) => {
+    if (part.kind === 'field') return { field: part.name, isMoney, row: referenceTo(file, part.subject) };
+    // `%User{balance: balance} = user`
+    const source = part.kind === 'variable' ? bindingOf(file, part)?.source : undefined;
+    const last = source && 'path' in source ? source.path.at(-1) : undefined;
+    return last?.step === 'key' ? { field: last.key, isMoney } : [];
+  });
+}
+
+export function referenceTo(file: FileFacts, written: Expr): Reference {
+  const e = resolve(file, written);
+  return { id: e.id, parameter: parameterOf(file, e) };
+}
+
+export const refersTo = (file: FileFacts, { id }: Reference, row: Expr): boolean =>
+  id !== undefined && sameValue(file, file.byId[id] as Expr, row);
+
+/** It answers with a row, and takes none. */
+const findsRow = (call: Call): boolean => isRepo(call) || /^(?:get|fetch|find)/.test(call.name);
+
+/** Through names, but not into the calls that find a row. */
+function resolve(file: FileFacts, e: Expr, hops = 12): Expr {
+  const next = e.kind === 'call' || hops === 0 ? e : definitionOf(file, e, 1);
+  return next === e || (e.kind === 'variable' && next.kind === 'call' && findsRow(next)) ? e : resolve(file, next, hops - 1);
 }
 
 /** `pending` of an atom or a text: the database has one for the other. */

@@ -1,10 +1,9 @@
 /** Ecto schemas: which one a row is of, its table and its primary key. */
 
-import { moduleHome } from '../../../analysis/homes';
+import { perModule } from '../../../analysis/descriptions';
 import { definitionOf } from '../../../analysis/values';
-import type { FileFacts } from '../../../elixir/facts';
-import { type Expr, keywordValue, stringValue } from '../../../elixir/ir';
-import type { ProjectFacts } from '../../../project/project';
+import type { FileFacts, ModuleDef } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom, keywordValue, stringValue } from '../../../elixir/ir';
 
 /** The schema that a queryable or a changeset is of: the struct or source at its beginning, else the module that makes it. */
 export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefined {
@@ -21,11 +20,12 @@ export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefin
   return at?.kind === 'map' && at.struct?.kind === 'alias' ? at.struct.name : maker;
 }
 
-/** The table of a schema, as its module says. */
-export function tableOf(schema: string, file: FileFacts, project: ProjectFacts | undefined): string | undefined {
-  const definition = moduleHome(file, schema, project?.code)?.module.body.find((e) => e.kind === 'call' && /schema$/.test(e.name));
-  return definition?.kind === 'call' ? stringValue(definition.args[0]) : undefined;
-}
+/** The table and the primary key of each schema, as its module says. */
+export const schemasDefinedIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    const definition = module.body.find((e): e is Call => e.kind === 'call' && /schema$/.test(e.name));
+    return { table: stringValue(definition?.args[0]), key: primaryKeyOf(module) };
+  });
 
 interface PrimaryKey {
   readonly name: string;
@@ -34,13 +34,11 @@ interface PrimaryKey {
 }
 
 /** The primary key that the module of a schema writes down: `@primary_key {:code, :string, []}`. */
-export function primaryKeyOf(schema: string, file: FileFacts, project: ProjectFacts | undefined): PrimaryKey | undefined {
-  const [key] = moduleHome(file, schema, project?.code)?.module.attributes.get('primary_key') ?? [];
+function primaryKeyOf(module: ModuleDef): PrimaryKey | undefined {
+  const [key] = module.attributes.get('primary_key') ?? [];
   const [name, type, options] = key?.kind === 'tuple' ? key.items : [];
   if (name?.kind !== 'atom') return undefined;
   const isNumber = type?.kind === 'atom' && type.value === 'id';
   const autogenerate = keywordValue(options, 'autogenerate');
-  return { name: name.value, generated: !isNumber && autogenerate !== undefined && !isFalse(autogenerate) };
+  return { name: name.value, generated: !isNumber && autogenerate !== undefined && !isAtom(autogenerate, 'false') };
 }
-
-const isFalse = (e: Expr): boolean => e.kind === 'atom' && e.value === 'false';
