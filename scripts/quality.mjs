@@ -37,6 +37,11 @@ export function qualityPage() {
     const yes = (...columns) => own.filter((one) => columns.every((column) => one[column] === 'yes')).length;
     return `| ${round} | ${own.length} | ${yes('right')} | ${yes('expressible')} | ${yes('expressible', 'right')} |`;
   });
+  const information = table('information.tsv');
+  const informed = [...new Set(information.map(({ round }) => round))].map((round) => {
+    const own = information.filter((one) => one.round === round);
+    return `| ${round} | ${own.length} | ${shares(own)} |`;
+  });
   const half = (name) => incidents.filter((one) => one.half === name);
   return `# What strangers say of the findings
 
@@ -51,6 +56,12 @@ worth a word, **wrong** is false, misleading, or advice that would break somethi
 ${byRound.join('\n')}
 
 What a round finds wrong is mended after it, so only the next round shows whether that helped.
+
+Since round 14 the readers also judge what the default profile shows as information.
+
+| Round | Information | Right | Minor | Wrong |
+| ---: | ---: | ---: | ---: | ---: |
+${informed.join('\n')}
 
 ## What may be a warning
 
