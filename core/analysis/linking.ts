@@ -299,6 +299,10 @@ function runsIn(code: Code, name: string, what: Doing): boolean {
 /** Where a call stands. */
 export const placeOf = ({ by, at }: Spot): Place => ({ path: by.path, range: by.places.steps[at] as Range });
 
+/** Whether a search ended at the call itself. */
+export const isCall = (spot: Spot, { callee }: Call): boolean =>
+  placeOf(spot).range.start === callee.start && placeOf(spot).range.end === callee.end;
+
 /** Whether a call does one of the things: itself, or through functions that it calls. */
 export function does(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): boolean {
   const library = libraryOf(code, call);

@@ -176,5 +176,5 @@ const weight = (purposes: readonly (Purpose | undefined)[]): Pick<Finding, 'stri
   purposes.every((purpose) => purpose === 'shown') ? { strict: true } : {};
 
 function message(fields: string): string {
-  return `When the clock is set after \`${fields}\`, this elapsed time is wrong. Keep \`System.monotonic_time/1\` there.`;
+  return `If the clock jumps, this elapsed time is wrong. Measure it with \`System.monotonic_time/1\`, not with the date in \`${fields}\`.`;
 }

@@ -159,7 +159,7 @@ export default {
       range: child?.range ?? (run as Call).callee,
       message: isAtStart
         ? 'Instances that start together both run the migration that disables its lock. Keep the lock on, with `migration_lock: :pg_advisory_lock`.'
-        : 'Two instances that migrate together both run the one that disables its lock. Keep the lock on, with `migration_lock: :pg_advisory_lock`.',
+        : 'A migration disables its lock, so two instances can run it at once. Keep the lock on, with `migration_lock: :pg_advisory_lock`.',
       ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
     };

@@ -1,5 +1,5 @@
 import type { Code } from '../../analysis/code';
-import { calleesOf, does, findIn, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
+import { calleesOf, does, findIn, isCall, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
 import { messagesToItself } from '../../analysis/local-caches';
 import { branchesAround } from '../../analysis/values';
 import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
@@ -180,7 +180,7 @@ export default {
       yield {
         range: first.call.callee,
         message: `Each run of \`${name}\` subscribes once more, and every message then comes once more. Subscribe only ${name === 'update' ? 'the first time' : 'in `mount`'}, or unsubscribe first.`,
-        ...(first.to.by.path !== file.path && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
+        ...(!isCall(first.to, first.call) && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
       };
     }
   },

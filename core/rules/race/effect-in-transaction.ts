@@ -1,10 +1,10 @@
 import { codeAround } from '../../analysis/code';
 import { requests } from '../../analysis/effects';
-import { findIn, placeOf } from '../../analysis/linking';
+import { findIn, isCall, placeOf } from '../../analysis/linking';
 import { ancestorsOf } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isCall, isRepo, statementsIn, transactionOf, transactionText, writes } from './shared/commits';
+import { isRepo, statementsIn, transactionOf, transactionText, writes } from './shared/commits';
 import { holdsRowLock } from './shared/repo';
 
 export default {
@@ -40,6 +40,7 @@ export default {
     },
     {
       title: 'Two functions away, as a step of an `Ecto.Multi`',
+      severity: 'info',
       project: {
         'lib/shop/newsletter.ex': `
           defmodule Shop.Newsletter do
@@ -101,7 +102,7 @@ export default {
       if (holdsRowLock(body) || [...descendants(body)].some((e) => e.kind === 'call' && isRepo(e) && e.name === 'stream')) continue;
       // Before the first write there are no locks to keep, and nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
-      const hasMore = steps.some((step) => step.id > body.id && /^(?:insert|update|delete|run)/.test(step.name));
+      const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));
       const statements = statementsIn(body);
       for (const at of statements) {
         const does = hasWritten ? findIn(requests, code, file, at) : undefined;
@@ -117,7 +118,7 @@ export default {
           // As the last step it fails with the transaction, but for the commit itself.
           ...(!mayFailAfter && !isRepeated && { severity: 'info' as const }),
           message:
-            'A rollback does not undo this request, and until it is answered the transaction keeps its locks. Send it before the transaction, or after the commit.',
+            'A rollback does not undo this request, and the transaction keeps its locks meanwhile. Send it from a job that the transaction inserts, or outside of it.',
           ...(!isCall(does, at) && { related: [{ message: 'It is sent here.', ...placeOf(does) }] }),
         };
         // The next ones are moved with it.

@@ -1,7 +1,7 @@
 import { codeAround } from '../../analysis/code';
 import { described } from '../../analysis/descriptions';
 import { requests } from '../../analysis/effects';
-import { findIn, spotsIn } from '../../analysis/linking';
+import { findIn, spotsIn, stepAt } from '../../analysis/linking';
 import { isInOwnProcess } from '../../analysis/processes';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
@@ -195,6 +195,15 @@ export default {
           end)
         end`,
     },
+    {
+      title: 'The conflict is rescued',
+      good: `
+        def setting(name) do
+          Repo.get_by(Setting, name: name) || Repo.insert!(%Setting{name: name})
+        rescue
+          Ecto.ConstraintError -> Repo.get_by!(Setting, name: name)
+        end`,
+    },
   ],
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([insertText, searchText], { hops: 1 }) },
 
@@ -206,7 +215,8 @@ export default {
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
       const isSafe =
         table === undefined || !found.columns ? undefined : isKey(found.columns, key?.name) || isUnique(project, table, found.columns);
-      if (isSafe !== false && !raises) continue;
+      const isRescued = spotsIn(file, insert).some((spot) => stepAt(spot).under.includes('rescue'));
+      if (isSafe !== false && (isRescued || !raises)) continue;
       const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
       yield {
         range: insert.callee,

@@ -53,7 +53,7 @@ export default {
 
             schema "purchases" do
               field :status, :string
-              field :coins, :integer
+              field :credits, :integer
             end
 
             def confirm(purchase), do: Ecto.Changeset.change(purchase, status: "confirmed")
@@ -74,7 +74,7 @@ export default {
                   purchase |> Purchase.confirm() |> Repo.update!()
                   #                                 ^^^^^^^^^^^^
                   player = Repo.get!(Player, purchase.player_id)
-                  player |> Ecto.Changeset.change(coins: player.coins + purchase.coins) |> Repo.update!()
+                  player |> Ecto.Changeset.change(credits: player.credits + purchase.credits) |> Repo.update!()
               end
             end)
           end
@@ -150,9 +150,10 @@ export default {
       if (!twice && !isTaken) continue;
       yield {
         range: update.callee,
+        about: String(test.range.start),
         ...(twice?.isMild && { severity: 'info' as const }),
         message: twice
-          ? `Two requests can both read the old \`${field}\`, and ${twice.what}. Lock the row, or let the update ask for the old value.`
+          ? `Two requests can both read the old \`${field}\`, and ${twice.what}. Lock the row, or put the old value in \`where\`.`
           : 'Two requests can both find this row free, and both take it. Read it with `lock: "FOR UPDATE SKIP LOCKED"`, in a transaction with the update.',
         related: [
           { message: 'Only the old state gets past this.', range: test.range },
@@ -197,7 +198,7 @@ function noticedIn(file: FileFacts, { clause }: FunctionClause, project: Project
     const does = seenByOthers(code, spot);
     if (does) return [{ what: whatIs(stepAt(does)), isMild: true, at }];
     const sum = additionBy(file, at, undefined, project);
-    return sum ? [{ what: `\`${sum.field}\` is changed twice`, isMild: !isWorth(sum), at, isSum: true }] : [];
+    return sum && isWorth(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true }] : [];
   });
 }
 

@@ -1,11 +1,11 @@
 import { type Code, codeAround } from '../../analysis/code';
-import { findIn, placeOf, stepAt } from '../../analysis/linking';
+import { findIn, isCall, placeOf, stepAt } from '../../analysis/linking';
 import { keepsEntries } from '../../analysis/local-caches';
 import { precedes } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { type Early, isCall, mayBeEarly, statementsIn, tooEarly, writes } from './shared/commits';
+import { type Early, mayBeEarly, statementsIn, tooEarly, writes } from './shared/commits';
 
 const messages: Readonly<Record<Early['kind'], string>> = {
   'answered in transaction':

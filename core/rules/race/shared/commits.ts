@@ -2,7 +2,7 @@
 
 import { type Binding, bindingOf } from '../../../analysis/bindings';
 import { type Code, codeAround } from '../../../analysis/code';
-import { findIn, libraryOf, placeOf, type Search, type Spot, searchFor, stepAt } from '../../../analysis/linking';
+import { findIn, isCall, libraryOf, type Search, type Spot, searchFor, stepAt } from '../../../analysis/linking';
 import { cacheChangedBy, contentsOf } from '../../../analysis/local-caches';
 import { sourceOf } from '../../../analysis/sources';
 import type { Step } from '../../../analysis/summary';
@@ -254,7 +254,3 @@ function onceByName<Answer>(answer: (name: string) => Answer): (name: string) =>
 }
 
 const isSame = (a: Spot, b: Spot): boolean => a.by === b.by && a.at === b.at;
-
-/** Whether a search ended at the call itself. */
-export const isCall = (spot: Spot, { callee }: Call): boolean =>
-  placeOf(spot).range.start === callee.start && placeOf(spot).range.end === callee.end;
