@@ -21,6 +21,7 @@ import schedulerRunsOnEveryNode from './configuration/scheduler-runs-on-every-no
 import sessionOnOneNode from './configuration/session-on-one-node';
 import shutdownSignalLost from './configuration/shutdown-signal-lost';
 import swarmStaticQuorumMisconfigured from './configuration/swarm-static-quorum-misconfigured';
+import uploadOnOneNode from './configuration/upload-on-one-node';
 import raConfigDurability from './consensus/ra-config-durability';
 import raDataDirBinary from './consensus/ra-data-dir-binary';
 import raMachineConfigNotMap from './consensus/ra-machine-config-not-map';
@@ -260,4 +261,5 @@ export const rules: readonly Rule[] = [
   unknownLibraryFunction,
   unsafeBinaryToTerm,
   unusedSuppression,
+  uploadOnOneNode,
 ];

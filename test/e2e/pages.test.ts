@@ -33,12 +33,12 @@ step('a link of the review opens the file at its line', async () => {
 
 step('the review is as it was left, and a rule is explained', async () => {
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
-  await shown().locator('summary', { hasText: 'Local ETS tables' }).click();
+  await shown().locator('summary', { hasText: 'Node monitoring' }).click();
   await workbench.page.locator('.tab', { hasText: 'leader.ex' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'leader.ex' }).waitFor();
   await workbench.page.locator('.tab', { hasText: 'Cluster Review' }).click();
-  await shown().getByRole('link', { name: 'ets-read-modify-write' }).click();
-  await workbench.page.locator('.tab.active', { hasText: 'ets-read-modify-write' }).waitFor();
+  await shown().getByRole('link', { name: 'nodedown-not-handled' }).click();
+  await workbench.page.locator('.tab.active', { hasText: 'nodedown-not-handled' }).waitFor();
 });
 
 step('the simulator shows network, play button and verdict at once', async () => {

@@ -14,6 +14,7 @@ export default {
   summary: 'A deadline that only this VM uses is kept in wall-clock time.',
   category: 'time',
   severity: 'info',
+  strict: true,
   rationale: `
     When the wall clock is stepped forward every entry expires at once, when it is stepped back nothing expires until it has caught up. Monotonic
     time has neither problem.

@@ -15,6 +15,7 @@ export default {
   summary: 'A value is looked up in an ETS table, changed and inserted again while other processes do the same.',
   category: 'consistency',
   severity: 'info',
+  strict: true,
   fixable: 'unsafe',
   rationale: `
     Each ETS operation is atomic, two of them are not. When two processes look up 41 and both insert 42, one increment is gone; a rate limiter
