@@ -20,9 +20,9 @@ export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string):
 export const writersOf = (code: Code, name: string) => code.gather([name], fieldsSetIn).filter(({ fields }) => fields.includes(name));
 
 const fieldsSetIn = (file: FileFacts) =>
-  file.modules.map((module) => ({ path: file.path, module: module.name, fields: [...collectWrites(file, module).keys()] }));
+  file.modules.map((module) => ({ module: module.name, fields: [...collectWrites(file, module).keys()] }));
 
-export const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
+const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
 const putting: ReadonlySet<string> = new Set([
   'Map.put',
   'Map.replace',

@@ -2,7 +2,7 @@ import { clockReads } from '../../analysis/known-functions';
 import { type FileFacts, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
-import { clockField, differencesIn, differenceText, fieldReads, isReading, leaves, readingOf, structClockField } from './shared/clocks';
+import { clockField, differencesIn, differenceText, fieldReads, isReading, leaves, readingOf } from './shared/clocks';
 import { leaseWordsAround } from './shared/lease-words';
 import { livesInThisRun } from './shared/persisted-fields';
 import { type Purpose, purposeOf } from './shared/purposes';
@@ -136,16 +136,6 @@ export default {
         [right, left],
       ] as const) {
         if (reported.has(expr.id) || moduleOf(file, expr)?.schema) continue;
-        const [first, second] = [now, then].map((side) => structClockField(file, side, context.project));
-        if (first && second) {
-          reported.add(expr.id);
-          yield {
-            range: expr.range,
-            ...weight([purposeOf(file, expr)]),
-            message: message(`${first.name}\` and \`${second.name}`),
-            related: [...first.writes, ...second.writes].slice(0, 3).map((w) => ({ message: 'Set here.', ...w })),
-          };
-        }
         if (!isReading(file, now, 'wall') && !clockField(file, now, 'wall', false)) continue;
         const field = clockField(file, then, 'wall', false);
         if (!field || leaseWordsAround(file, expr, then) || !livesInThisRun(file, then, field.name, context.project)) continue;

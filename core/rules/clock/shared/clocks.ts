@@ -1,8 +1,7 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
-import { described, perModule } from '../../../analysis/descriptions';
-import { fieldWrites, patternIds, writersOf, writesIn } from '../../../analysis/field-writes';
+import { fieldWrites, patternIds } from '../../../analysis/field-writes';
 import { type Clock, clockOf } from '../../../analysis/known-functions';
 import { allOrigins, fieldName, type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf, sameValue } from '../../../analysis/values';
@@ -17,10 +16,8 @@ import {
   onceFor,
   parentOf,
 } from '../../../elixir/facts';
-import { type Binary, type Call, type Expr, isAtom, type Variable } from '../../../elixir/ir';
+import type { Binary, Call, Expr } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import type { ProjectFacts } from '../../../project/project';
-import type { Place } from '../../../text/positions';
 
 /** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
 export interface Difference {
@@ -194,46 +191,4 @@ function nameOfRead(file: FileFacts, e: Expr): string | undefined {
 
 function callName(e: Expr): string {
   return e.kind === 'call' ? `${e.module}.${e.name}` : '';
-}
-
-/**
- * Like `clockField`, for the field of a struct that the pattern names (`%State{} = state`) and that other modules of the project set: every
- * place of the project that sets a field of this name is a reading of the wall clock.
- */
-export function structClockField(
-  file: FileFacts,
-  e: Expr,
-  project: ProjectFacts | undefined,
-): { readonly name: string; readonly writes: readonly Place[] } | undefined {
-  const struct = e.kind === 'field' && e.subject.kind === 'variable' ? structOf(file, e.subject) : undefined;
-  if (!project || e.kind !== 'field' || struct === undefined) return undefined;
-  if (!described(file, project.code, struct, structFieldsIn)?.includes(e.name)) return undefined;
-  const paths = new Set(writersOf(project.code, e.name).map(({ path }) => path));
-  const writes: Place[] = [];
-  for (const path of paths) {
-    const field = project.code.gatherIn(path, wallFieldsIn).find(({ name }) => name === e.name);
-    if (!field) return undefined;
-    writes.push(...field.ranges.map((range) => ({ path, range })));
-  }
-  return writes.length > 0 ? { name: e.name, writes } : undefined;
-}
-
-const structFieldsIn = (file: FileFacts) => perModule(file, ({ struct, schema }) => (struct && !schema ? [...struct.keys()] : []));
-
-/** The fields that a file sets only to readings of the wall clock, or to `nil`. */
-function wallFieldsIn(file: FileFacts) {
-  const writes = file.modules.map((module) => writesIn(module, file));
-  return [...new Set(writes.flatMap((each) => [...each.keys()]))].flatMap((name) => {
-    const values = writes.flatMap((each) => each.get(name) ?? []).filter((value) => !isAtom(value, 'nil'));
-    return values.every((value) => isReading(file, value, 'wall')) ? { name, ranges: values.map(({ range }) => range) } : [];
-  });
-}
-
-/** The struct that the pattern around the variable's binding names. */
-function structOf(file: FileFacts, variable: Variable): string | undefined {
-  const binding = bindingOf(file, variable);
-  const parent = binding && parentOf(file, binding.at);
-  if (parent?.kind !== 'match') return undefined;
-  for (const side of [parent.pattern, parent.value]) if (side.kind === 'map' && side.struct?.kind === 'alias') return side.struct.name;
-  return undefined;
 }
