@@ -86,7 +86,7 @@ function lookup(env: Env | undefined, name: string): Binding | undefined {
 const nested = (outer: Env): Env => ({ names: new Map(), outer });
 
 /** Functions that hand each element of their first argument to the function in the given position, as its first parameter. */
-const elementFunctions = /^(?:Enum|Stream|Map|MapSet|Keyword|List|Task|Task\.Supervisor|Flow|Parallel)$/;
+const elementFunctions = /^(?:Enum|Stream|Map|MapSet|Keyword|List|Task|Task\.Supervisor)$/;
 
 /** Goes through the expressions below `top` in the order of evaluation, and takes down what each name means. */
 class Bindings {

@@ -2,8 +2,10 @@
 
 import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { children } from '../elixir/ir';
 import { functionsThat, namesOf } from '../libraries/functions';
 import type { Code } from './code';
+import { reachedFrom } from './values';
 
 /** Where a field of the module's process state (or of maps it builds) is set, by name: `%{s | f: v}`, `Map.put`, struct literals, `assign`. */
 export function fieldWrites(file: FileFacts, within: Expr, name: string): readonly Expr[] {
@@ -67,26 +69,10 @@ function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> 
 
 /** Ids of every expression that is a pattern or part of one. */
 export const patternIds = onceFor((file: FileFacts): ReadonlySet<number> => {
-  const ids = new Set<number>();
-  const stack: Expr[] = [];
-  for (const e of file.exprs) {
-    if (e.kind === 'match' || e.kind === 'arrow') stack.push(e.pattern);
-    else if (e.kind === 'clause' && !isCondition(file, e)) stack.push(...e.patterns);
-  }
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (ids.has(next.id)) continue;
-    ids.add(next.id);
-    if (next.kind === 'map') stack.push(...(next.struct ? [next.struct] : []), ...next.pairs);
-    else if (next.kind === 'pair') stack.push(next.value);
-    else if (next.kind === 'tuple' || next.kind === 'list' || next.kind === 'bitstring') stack.push(...next.items);
-    else if (next.kind === 'match') stack.push(next.pattern, next.value);
-    else if (next.kind === 'binary') stack.push(next.left, next.right);
-    if (next.kind === 'list' && next.tail) stack.push(next.tail);
-  }
-  return ids;
+  const patterns = file.exprs.flatMap((e) => {
+    if (e.kind === 'match' || e.kind === 'arrow') return e.pattern;
+    return e.kind === 'clause' && parentOf(file, e)?.kind !== 'cond' ? e.patterns : [];
+  });
+  // What is pinned is read.
+  return new Set([...reachedFrom(patterns, (e) => (e.kind === 'unary' ? [] : children(e)))].map(({ id }) => id));
 });
-
-function isCondition(file: FileFacts, clause: Expr): boolean {
-  const parent = parentOf(file, clause);
-  return parent?.kind === 'cond' || (parent?.kind === 'receive' && parent.after !== undefined && !parent.clauses.some((c) => c === clause));
-}

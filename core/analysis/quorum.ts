@@ -3,9 +3,11 @@
  * `2 * votes >= n`, `votes / n >= 0.5` and a variable `quorum = trunc(n / 2)` that is compared later all need no more than half.
  */
 
-import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, onceFor, textOf } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, groupBy, onceFor, textOf } from '../elixir/facts';
 import type { Binary, Call, Expr } from '../elixir/ir';
 import { bindingAt, bindingOf, usesOf } from './bindings';
+import { numberOf } from './evaluation/evaluate';
+import { operationOf } from './evaluation/functions';
 import { fieldWrites } from './field-writes';
 import { calledFunction, callSitesOf, definitionOf, everyCallSeen, resultsOf, sameValue } from './values';
 import { countsNodesWithoutSelf } from './visible-nodes';
@@ -46,21 +48,7 @@ export interface Change {
 type Evaluate = (values: readonly number[]) => number;
 
 const comparing: ReadonlySet<string> = new Set(['>=', '>', '<=', '<', '==']);
-const arithmetic: ReadonlySet<string> = new Set(['+', '-', '*', '/', '>>>']);
-const functions: Readonly<Record<string, (a: number, b: number) => number>> = {
-  'Kernel.div': (a, b) => Math.trunc(a / b),
-  'Integer.floor_div': (a, b) => Math.floor(a / b),
-  'Integer.ceil_div': (a, b) => Math.ceil(a / b),
-  'Bitwise.bsr': (a, b) => a >> b,
-  'Kernel.trunc': (a) => Math.trunc(a),
-  'Kernel.floor': (a) => Math.floor(a),
-  'Kernel.ceil': (a) => Math.ceil(a),
-  'Kernel.round': (a) => Math.round(a),
-  'Float.floor': (a) => Math.floor(a),
-  'Float.ceil': (a) => Math.ceil(a),
-  'Float.round': (a) => Math.round(a),
-};
-const halving: ReadonlySet<string> = new Set(['Kernel.div', 'Integer.floor_div', 'Integer.ceil_div', 'Bitwise.bsr']);
+const halving: ReadonlySet<string> = new Set(['Kernel.div', 'Integer.floor_div', 'Integer.ceil_div', 'Bitwise.bsr', '/', '>>>']);
 
 /** How many names are followed to one definition. */
 const hopLimit = 6;
@@ -154,8 +142,8 @@ function needsOf(
   offset: number,
   passes: (values: readonly number[]) => boolean,
 ): { readonly needs: readonly Need[]; readonly refuses: boolean } | undefined {
-  const literal = definitionOf(file, total);
-  const tried = literal.kind === 'integer' ? [literal.value] : sizes;
+  const known = numberOf(file, total);
+  const tried = known === undefined ? sizes : [known];
   const needs: Need[] = [];
   let refuses = false;
   for (const added of sizesAdded(file, total, offset)) {
@@ -281,21 +269,8 @@ interface Parts {
 }
 
 function partsOf(e: Expr): Parts | undefined {
-  if (e.kind === 'binary' && arithmetic.has(e.operator)) {
-    const compute = (a: number, b: number): number => {
-      if (e.operator === '+') return a + b;
-      if (e.operator === '-') return a - b;
-      if (e.operator === '*') return a * b;
-      return e.operator === '/' ? a / b : a >> b;
-    };
-    const sum = e.operator === '+' || e.operator === '-';
-    return { operands: [e.left, e.right], sum, halves: e.operator === '/' || e.operator === '>>>', compute };
-  }
-  if (e.kind !== 'call') return undefined;
-  const name = `${e.module}.${e.name}`;
-  const compute = functions[name];
-  if (!compute || e.args.length !== compute.length) return undefined;
-  return { operands: e.args, sum: false, halves: halving.has(name), compute };
+  const operation = operationOf(e);
+  return operation && { ...operation, sum: operation.name === '+' || operation.name === '-', halves: halving.has(operation.name) };
 }
 
 const isNumber = (e: Expr): e is Extract<Expr, { readonly kind: 'integer' | 'float' }> => e.kind === 'integer' || e.kind === 'float';
@@ -376,19 +351,11 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
   return found;
 }
 
-function readsOf(file: FileFacts, kind: 'attribute' | 'field', name: string): readonly Expr[] {
-  return readsIn(file).get(`${kind} ${name}`) ?? [];
-}
+const readsOf = (file: FileFacts, kind: 'attribute' | 'field', name: string): readonly Expr[] => readsIn(file).get(`${kind} ${name}`) ?? [];
 
-const readsIn = onceFor((file: FileFacts) => {
-  const reads = new Map<string, Expr[]>();
-  for (const e of file.exprs) {
-    if (e.kind !== 'attribute' && e.kind !== 'field') continue;
-    const key = `${e.kind} ${e.name}`;
-    if (!reads.get(key)?.push(e)) reads.set(key, [e]);
-  }
-  return reads;
-});
+const readsIn = onceFor((file: FileFacts) =>
+  groupBy(file.exprs, (e) => (e.kind === 'attribute' || e.kind === 'field') && `${e.kind} ${e.name}`),
+);
 
 /** Parts of identifiers of which one stands in every file that decides for nodes: triggers. */
 export const quorumParts: readonly string[] = (
@@ -416,31 +383,6 @@ export function isWhole(e: Expr): boolean {
 export function shortName(file: FileFacts, e: Expr, otherwise: string): string {
   const text = textOf(file, e.range);
   return text.length <= 40 && !/[\n`]/.test(text) ? `\`${text}\`` : `the ${otherwise}`;
-}
-
-/** Whether a function that asks it also asks for more than half of the same number: then it decides a tie by itself, on purpose. */
-export function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {
-  return quorumComparisonsIn(file).some(
-    (other) => needsOnly(other, 'majority') && countsTheSame(file, other, comparison) && askedByOne(file, other, comparison),
-  );
-}
-
-/** Whether two comparisons are written with the same count and total. */
-export function countsTheSame(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
-  const written = ({ count, total }: QuorumComparison): string => `${textOf(file, count.range)} ${textOf(file, total.range)}`;
-  return written(one) === written(other);
-}
-
-/** Whether one function asks both, by itself or through those that hold them. */
-export function askedByOne(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
-  const asking = askersOf(file, one.expr);
-  return [...askersOf(file, other.expr)].some((def) => asking.has(def));
-}
-
-/** The function in which an expression stands, and those that call it. */
-function askersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
-  const def = functionClauseOf(file, e)?.def;
-  return new Set([def, ...(def ? callSitesOf(file, def).map((call) => functionClauseOf(file, call)?.def) : [])]);
 }
 
 /** Whether nothing but this comparison uses the number with which it compares. */

@@ -1,7 +1,7 @@
 /** Names as evidence: the words that they are made of, and the function in which something stands. */
 
-import { ancestorsOf, type FileFacts, functionClauseOf } from '../elixir/facts';
-import { type Call, descendants, type Expr } from '../elixir/ir';
+import { type FileFacts, functionClauseOf } from '../elixir/facts';
+import { descendants, type Expr } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 
 /** The words of every name in an expression, in lower case: `Enum.count(state.granted_votes)` → count, state, granted, votes. */
@@ -21,28 +21,8 @@ export function wordsOf(...exprs: readonly Expr[]): ReadonlySet<string> {
   return words;
 }
 
-/** The words of the function in which an expression stands; also where it stands outside of a module. */
-export function functionWords(file: FileFacts, e: Expr): ReadonlySet<string> {
-  const words = new Set<string>();
-  addWords(words, enclosingFunctionName(file, e) ?? '');
-  return words;
-}
-
-/** The name of the function in which an expression stands; also of one that is written outside of a module, as in an excerpt. */
-export function enclosingFunctionName(file: FileFacts, e: Expr): string | undefined {
-  const clause = functionClauseOf(file, e);
-  if (clause) return clause.def.name;
-  const head = looseDefinition(file, e)?.args[0];
-  return head?.kind === 'call' || head?.kind === 'variable' ? head.name : undefined;
-}
-
-/** `def name do … end` around an expression outside of any module. */
-function looseDefinition(file: FileFacts, e: Expr): Call | undefined {
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (ancestor.kind === 'call' && ancestor.local && (ancestor.name === 'def' || ancestor.name === 'defp')) return ancestor;
-  }
-  return undefined;
-}
+/** The words of the function in which an expression stands. */
+export const functionWords = (file: FileFacts, e: Expr): ReadonlySet<string> => new Set(wordsIn(functionClauseOf(file, e)?.def.name ?? ''));
 
 function addWords(words: Set<string>, name: string): void {
   for (const word of wordsIn(name)) words.add(word);

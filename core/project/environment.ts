@@ -1,7 +1,7 @@
 /** Mix's environments: which of them an expression can run in, by the branches around it and the name of its file. */
 
 import { evaluate } from '../analysis/evaluation/evaluate';
-import { optionsOf } from '../analysis/evaluation/value';
+import { optionsOf, textOf } from '../analysis/evaluation/value';
 import { roleOf } from '../analysis/role';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import type { Case, Clause, Cond, Expr } from '../elixir/ir';
@@ -168,14 +168,7 @@ function outcomeOf(listed: readonly string[]): Outcome {
   return { yes, no: everyEnvironment & ~certain };
 }
 
-function nameOf(file: FileFacts, e: Expr): string | undefined {
-  const value = evaluate(file, e);
-  return value.kind === 'atom'
-    ? value.value
-    : value.kind === 'text' && value.parts.length === 1 && typeof value.parts[0] === 'string'
-      ? value.parts[0]
-      : undefined;
-}
+const nameOf = (file: FileFacts, e: Expr): string | undefined => textOf(evaluate(file, e));
 
 /** Whether the expression is `config_env()`, `Mix.env()`, a variable for `MIX_ENV`, or a name or text made of one of these. */
 function isEnvironment(file: FileFacts, e: Expr): boolean {

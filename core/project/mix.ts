@@ -3,7 +3,7 @@
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, lookUp, optionsOf, textOf, type Value } from '../analysis/evaluation/value';
 import type { FileFacts, FunctionDef, ModuleDef } from '../elixir/facts';
-import { children, type Expr, keywordValue, type Tuple } from '../elixir/ir';
+import { children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';
 import type { Range } from '../text/positions';
 import { environmentNames, environmentsAt, everyEnvironment } from './environment';
 
@@ -126,15 +126,7 @@ function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef
 }
 
 /** The value of the `deps:` pair, wherever in the body of `project/0` it stands. */
-function depsOf(body: Expr): Expr | undefined {
-  const stack: Expr[] = [body];
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    const deps = next.kind === 'list' || next.kind === 'map' ? keywordValue(next, 'deps') : undefined;
-    if (deps) return deps;
-    stack.push(...children(next));
-  }
-  return undefined;
-}
+const depsOf = (body: Expr): Expr | undefined => [...descendants(body)].flatMap((e) => keywordValue(e, 'deps') ?? [])[0];
 
 const options: ReadonlySet<string> = new Set(
   'app branch compile depth env git github hex in_umbrella manager only optional organization override path ref repo runtime sparse subdir submodules system_env tag targets warn_if_outdated'.split(

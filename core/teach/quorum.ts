@@ -1,8 +1,8 @@
 /** A quorum where it is computed or compared with: what it takes for each size of the cluster, and what that tolerates. */
 
 import { countsAbsent, decidesForNodes } from '../analysis/counted-nodes';
+import { numberOf } from '../analysis/evaluation/evaluate';
 import { actualTotal, type HalfBased, type Need, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/quorum';
-import { definitionOf } from '../analysis/values';
 import { visibleNodesOf } from '../analysis/visible-nodes';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
@@ -78,8 +78,8 @@ function wholeOf(file: FileFacts, value: Expr): Expr {
 
 /** The sizes of this cluster, each with where it is said: in the code, else what the project says, else how many instances its deployments run. */
 function sizesOf(file: FileFacts, total: Expr, project: ProjectFacts | undefined): ReadonlyMap<number, string> {
-  const literal = definitionOf(file, total);
-  if (literal.kind === 'integer' && isSize(literal.value)) return new Map([[literal.value, 'written here']]);
+  const written = numberOf(file, total);
+  if (written !== undefined && isSize(written)) return new Map([[written, 'written here']]);
   const known = project?.clusterSize;
   if (known) return new Map([[known.size, `this project: ${codeSpan(known.path)}`]]);
   const several = (project?.replicas ?? []).filter(({ count }) => count > 1);

@@ -11,7 +11,7 @@ import { children } from '../../elixir/ir';
 import { directoryOf } from '../../text/paths';
 import { bindingOf } from '../bindings';
 import { definitionsOf } from '../values';
-import { callValue } from './functions';
+import { callValue, operationOf } from './functions';
 import {
   concat,
   type Entry,
@@ -104,6 +104,12 @@ function compute(state: State, e: Expr): Value {
   const at = (inside: Expr): Value => valueIn(state, inside);
   const taken = state.taken?.(e);
   if (taken !== undefined) return taken ? at(taken) : nil(e);
+  const operation = operationOf(e);
+  if (operation) {
+    const [a = 0, b = 0] = operation.operands.map(at).map((each) => (each.kind === 'number' ? each.value : Number.NaN));
+    const value = operation.compute(a, b);
+    return Number.isFinite(a + b + value) ? { kind: 'number', value, expr: e } : unknown(e);
+  }
   switch (e.kind) {
     case 'atom':
       return e.value.startsWith('Elixir.')
@@ -201,20 +207,9 @@ function binary(e: Binary, at: (e: Expr) => Value): Value {
       return join(e, [nil(e), at(e.right)]);
     case '..':
       return range(e, at(e.left), at(e.right));
-    case '+':
-    case '-':
-    case '*':
-      return arithmetic(e, at(e.left), at(e.right));
     default:
       return unknown(e);
   }
-}
-
-function arithmetic(e: Binary, left: Value, right: Value): Value {
-  if (left.kind !== 'number' || right.kind !== 'number') return unknown(e);
-  const { value: a } = left;
-  const { value: b } = right;
-  return { kind: 'number', value: e.operator === '+' ? a + b : e.operator === '-' ? a - b : a * b, expr: e };
 }
 
 /** `for x <- list, do: body` has as many items as the list; a filter may drop some. */

@@ -1,5 +1,6 @@
 /** The library functions that configuration is put together with, over values. */
 import type { Call, Expr } from '../../elixir/ir';
+import { children } from '../../elixir/ir';
 import { directoryOf, normalisePath } from '../../text/paths';
 import {
   concat,
@@ -183,4 +184,32 @@ function pathFrom(e: Expr, values: readonly Value[], make: (...parts: [string, .
   const [first, ...others] = values.map(templateOf);
   const known = others.filter((part) => part !== undefined);
   return first === undefined || known.length < others.length ? unknown(e) : fromTemplate(e, make(first, ...known));
+}
+
+// --- arithmetic
+
+const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
+  '+': (a, b) => a + b,
+  '-': (a, b) => a - b,
+  '*': (a, b) => a * b,
+  '/': (a, b) => a / b,
+  '>>>': (a, b) => a >> b,
+  'Kernel.div': (a, b) => Math.trunc(a / b),
+  'Integer.floor_div': (a, b) => Math.floor(a / b),
+  'Integer.ceil_div': (a, b) => Math.ceil(a / b),
+  'Bitwise.bsr': (a, b) => a >> b,
+  'Kernel.trunc': (a) => Math.trunc(a),
+  'Kernel.floor': (a) => Math.floor(a),
+  'Kernel.ceil': (a) => Math.ceil(a),
+  'Kernel.round': (a) => Math.round(a),
+  'Float.floor': (a) => Math.floor(a),
+  'Float.ceil': (a) => Math.ceil(a),
+  'Float.round': (a) => Math.round(a),
+};
+
+/** The arithmetic that an operator or a call does. */
+export function operationOf(e: Expr) {
+  const name = e.kind === 'binary' ? e.operator : e.kind === 'call' ? `${e.module}.${e.name}` : '';
+  const compute = arithmetic[name];
+  return compute && children(e).length === compute.length ? { name, operands: children(e), compute } : undefined;
 }

@@ -2,7 +2,7 @@
 
 import { bindingOf } from '../../analysis/bindings';
 import { mayMatch } from '../../analysis/patterns';
-import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
+import { clausesCalledBy, definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
 
@@ -36,7 +36,7 @@ export function answerWhenTaken(file: FileFacts, clause: FunctionClause, start: 
 /** The clauses that take the answer of `start`, of a `case` around the result or of a function that it is handed to. */
 function branchesOn(file: FileFacts, result: Expr, start: Call): readonly Clause[] | undefined {
   if (result.kind === 'call' && result.args[0] && definitionOf(file, result.args[0]) === start) {
-    return calledFunction(file, result)?.clauses.map(({ clause }) => clause);
+    return clausesCalledBy(file, result);
   }
   for (let at = parentOf(file, result); at; at = parentOf(file, at)) {
     if (at.kind === 'case' && definitionOf(file, at.subject) === start) return at.clauses;

@@ -1,4 +1,4 @@
-import { enclosingFunctionName, namesLease, wordsIn, wordsOf } from '../../analysis/words';
+import { functionWords, namesLease, wordsIn, wordsOf } from '../../analysis/words';
 import { type FileFacts, functionClauseOf, groupBy, moduleOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
@@ -175,7 +175,7 @@ function isLock(file: FileFacts, { key, list }: RedisCommand): boolean {
   const words = [
     ...wordsOf(key),
     ...textIn(key),
-    ...wordsIn(enclosingFunctionName(file, list) ?? ''),
+    ...functionWords(file, list),
     ...wordsIn(moduleOf(file, list)?.name.split('.').slice(-1).join('') ?? ''),
   ];
   return words.some(namesLease);

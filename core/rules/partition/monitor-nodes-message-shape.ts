@@ -1,7 +1,7 @@
-import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from '../../analysis/node-events';
 import type { Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule } from '../../lint/rule';
+import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from './shared/node-events';
 
 export default {
   id: 'monitor-nodes-message-shape',

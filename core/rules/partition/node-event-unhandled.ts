@@ -1,8 +1,8 @@
-import { eventPatternsOf } from '../../analysis/node-events';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import type { Fix, Rule } from '../../lint/rule';
 import { type UnhandledEvents, unhandledEventsOf } from './shared/event-clauses';
 import { ignoreEvents } from './shared/event-fix';
+import { eventPatternsOf } from './shared/node-events';
 
 export default {
   id: 'node-event-unhandled',

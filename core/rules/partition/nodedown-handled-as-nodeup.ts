@@ -1,7 +1,7 @@
-import { type EventPattern, eventPatternsOf } from '../../analysis/node-events';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Clause, children, descendants, type Expr, type Variable } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { type EventPattern, eventPatternsOf } from './shared/node-events';
 
 export default {
   id: 'nodedown-handled-as-nodeup',

@@ -1,10 +1,10 @@
 import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { type EventPattern, eventPatternsOf, mentions, subscriptionsOf } from '../../analysis/node-events';
 import { resultsOf } from '../../analysis/values';
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { unhandledEventsOf } from './shared/event-clauses';
+import { type EventPattern, eventPatternsOf, subscriptionsOf } from './shared/node-events';
 
 export default {
   id: 'nodedown-not-handled',
@@ -153,7 +153,7 @@ export default {
     for (const module of file.modules) {
       const [subscription] = subscriptionsOf(file, module);
       const up = eventPatternsOf(file, module).filter((p) => p.event === 'nodeup' && !keepsNothing(file, p));
-      if (!subscription || up.length === 0 || mentions(file, module, 'nodedown') || mayHaveHiddenClauses(module)) continue;
+      if (!subscription || up.length === 0 || atomsIn(module, file).has('nodedown') || mayHaveHiddenClauses(module)) continue;
       if (unhandledEventsOf(file, module)?.events.includes('nodedown')) continue;
       yield {
         range: subscription.call.range,

@@ -1,7 +1,6 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
 import { containedIn } from '../../analysis/contents';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { eventPatternsOf, subscriptionsOf } from '../../analysis/node-events';
 import { calledFunction, dependsOn, resultsOf } from '../../analysis/values';
 import {
   callsTo,
@@ -17,6 +16,7 @@ import type { Expr } from '../../elixir/ir';
 import { keywordValue } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { eventPatternsOf, subscriptionsOf } from './shared/node-events';
 
 export default {
   id: 'nodeup-without-node-list',

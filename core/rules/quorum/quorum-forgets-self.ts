@@ -1,10 +1,17 @@
 import { bindingOf, usesOf } from '../../analysis/bindings';
-import { clusterSize, countWithoutSelf } from '../../analysis/counted-nodes';
-import { namedValuesIn } from '../../analysis/quorum';
+import {
+  actualTotal,
+  isWhole,
+  namedValuesIn,
+  namesQuorum,
+  needsOnly,
+  oppositeAtEquality,
+  quorumComparisonsIn,
+} from '../../analysis/quorum';
 import { definitionOf } from '../../analysis/values';
 import { countsNodesWithoutSelf, visibleNodesOf } from '../../analysis/visible-nodes';
 import { type FileFacts, parentOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import type { Binary, Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
@@ -191,4 +198,46 @@ function fixOf(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix |
   if (!alone || (inList && counted.args[0] !== nodes.at)) return undefined;
   const edits = [inList ? replace(nodes.at.range, '[node() | Node.list()]') : insertAt(counted.range.end, ' + 1'), ...others];
   return { title: 'Count this node too', edits };
+}
+
+/** Names of the number of all nodes. */
+const clusterSize = /^(?:cluster_size|total_nodes)$/;
+
+const namesSize = (name: string): boolean => clusterSize.test(name) || namesQuorum(name);
+
+/** A count of the other nodes where one of all nodes is needed. */
+interface CountWithoutSelf {
+  readonly count: Expr;
+  /** What the comparison has to become besides, once this node is counted. */
+  readonly operator?: string;
+}
+
+/** The count of other nodes that is compared with a majority or with the size of the cluster, as if this node were in it. */
+function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefined {
+  const comparison = quorumComparisonsIn(file).find(({ expr }) => expr === e);
+  if (comparison) {
+    const { count } = comparison;
+    if (!countsNodesWithoutSelf(file, count) || visibleNodesOf(file, actualTotal(file, comparison)).length > 0) return undefined;
+    if (needsOnly(comparison, 'majority') || needsOnly(comparison, 'over')) return { count };
+    // Of the others `div(n, 2)` are right; `n / 2` asks for one too many of an odd number.
+    const operator = oppositeAtEquality(comparison);
+    return needsOnly(comparison, 'half') && !isWhole(comparison.bound) && operator !== undefined ? { count, operator } : undefined;
+  }
+  if (!/^(?:[<>]=?|[!=]==?)$/.test(e.operator)) return undefined;
+  for (const [count, size] of [
+    [e.left, e.right],
+    [e.right, e.left],
+  ] as const) {
+    if (countsNodesWithoutSelf(file, count) && namesSize(nameOf(size)) && definitionOf(file, size).kind !== 'binary') return { count };
+  }
+  return undefined;
+}
+
+/** The name under which a value is read: of a variable, field, attribute, function or setting. */
+function nameOf(e: Expr): string {
+  if (e.kind === 'variable' || e.kind === 'field' || e.kind === 'attribute') return e.name;
+  if (e.kind === 'access') return e.key.kind === 'atom' ? e.key.value : '';
+  if (e.kind !== 'call') return '';
+  const key = e.args.find((arg) => arg.kind === 'atom' && namesSize(arg.value));
+  return key?.kind === 'atom' ? key.value : e.name;
 }

@@ -1,9 +1,7 @@
-import { countsAbsent, countsOthers, decidesForNodes } from '../../analysis/counted-nodes';
+import { countsAbsent, decidesForNodes } from '../../analysis/counted-nodes';
+import { type Origin, originsOf } from '../../analysis/origins';
 import {
-  askedByOne,
   boundIsUsedOnce,
-  countsTheSame,
-  decidesTies,
   halfPattern,
   isMajorityAfter,
   isWhole,
@@ -15,9 +13,9 @@ import {
   quorumParts,
   shortName,
 } from '../../analysis/quorum';
-import { resultsOf } from '../../analysis/values';
+import { callSitesOf, resultsOf } from '../../analysis/values';
 import { wordsOf } from '../../analysis/words';
-import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
@@ -322,4 +320,39 @@ function fixOf(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
     return { title: 'Require more than half', edits: [replace(expr.operatorRange, operator)] };
   }
   return undefined;
+}
+
+const others = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
+
+/** Whether the count is, or may be, of the others only, so that the node that counts is one more. */
+function countsOthers(file: FileFacts, comparison: QuorumComparison): boolean {
+  if ([...wordsOf(comparison.count, ...comparison.through)].some((word) => others.test(word))) return true;
+  return originsOf(file, comparison.count).some(isOthers);
+}
+
+const isOthers = (origin: Origin): boolean => origin.kind === 'nodes' && !origin.self;
+
+/** Whether a function that asks it also asks for more than half of the same number: then it decides a tie by itself, on purpose. */
+function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {
+  return quorumComparisonsIn(file).some(
+    (other) => needsOnly(other, 'majority') && countsTheSame(file, other, comparison) && askedByOne(file, other, comparison),
+  );
+}
+
+/** Whether two comparisons are written with the same count and total. */
+function countsTheSame(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
+  const written = ({ count, total }: QuorumComparison): string => `${textOf(file, count.range)} ${textOf(file, total.range)}`;
+  return written(one) === written(other);
+}
+
+/** Whether one function asks both, by itself or through those that hold them. */
+function askedByOne(file: FileFacts, one: QuorumComparison, other: QuorumComparison): boolean {
+  const asking = askersOf(file, one.expr);
+  return [...askersOf(file, other.expr)].some((def) => asking.has(def));
+}
+
+/** The function in which an expression stands, and those that call it. */
+function askersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
+  const def = functionClauseOf(file, e)?.def;
+  return new Set([def, ...(def ? callSitesOf(file, def).map((call) => functionClauseOf(file, call)?.def) : [])]);
 }

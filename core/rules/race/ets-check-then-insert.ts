@@ -3,7 +3,6 @@ import { clockOf } from '../../analysis/known-functions';
 import { mayBeCallback } from '../../analysis/processes';
 import { protectionOf } from '../../analysis/protection';
 import { isOwnKey } from '../../analysis/stores';
-import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { descendants } from '../../elixir/ir';
@@ -11,7 +10,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { type ConditionalInsert, conditionalInserts, harmOf } from './shared/ets-conditional-inserts';
-import { isWritableByMany } from './shared/stores';
+import { hasTableOption, isWritableByMany } from './shared/stores';
 import { unlessOneWriter } from './shared/writers';
 
 const harms = {
@@ -205,8 +204,8 @@ export default {
 
 /** Every table that the file makes is public. */
 function makesPublicTables(file: FileFacts): boolean {
-  const created = callsTo(file, [':ets.new/2']).map((call) => call.args[1] && definitionOf(file, call.args[1]));
-  return created.length > 0 && created.every((o) => o?.kind === 'list' && o.items.some((i) => i.kind === 'atom' && i.value === 'public'));
+  const created = callsTo(file, [':ets.new/2']);
+  return created.length > 0 && created.every((call) => hasTableOption(file, call, 'public'));
 }
 
 /** The insert takes the place of the question, where it is the first thing that its branch does. */

@@ -227,7 +227,7 @@ const waits = searchFor(clientOr('Repo'), (code, step) => /^(?:asks another syst
 /** The tables that a call may be for: by their names where they are written in the file, else by where they are created. */
 function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | Call)[] {
   const names = table ? namesOf(file, table) : [];
-  const created = table && names.length === 0 ? tableOf(file, table)?.created : undefined;
+  const created = table && names.length === 0 ? tableOf(file, table) : undefined;
   return created ? [created] : names;
 }
 

@@ -3,11 +3,9 @@ import { type Spot, spotOf, stepAt } from '../../analysis/linking';
 import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes';
 import { lastPart } from '../../analysis/sources';
 import { lostUpdates } from '../../analysis/stores';
-import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
-import { type Call, descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { etsApi } from './shared/stores';
+import { etsApi, hasTableOption } from './shared/stores';
 
 const controller = `
   defmodule ShopWeb.LoginController do
@@ -96,7 +94,7 @@ export default {
   *check(file, { project }) {
     if (!project || file.calls.has(':ets.give_away') || callsTo(file, [':ets.delete/1']).length > 0) return;
     for (const call of callsTo(file, [':ets.new/2'])) {
-      const spot = isNamedWithoutHeir(file, call) ? spotOf(file, call) : undefined;
+      const spot = hasTableOption(file, call, 'named_table') && !hasTableOption(file, call, 'heir') ? spotOf(file, call) : undefined;
       const name = spot && stepAt(spot).args[0]?.constant;
       if (!spot || name === undefined) continue;
       const entries = entriesOf(project.code, spot);
@@ -117,11 +115,6 @@ export default {
 const accumulates = onceFor(
   (file: FileFacts) => callsTo(file, [':ets.update_counter', ':ets.select_count']).length > 0 || lostUpdates(file, etsApi(file)).length > 0,
 );
-
-function isNamedWithoutHeir(file: FileFacts, { args: [, options] }: Call): boolean {
-  const atoms = options ? [...descendants(definitionOf(file, options))].flatMap((e) => (e.kind === 'atom' ? e.value : [])) : [];
-  return atoms.includes('named_table') && !atoms.includes('heir');
-}
 
 /** Supervisors call `start_link` without a call that is written down. */
 function mayStay(entry: Entry): boolean {

@@ -6,7 +6,7 @@ import type { Step } from '../../analysis/summary';
 import { dependenciesOf, precedes } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, keywordValue } from '../../elixir/ir';
-import { splitName } from '../../libraries/functions';
+import { doesAny, splitName } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isLocked, usesOptimisticLock } from './shared/repo';
@@ -215,7 +215,7 @@ const seenByOthers = searchFor(clientOr('Mailer', 'Oban', 'update_all'), (code, 
   );
 });
 
-const isMail = ({ calls }: Step): boolean => /Mailer\.deliver/.test(calls);
+const isMail = ({ calls }: Step): boolean => doesAny(splitName(calls), 'sends mail');
 
 /** Whether the worker whose `new` makes the job says `unique:`. */
 const isUnique = (code: Code, source: string): boolean =>

@@ -1,17 +1,9 @@
 import { isTruthTest } from '../../analysis/answers';
 import { bindingAt, usesOf } from '../../analysis/bindings';
+import { runnersOf } from '../../analysis/linking';
 import { mayMatch, namesTag } from '../../analysis/patterns';
-import {
-  ancestorsOf,
-  callsTo,
-  exprsIn,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  onceFor,
-  parentOf,
-} from '../../elixir/facts';
-import type { Call, Clause, Expr } from '../../elixir/ir';
+import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isLocal, isWrapper, type Use, usesOfValue } from '../../project/usage/remote';
@@ -159,7 +151,7 @@ export default {
 
   *check(file, context) {
     for (const call of callsTo(file, calls)) {
-      if (isLocal(file, call) || isWrapper(file, call, context) || isRescued(file, call)) continue;
+      if (isLocal(file, call) || isWrapper(file, call, context) || runnersOf(file, call).includes('rescue')) continue;
       const uses = usesOfValue(file, call);
       if (uses.some((use) => looksAt(use))) continue;
       if (isTruthTest(file, call)) {
@@ -187,12 +179,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Whatever is done with `{:badrpc, reason}` raises, and that is taken care of. */
-function isRescued(file: FileFacts, call: Call): boolean {
-  const takesAll = ({ patterns }: Clause): boolean => patterns.every(({ kind }) => kind === 'variable');
-  return [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && [...e.rescue, ...e.catch].some(takesAll));
-}
 
 const namesBadrpc = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
   exprsIn(file, about).some((e) => e.kind === 'atom' && e.value === 'badrpc'),

@@ -1,4 +1,5 @@
 import { bindingOf } from '../../analysis/bindings';
+import { runnersOf } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
@@ -97,7 +98,7 @@ export default {
       const loop = node && !isBounded(file, call) && !isInteractive(file, call) ? loopOver(file, call, node) : undefined;
       if (!loop || reported.has(loop)) continue;
       reported.add(loop);
-      const raises = !libraryFunctionOf(call)?.badrpc && !isCaught(file, call);
+      const raises = !libraryFunctionOf(call)?.badrpc && !runnersOf(file, call).includes(call.module === 'GenServer' ? 'catch' : 'rescue');
       const instead = call.module === 'GenServer' ? '`GenServer.multi_call/4`' : '`:erpc.multicall/5`';
       yield {
         range: call.callee,
@@ -135,12 +136,4 @@ function areNodes(file: FileFacts, list: Expr): boolean {
   if (originsOf(file, list).some((o) => o.kind === 'nodes')) return true;
   const name = list.kind === 'variable' || list.kind === 'field' ? list.name : '';
   return /^(?:\w+_)?nodes$/.test(name);
-}
-
-function isCaught(file: FileFacts, call: Call): boolean {
-  for (const ancestor of ancestorsOf(file, call)) {
-    if (ancestor.kind === 'try') return ancestor.rescue.length + ancestor.catch.length > 0;
-    if (isLoop(ancestor)) return false;
-  }
-  return false;
 }

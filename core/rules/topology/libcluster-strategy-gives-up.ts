@@ -1,10 +1,9 @@
 import { bindingOf } from '../../analysis/bindings';
 import { calleeOf, described, perFunction } from '../../analysis/descriptions';
 import { runnersOf } from '../../analysis/linking';
-import { mentions } from '../../analysis/node-events';
 import { type Origin, originsOf } from '../../analysis/origins';
 import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOf } from '../../analysis/values';
-import { callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
+import { atomsIn, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
@@ -228,7 +227,7 @@ export default {
 
   *check(file, { project }) {
     for (const module of file.modules) {
-      if (!mentions(file, module, 'nodedown')) yield* onlyNew(file, module);
+      if (!atomsIn(module, file).has('nodedown')) yield* onlyNew(file, module);
       if (!isStrategy(file, module)) continue;
       yield* dying(file, module, project);
       yield* lookingOnce(file, module);

@@ -1,11 +1,14 @@
 /** Which node events the clauses of `handle_info/2` take. */
 
+import { constantOf } from '../../../analysis/evaluation/evaluate';
 import { mayHaveHiddenClauses } from '../../../analysis/messages';
-import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from '../../../analysis/node-events';
-import { isInOwnProcess } from '../../../analysis/processes';
-import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { mayMatch } from '../../../analysis/patterns';
+import { isInOwnProcess, isInTask } from '../../../analysis/processes';
+import { definitionOf } from '../../../analysis/values';
+import { callsTo, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import type { Call, Clause, Expr } from '../../../elixir/ir';
 import { descendants } from '../../../elixir/ir';
+import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from './node-events';
 
 /** Events of nodes that no clause takes, so that the process crashes on them. */
 export interface UnhandledEvents {
@@ -48,19 +51,11 @@ function mayHaveOtherClauses(module: ModuleDef): boolean {
 }
 
 /** Whether the call is made by the process of the module, and not by one that calls its functions or that it starts. */
-function isOfProcess(file: FileFacts, call: Call): boolean {
-  if (!isInOwnProcess(file, call)) return false;
-  return ![...ancestorsOf(file, call)].some((e) => e.kind === 'fn');
-}
+const isOfProcess = (file: FileFacts, call: Call): boolean => isInOwnProcess(file, call) && !isInTask(file, call);
 
 /** A process that ends its subscription may have it for a while only, and wait for the events itself. */
-function unsubscribes(file: FileFacts, module: ModuleDef): boolean {
-  const calls = file.calls.get(':net_kernel.monitor_nodes') ?? [];
-  return calls.some(({ args: [on], range }) => {
-    const isWithin = module.range.start <= range.start && range.end <= module.range.end;
-    return isWithin && on?.kind === 'atom' && on.value === 'false';
-  });
-}
+const unsubscribes = (file: FileFacts, module: ModuleDef): boolean =>
+  callsTo(file, [':net_kernel.monitor_nodes'], module).some(({ args: [on] }) => constantOf(file, on) === ':false');
 
 interface Message {
   readonly event: NodeEvent;
@@ -90,11 +85,8 @@ function matches(file: FileFacts, pattern: Expr, clause: Clause, message: Messag
 }
 
 function isEvent(file: FileFacts, tag: Expr, clause: Clause, event: NodeEvent): boolean {
-  if (tag.kind === 'atom') return tag.value === event;
   if (tag.kind === 'variable') return !excludes(clause.guard, tag.name, 'event', event);
-  if (tag.kind !== 'attribute') return !isOtherLiteral(tag) && tag.kind !== 'tuple';
-  const writes = functionClauseOf(file, tag)?.def.module.attributes.get(tag.name) ?? [];
-  return writes.length === 0 || writes.some((value) => value.kind !== 'atom' || value.value === event);
+  return mayMatch(definitionOf(file, tag), event);
 }
 
 /** Whether the pattern takes more than one node: a variable that stands nowhere else in the head, and that no guard compares. */

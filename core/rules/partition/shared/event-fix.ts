@@ -1,9 +1,9 @@
 /** Clauses of `handle_info/2` that take node events and do nothing with them. */
 
-import type { NodeEvent, Subscription } from '../../../analysis/node-events';
 import type { FileFacts, FunctionClause } from '../../../elixir/facts';
 import { insertAt } from '../../../lint/fix';
 import { indentationAt, lineEnding, type TextEdit } from '../../../text/positions';
+import type { NodeEvent, Subscription } from './node-events';
 
 /** Adds a clause for each of the events behind another one of the same function, with a blank line between where that one has several lines. */
 export function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events: readonly NodeEvent[], { size }: Subscription): TextEdit {

@@ -1,9 +1,9 @@
 /** Ecto: what keeps two writers of one row apart. */
 
 import { type Code, codeAround, onceInCode } from '../../../analysis/code';
-import { callersOfFunction, findIn, searchFor, spotsIn } from '../../../analysis/linking';
+import { findIn, type Spot, searchFor, someWayTo, spotsIn } from '../../../analysis/linking';
 import { lastPart } from '../../../analysis/sources';
-import type { Step, Summary } from '../../../analysis/summary';
+import type { Step } from '../../../analysis/summary';
 import { namesLock } from '../../../analysis/words';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
@@ -35,10 +35,13 @@ export function isLocked(file: FileFacts, e: Expr, project: ProjectFacts | undef
 const locked = onceInCode<string, boolean>();
 
 function holdsLock(code: Code, file: FileFacts, body: Expr): boolean {
-  const isHeldBy = (by: Summary, hops: number): boolean =>
-    callersOfFunction(code, by).some((caller) => caller.by.steps.some(takesLock) || (hops > 1 && isHeldBy(caller.by, hops - 1)));
+  const isHeld = ({ by }: Spot) => (by !== spot?.by && by.steps.some(takesLock)) || undefined;
   const [spot] = spotsIn(file, body);
-  return holdsRowLock(body) || findIn(locking, code, file, body, 1) !== undefined || (spot !== undefined && isHeldBy(spot.by, 2));
+  return (
+    holdsRowLock(body) ||
+    findIn(locking, code, file, body, 1) !== undefined ||
+    (spot !== undefined && someWayTo(code, spot, isHeld, 2) !== undefined)
+  );
 }
 
 const takesLock = ({ calls, args }: Step): boolean =>

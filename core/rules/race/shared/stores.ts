@@ -1,9 +1,11 @@
 /** How tables, caches, agents and storage modules are read and written. */
 
+import { constantOf, evaluate } from '../../../analysis/evaluation/evaluate';
+import { listOf } from '../../../analysis/evaluation/value';
 import type { Api } from '../../../analysis/stores';
-import { definitionOf, sameValue } from '../../../analysis/values';
+import { definitionOf } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
-import { type Call, type Expr, stringValue } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, stringValue } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../../libraries/functions';
 
 export function etsApi(file: FileFacts): Api {
@@ -16,36 +18,23 @@ export function etsApi(file: FileFacts): Api {
   });
 }
 
-export interface Table {
-  readonly created: Call;
-  readonly access: 'public' | 'protected' | 'private';
-}
+/** Where the table is created in this file. */
+export const tableOf = (file: FileFacts, table: Expr): Call | undefined => tablesCreated(file).get(nameOf(file, table))?.[0];
 
-/** What stands for a table: a name tells most of them apart without a look at the rest. */
-const nameOf = (e: Expr): string => (e.kind === 'atom' ? `:${e.value}` : 'name' in e ? `${e.kind} ${e.name}` : e.kind);
+const nameOf = (file: FileFacts, e: Expr): string | Expr => constantOf(file, e) ?? definitionOf(file, e);
 
-const tablesCreated = onceFor((file: FileFacts) => {
-  const all = callsTo(file, [':ets.new/2']);
-  return { all, byName: groupBy(all, ({ args: [name] }) => name && nameOf(definitionOf(file, name))) };
-});
+const tablesCreated = onceFor((file: FileFacts) =>
+  groupBy(callsTo(file, [':ets.new/2']), ({ args: [name] }) => name && nameOf(file, name)),
+);
 
-/** Where the table of the expression is created in this file: under its name, or, where that is computed, as the only table of the file. */
-export function tableOf(file: FileFacts, table: Expr): Table | undefined {
-  const creations = tablesCreated(file);
-  const wanted = definitionOf(file, table);
-  const named = creations.byName.get(nameOf(wanted))?.find((c) => c.args[0] && sameValue(file, wanted, definitionOf(file, c.args[0])));
-  const created = named ?? (wanted.kind === 'unknown' && creations.all.length === 1 ? creations.all[0] : undefined);
-  if (!created) return undefined;
-  const options = created.args[1] && definitionOf(file, created.args[1]);
-  const atoms = options?.kind === 'list' ? options.items.map((i) => (i.kind === 'atom' ? i.value : '')) : [];
-  const access = atoms.includes('public') ? 'public' : atoms.includes('private') ? 'private' : 'protected';
-  return { created, access };
-}
+/** Whether `:ets.new` is given the option: `public`, or `heir` of `{:heir, pid, data}`. */
+export const hasTableOption = (file: FileFacts, { args: [, options] }: Call, name: string): boolean =>
+  options !== undefined && listOf(evaluate(file, options)).items.some(({ expr }) => atomOrTagOf(expr) === name);
 
 /** Whether any process may write to the table: a public one, or one with a name that somebody else creates. Undefined where neither is known. */
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
   const known = tableOf(file, table);
-  if (known) return known.access === 'public';
+  if (known) return hasTableOption(file, known, 'public');
   return /^(?:atom|alias|attribute)$/.test(definitionOf(file, table).kind) || undefined;
 }
 

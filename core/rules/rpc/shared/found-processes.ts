@@ -3,7 +3,7 @@
 import { bindingOf } from '../../../analysis/bindings';
 import type { Code } from '../../../analysis/code';
 import { callersOfFunction, type Spot, stepAt, summaryAround } from '../../../analysis/linking';
-import { calledFunction, resultsOf } from '../../../analysis/values';
+import { definitionsOf, resultsOf } from '../../../analysis/values';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
@@ -28,8 +28,8 @@ function* takenFrom(file: FileFacts, e: Expr): Iterable<Call> {
     else if (at.kind === 'for') next = [at.body];
     else if (at.kind === 'call' && handing.test(nameOf(at))) next = at.args.slice(0, 1);
     else if (at.kind === 'call') {
-      const bodies = calledFunction(file, at)?.clauses.map(({ clause }) => clause.body);
-      if (!bodies) yield at;
+      const bodies = definitionsOf(file, at);
+      if (bodies.length === 0) yield at;
       else if (!bodies.some((body) => tellsNodesApart(file, body))) next = bodies;
     }
     for (const each of next) parts.add(each);

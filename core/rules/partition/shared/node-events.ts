@@ -1,8 +1,8 @@
 /** Subscriptions to node events, and the patterns that receive them. */
 
-import { atomsIn, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf } from '../elixir/facts';
-import type { Call, Clause, Expr } from '../elixir/ir';
-import { pairsOf } from '../elixir/ir';
+import { callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import type { Call, Clause, Expr } from '../../../elixir/ir';
+import { children } from '../../../elixir/ir';
 
 export interface Subscription {
   readonly call: Call;
@@ -34,14 +34,9 @@ export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (S
     if (on?.kind !== 'atom') return [undefined];
     if (!options) return [{ call, size: 2 }];
     // An empty list or map asks for nothing more than the plain messages.
-    if (options.kind === 'list') return [isEmpty(options) ? { call, size: 2 } : { call, size: 3, info: 'list' }];
-    if (options.kind === 'map') return [isEmpty(options) ? { call, size: 2 } : { call, size: 3, info: 'map' }];
-    return [undefined];
+    if (options.kind !== 'list' && options.kind !== 'map') return [undefined];
+    return [children(options).length === 0 ? { call, size: 2 } : { call, size: 3, info: options.kind }];
   });
-}
-
-function isEmpty(options: Expr): boolean {
-  return pairsOf(options).length === 0 && (options.kind !== 'list' || options.items.length === 0);
 }
 
 /** Whether the module also asks for node events in another way, which arrive as 2-tuples. */
@@ -70,9 +65,4 @@ export function eventPatternsOf(file: FileFacts, module: ModuleDef): readonly Ev
     }
   }
   return found;
-}
-
-/** Whether the module's code mentions the event at all, as an atom outside of the patterns found: `when event in [:nodeup, :nodedown]`. */
-export function mentions(file: FileFacts, module: ModuleDef, event: NodeEvent): boolean {
-  return atomsIn(module, file).has(event);
 }
