@@ -79,7 +79,7 @@ function answerTo(code: Code, condition: Condition): Answer {
 
 /** Whether each way to a call begins in code that is run by hand: a seed, a task of Mix. */
 function isRunByScripts(code: Code, call: Spot): Answer {
-  const script = onEveryWayTo(code, call, ({ by }) => isBeside(by.path) || undefined);
+  const script = onEveryWayTo(code, call, ({ by }) => isBeside(by.path) || by.module.startsWith('Mix.Tasks.') || undefined);
   return script ? { holds: true, because: 'Only a script that is run by hand gets here.', at: script } : { holds: false };
 }
 

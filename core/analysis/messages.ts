@@ -2,6 +2,7 @@
 
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { knownBehaviours, wordsFor } from '../libraries/functions';
 import type { Code } from './code';
 import type { ModuleSummary } from './summary';
 
@@ -21,13 +22,13 @@ function tagsOf(pattern: Expr): readonly string[] {
   return first?.kind === 'atom' && pattern.kind === 'tuple' ? [`${first.value}/${pattern.items.length}`] : [];
 }
 
-/** Modules whose `use` brings no clauses of the project's own. */
-const plain = /^(?:GenServer|GenStage|Agent|Supervisor|DynamicSupervisor|Application|Task|GenStateMachine|Connection|Phoenix\..*)$/;
+/** Libraries with known behaviours, by the first part of their names: their `use` brings no clauses of the project's own. */
+const plain = new Set(['Agent', 'Task', ...wordsFor([...knownBehaviours.keys()])]);
 
 /** Whether clauses may come from a macro that is not known. */
 export function mayHaveHiddenClauses(module: ModuleDef | ModuleSummary, code?: Code): boolean {
   return module.uses.some(({ module: used }) => {
-    if (plain.test(used)) return false;
+    if (plain.has(used.replace(/\..*/, ''))) return false;
     return !code?.moduleNamed(used) || code.gatherAt(used, namesHandleInfo).includes(true);
   });
 }

@@ -1,6 +1,6 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
-import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, findModule } from '../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, findModule, onceFor } from '../elixir/facts';
 import { type Call, type Clause, children, type Expr, keywordValue } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { type Binding, bindingOf, type Path, type Step } from './bindings';
@@ -48,8 +48,11 @@ export function calledFunction(file: FileFacts, call: Call): FunctionDef | undef
 }
 
 /** Calls of a function within its file. Complete for a private function unless it is captured. */
-export const callSitesOf = (file: FileFacts, { module, name, minArity, arity }: FunctionDef): readonly Call[] =>
-  callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity);
+export const callSitesOf = (file: FileFacts, def: FunctionDef): readonly Call[] => callsOf(def, file);
+
+const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: FileFacts) =>
+  callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
+);
 
 export const clausesCalledBy = (file: FileFacts, e: Expr): readonly Clause[] =>
   (e.kind === 'call' && calledFunction(file, e)?.clauses.map(({ clause }) => clause)) || [];

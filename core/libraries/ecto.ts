@@ -4,7 +4,8 @@ import { needsDatabase, type PartKind } from './part';
 import { postgres } from './postgres';
 
 export const functions: Functions = [
-  ['Ecto.Repo', 'reads rows', 'all one get get_by reload stream preload all_by'],
+  ['Ecto.Repo', 'reads rows', 'one get get_by', { oneRow: true }],
+  ['Ecto.Repo', 'reads rows', 'all reload stream preload all_by'],
   ['Ecto.Repo', 'inserts rows', 'insert insert_all', { leaves: 'is written to the database' }],
   ['Ecto.Repo', 'changes rows', 'update insert_or_update update_all', { leaves: 'is written to the database' }],
   ['Ecto.Repo', 'changes rows', 'delete delete_all'],

@@ -127,6 +127,9 @@ export interface LibraryFunction {
   /** Its `value` is a command, `[verb, key, …]`: the verbs that read the key, and of those that overwrite it the index of the new value. */
   readonly commands?: { readonly reads: readonly string[]; readonly writes: Readonly<Record<string, number>> };
 
+  /** It answers one row; without `!`, `nil` where there is none. */
+  readonly oneRow?: true;
+
   readonly topic?: number;
   /** Subscribers get a struct whose `event` is the `value`. */
   readonly isEvent?: true;

@@ -2,7 +2,9 @@
 
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, lookUp, optionsOf, textOf, type Value } from '../analysis/evaluation/value';
+import { definitionsOf, reachedFrom } from '../analysis/values';
 import type { FileFacts, FunctionDef, ModuleDef } from '../elixir/facts';
+import { groupBy } from '../elixir/facts';
 import { children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';
 import type { Range } from '../text/positions';
 import { environmentNames, environmentsAt, everyEnvironment } from './environment';
@@ -95,34 +97,15 @@ function cookiesOf(releases: Value | undefined): MixFacts['cookies'] {
  * that it is put together from, whatever the conditions.
  */
 function dependenciesOf(file: FileFacts, module: ModuleDef, project: FunctionDef): readonly MixDependency[] {
-  const found: MixDependency[] = [];
-  const followed = new Set<string>();
-  const seen = new Set<number>();
-  const stack: Expr[] = [];
-  const follow = (name: string): void => {
-    if (followed.has(name)) return;
-    followed.add(name);
-    for (const def of module.functions) if (def.name === name) stack.push(...def.clauses.map(({ clause }) => clause.body));
-  };
-  for (const { clause } of project.clauses) {
-    const written = depsOf(clause.body);
-    if (written) stack.push(written);
-  }
-  if (stack.length === 0) follow('deps');
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
-    const dependency = next.kind === 'tuple' ? dependencyOf(file, next) : undefined;
-    if (dependency) {
-      found.push(dependency);
-      continue;
-    }
-    if (next.kind === 'call' && next.module === module.name) follow(next.name);
-    else if (next.kind === 'capture' && next.module === module.name) follow(next.name);
-    else if (next.kind === 'attribute') stack.push(...(module.attributes.get(next.name) ?? []));
-    stack.push(...children(next));
-  }
-  return found.sort((a, b) => a.range.start - b.range.start);
+  const functions = groupBy(module.functions, ({ name }) => name);
+  const bodiesOf = (name: string) => (functions.get(name) ?? []).flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
+  const written = project.clauses.flatMap(({ clause }) => depsOf(clause.body) ?? []);
+  const parts = reachedFrom(written.length > 0 ? written : bodiesOf('deps'), (e) => {
+    if (e.kind === 'tuple' && dependencyOf(file, e)) return [];
+    const isOwn = (e.kind === 'call' || e.kind === 'capture') && e.module === module.name;
+    return [...children(e), ...(isOwn ? bodiesOf(e.name) : definitionsOf(file, e))];
+  });
+  return [...parts].flatMap((e) => (e.kind === 'tuple' && dependencyOf(file, e)) || []).sort((a, b) => a.range.start - b.range.start);
 }
 
 /** The value of the `deps:` pair, wherever in the body of `project/0` it stands. */

@@ -4,7 +4,7 @@ import { placeOf, type Spot, searchFor, spotOf, spotsIn, stepAt } from '../../an
 import { originsOf } from '../../analysis/origins';
 import { hasRealRequester } from '../../analysis/otp-locks';
 import { definitionOf, precedes } from '../../analysis/values';
-import { callsIn, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
@@ -80,7 +80,7 @@ export default {
     const code = codeAround(file, project);
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       if (!hasRealRequester(file, call) || !asksAllVisible(file, call)) continue;
-      const at = underLock(file, call).find((spot) => effects(code, spot, 1));
+      const at = findUnderLock(file, call, (spot) => effects(code, spot, 1));
       const effect = at && effects(code, at, 1);
       if (!effect) continue;
       yield {
@@ -102,8 +102,13 @@ function asksAllVisible(file: FileFacts, call: Call): boolean {
 }
 
 /** What runs while the lock is held: the function that it is given, or what follows in the same function. */
-function underLock(file: FileFacts, call: Call): readonly Spot[] {
-  if (call.name === 'trans') return call.args[1] ? spotsIn(file, definitionOf(file, call.args[1])) : [];
-  const clause = functionClauseOf(file, call);
-  return (clause ? callsIn(file, clause) : []).flatMap((e) => (precedes(file, call, e) && spotOf(file, e)) || []);
+function findUnderLock(file: FileFacts, call: Call, is: (spot: Spot) => unknown): Spot | undefined {
+  if (call.name === 'trans') return call.args[1] && spotsIn(file, definitionOf(file, call.args[1])).find(is);
+  const end = functionClauseOf(file, call)?.ids.end ?? 0;
+  for (let id = call.id + 1; id < end; id++) {
+    const e = file.byId[id];
+    const spot = e?.kind === 'call' && precedes(file, call, e) && spotOf(file, e);
+    if (spot && is(spot)) return spot;
+  }
+  return undefined;
 }

@@ -1,10 +1,10 @@
 import { bindingOf, usesOf } from '../../analysis/bindings';
-import { optionsIn } from '../../analysis/evaluation/evaluate';
+import { constantOf, optionsIn } from '../../analysis/evaluation/evaluate';
 import { allOrigins, originsOf } from '../../analysis/origins';
 import { hasRealRequester } from '../../analysis/otp-locks';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, stringValue, type Tuple } from '../../elixir/ir';
+import { type Call, descendants, type Expr, type Tuple } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -195,7 +195,7 @@ const resourceOf = (file: FileFacts, id: Expr | undefined): Shape =>
 function shapeOf(file: FileFacts, written: Expr, depth = 3): Shape {
   const e = definitionOf(file, written);
   if (e.kind === 'tuple' && depth > 0) return { items: e.items.map((item) => shapeOf(file, item, depth - 1)) };
-  return e.kind === 'atom' ? `:${e.value}` : e.kind === 'alias' ? e.name : (stringValue(e) ?? null);
+  return constantOf(file, e) ?? null;
 }
 
 function mayEqual(a: Shape, b: Shape): boolean {

@@ -1,7 +1,7 @@
 import { bindingOf } from '../../analysis/bindings';
 import { type Callee, calleeOf, described, perFunction } from '../../analysis/descriptions';
 import { type Origin, originsOf } from '../../analysis/origins';
-import { branchesAround, calledFunction, definitionOf } from '../../analysis/values';
+import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values';
 import { namesProcess } from '../../analysis/words';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, tagOf } from '../../elixir/ir';
@@ -228,19 +228,11 @@ const serverRemovalsIn = (file: FileFacts) =>
 const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject|:ets\.delete|DeltaCrdt\.delete)$/;
 
 /** Where a server removes what it is told to, itself or in a function of its file. */
-function removalIn(file: FileFacts, clause: FunctionClause, hops = 2): Place | undefined {
-  for (const call of callsIn(file, clause)) {
-    if (isCounted(file, call)) continue;
-    if (removing.test(`${call.module}.${call.name}`)) {
-      if (call.args.slice(1).some((arg) => isTold(file, arg))) return { path: file.path, range: call.range };
-    } else if (hops > 0 && call.args.some((arg) => isTold(file, arg))) {
-      for (const each of calledFunction(file, call)?.clauses ?? []) {
-        const found = removalIn(file, each, hops - 1);
-        if (found) return found;
-      }
-    }
-  }
-  return undefined;
+function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefined {
+  const isOther = (e: Expr) => e.kind === 'call' && (isCounted(file, e) || !isTold(file, e));
+  const calls = exprsRunBy(file, [clause], isOther).filter((e) => e.kind === 'call');
+  const call = calls.find(({ module, name, args }) => removing.test(`${module}.${name}`) && args.slice(1).some((arg) => isTold(file, arg)));
+  return call && { path: file.path, range: call.range };
 }
 
 /** Whether it is made of the message, or of what a function is given that the callback calls. */

@@ -1,9 +1,11 @@
-import { definitionOf, inputsOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../elixir/ir';
+import { constantOf, evaluate, optionsIn } from '../../analysis/evaluation/evaluate';
+import { ingredientsOf } from '../../analysis/values';
+import type { FileFacts } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
+import { startsIn } from '../../project/sites';
 import { contains, type Place } from '../../text/positions';
 
 export default {
@@ -89,13 +91,13 @@ export default {
   triggers: { words: ['PubSub'], pattern: /pool_size/ },
 
   *check(file, { project }) {
-    for (const options of optionsIn(file)) {
-      if (hasOtherAdapter(file, options)) continue;
-      for (const { key, value } of sizesIn(options)) {
-        const source = varyingSource(file, value, project);
+    for (const start of startsIn(file).filter(({ module }) => /^Phoenix\.PubSub(?:\.Supervisor)?$/.test(module))) {
+      const options = optionsIn(file, start.options);
+      if (options.has('adapter') && constantOf(file, options.get('adapter')) !== 'Phoenix.PubSub.PG2') continue;
+      for (const [name, value] of options) {
+        const source = /^(?:broadcast_)?pool_size$/.test(name) && varyingSource(file, value, project);
         if (!source) continue;
         const { isVariable, path, range } = source;
-        const name = key.kind === 'atom' ? key.value : '';
         yield {
           range: value.range,
           message: isVariable
@@ -111,27 +113,6 @@ export default {
   },
 } satisfies Rule;
 
-/** What `Phoenix.PubSub` is started with, as a child or by its own specification. */
-function* optionsIn(file: FileFacts): Iterable<Expr> {
-  for (const e of file.exprs) {
-    const [module, options] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
-    if (module?.kind === 'alias' && module.name === 'Phoenix.PubSub' && options) yield definitionOf(file, options);
-  }
-  for (const call of callsTo(file, ['Phoenix.PubSub.child_spec/1', 'Phoenix.PubSub.Supervisor.start_link/1'])) {
-    const [options] = call.args;
-    if (options) yield definitionOf(file, options);
-  }
-}
-
-function hasOtherAdapter(file: FileFacts, options: Expr): boolean {
-  const adapter = keywordValue(options, 'adapter');
-  const value = adapter && definitionOf(file, adapter);
-  return value !== undefined && !(value.kind === 'alias' && value.name === 'Phoenix.PubSub.PG2');
-}
-
-const sizesIn = (options: Expr): readonly Pair[] =>
-  pairsOf(options).filter(({ key }) => key.kind === 'atom' && /^(?:broadcast_)?pool_size$/.test(key.value));
-
 interface Source extends Place {
   /** A variable of the environment; else the machine itself. */
   readonly isVariable: boolean;
@@ -142,12 +123,8 @@ const varyingSettingsIn = (file: FileFacts) =>
 
 /** A call that the size is computed from, here or in the configuration, and that differs from machine to machine; a variable last. */
 function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | undefined): Source | undefined {
-  const seen = new Set<number>();
-  const stack: Expr[] = [size];
   let variable: Source | undefined;
-  for (let next = stack.pop(); next; next = stack.pop()) {
-    if (seen.has(next.id)) continue;
-    seen.add(next.id);
+  for (const next of ingredientsOf(file, size)) {
     if (next.kind === 'call') {
       if (isMachine(next)) return { path: file.path, range: next.range, isVariable: false };
       if (next.module === 'System' && /^(?:get_env|fetch_env!?)$/.test(next.name))
@@ -158,8 +135,6 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
       setting && project.code.gatherIn(setting.path, varyingSettingsIn).find(({ start }) => start === setting.range.start)?.source;
     if (configured && !configured.isVariable) return configured;
     variable ??= configured;
-    const defined = definitionOf(file, next);
-    stack.push(...(defined === next ? inputsOf(file, next) : [defined]));
   }
   return variable;
 }
@@ -167,12 +142,10 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
 /** The entry that `Application.get_env(app, key)`, or `[:name]` of it, reads in production. */
 function settingRead(file: FileFacts, e: Expr, config: readonly ConfigEntry[]): ConfigEntry | undefined {
   const inside = e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : undefined;
-  const read = e.kind === 'access' ? definitionOf(file, e.subject) : e;
-  if (read.kind !== 'call' || read.module !== 'Application' || !/^(?:get|fetch|compile)_env!?$/.test(read.name)) return undefined;
-  const [app, key] = read.args;
-  const name = key?.kind === 'atom' ? key.value : key?.kind === 'alias' ? key.name : undefined;
-  if (app?.kind !== 'atom' || name === undefined) return undefined;
-  return settingOf(config, app.value, inside === undefined ? [name] : [name, inside]);
+  const read = evaluate(file, e.kind === 'access' ? e.subject : e);
+  if (read.kind !== 'unknown' || read.source?.kind !== 'configuration') return undefined;
+  const { app, key } = read.source;
+  return settingOf(config, app, inside === undefined ? [key] : [key, inside]);
 }
 
 function isMachine({ module, name, args }: Call): boolean {

@@ -3,7 +3,7 @@ import { described } from '../../analysis/descriptions';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepo } from './shared/commits';
+import { isRepo, readsOneRow } from './shared/commits';
 import { schemaOf, schemasDefinedIn } from './shared/schemas';
 
 const event = (key: string): string => `
@@ -169,7 +169,5 @@ function nilTests({ pattern, guard }: Branch, key: string): readonly Expr[] {
 /** The search for a row of the schema in the branch of an error. */
 function lookupAfterError(file: FileFacts, { pattern, body }: Branch, schema: string | undefined): Call | undefined {
   if (!takesError(pattern) || schema === undefined) return undefined;
-  return [...descendants(body)].find(
-    (e): e is Call => e.kind === 'call' && isRepo(e) && /^(?:get|get_by|one)!?$/.test(e.name) && schemaOf(file, e.args[0]) === schema,
-  );
+  return [...descendants(body)].find((e): e is Call => e.kind === 'call' && readsOneRow(e) && schemaOf(file, e.args[0]) === schema);
 }

@@ -1,6 +1,7 @@
 import { type Code, codeAround } from '../../analysis/code';
 import { described, perModule } from '../../analysis/descriptions';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
+import { mayMatch } from '../../analysis/patterns';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
@@ -170,16 +171,7 @@ function missing(module: ModuleDef): string | undefined {
 /** The first clause of the callback that takes a tuple of these atoms. */
 function takerOf(module: ModuleDef, name: string, arity: number, message: readonly (string | undefined)[]) {
   const clauses = findFunction(module, name, arity)?.clauses ?? [];
-  return clauses.find(({ clause: { patterns } }) => patterns[0] && takes(patterns[0], message))?.clause;
-}
-
-function takes(pattern: Expr, message: readonly (string | undefined)[]): boolean {
-  if (pattern.kind === 'variable') return true;
-  if (pattern.kind === 'match') return takes(pattern.pattern, message) && takes(pattern.value, message);
-  if (pattern.kind !== 'tuple' || pattern.items.length !== message.length) return false;
-  return pattern.items.every(
-    (item, i) => message[i] === undefined || item.kind === 'variable' || (item.kind === 'atom' && item.value === message[i]),
-  );
+  return clauses.find(({ clause: { patterns } }) => mayMatch(patterns[0], message))?.clause;
 }
 
 const goesOn = (body: Expr): boolean => resultsOf(body).every((result) => tagOf(result) === 'noreply');

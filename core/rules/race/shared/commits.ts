@@ -10,7 +10,16 @@ import { behaviourTaking } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values';
 import { type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, children, type Expr } from '../../../elixir/ir';
-import { broadcastWords, doesAny, libraryModuleOf, modulesThat, type Named, splitName, wordsFor } from '../../../libraries/functions';
+import {
+  broadcastWords,
+  doesAny,
+  libraryFunctions,
+  libraryModuleOf,
+  modulesThat,
+  type Named,
+  splitName,
+  wordsFor,
+} from '../../../libraries/functions';
 import type { Unparsed } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
@@ -19,6 +28,8 @@ export function isRepo(call: Call): boolean {
   if (call.receiver) return call.receiver.kind === 'variable' && call.receiver.name === 'repo';
   return libraryModuleOf(call.module) === 'Ecto.Repo';
 }
+
+export const readsOneRow = (call: Call): boolean => isRepo(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
 
 /** `Shop.Repo.update`, as a step; of any Repo where none is named. */
 function isWrite({ calls }: Step, does: (call: Named) => boolean, repo?: string): boolean {

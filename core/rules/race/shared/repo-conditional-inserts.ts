@@ -1,13 +1,15 @@
 /** Ecto: rows that are inserted because none was found. */
 
 import { calleeOf, described, perFunction } from '../../../analysis/descriptions';
+import { optionsIn } from '../../../analysis/evaluation/evaluate';
 import { notFoundBranches } from '../../../analysis/not-found-branches';
 import { sourceOf } from '../../../analysis/sources';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
+import { functionsWhere, namesOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepo } from './commits';
+import { isRepo, readsOneRow } from './commits';
 import { schemaOf } from './schemas';
 
 /** A search for a row, and the insert of one of the same schema where it finds none. */
@@ -28,7 +30,7 @@ interface Search {
   readonly absent: 'nil' | 'false';
 }
 
-export const searchText = /epo\.(?:get|get_by|one|exists)\b(?!!)/;
+export const searchText = new RegExp(String.raw`epo\.(?:${namesOf(functionsWhere(({ oneRow }) => oneRow)).join('|')}|exists)\b(?!!)`);
 export const insertText = /epo\.insert\b/;
 
 /** What holds an answer that is tested, at once or by its name. */
@@ -70,10 +72,10 @@ function searchOf(file: FileFacts, call: Call): Search | undefined {
   // A row with a key that is written in the code is made once and for all.
   const keys = pairsOf(by && definitionOf(file, by)).map(({ value }) => value);
   if (by && (keys.length > 0 ? keys : [by]).every(isLiteral)) return undefined;
-  const absent = /^(?:get|get_by|one)$/.test(call.name) ? 'nil' : call.name === 'exists?' ? 'false' : undefined;
+  const absent = readsOneRow(call) && !call.name.endsWith('!') ? 'nil' : call.name === 'exists?' ? 'false' : undefined;
   const schema = absent && schemaOf(file, queryable);
   if (!schema) return undefined;
-  const columns = call.name === 'get' ? ['id'] : call.name === 'get_by' ? columnsOf(file, by) : undefined;
+  const columns = call.name === 'get' ? ['id'] : call.name === 'get_by' && keys.length > 0 ? [...optionsIn(file, by).keys()] : undefined;
   return { schema, columns, absent };
 }
 
@@ -81,13 +83,6 @@ function searchOf(file: FileFacts, call: Call): Search | undefined {
 function insertOf(file: FileFacts, { name, args: [row, options] }: Call) {
   if (!row || !/^insert!?$/.test(name) || keywordPair(options, 'on_conflict') || options?.kind === 'variable') return undefined;
   return { schema: schemaOf(file, row), raises: name === 'insert!' || definitionOf(file, row).kind === 'map' };
-}
-
-function columnsOf(file: FileFacts, by: Expr | undefined): readonly string[] | undefined {
-  const pairs = pairsOf(by && definitionOf(file, by));
-  return pairs.length > 0 && pairs.every(({ key }) => key.kind === 'atom')
-    ? pairs.map(({ key }) => (key.kind === 'atom' ? key.value : ''))
-    : undefined;
 }
 
 const isLiteral = (e: Expr): boolean => e.kind === 'integer' || e.kind === 'attribute' || stringValue(e) !== undefined;

@@ -7,7 +7,7 @@ import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, parentOf } from
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepo } from './commits';
+import { isRepo, readsOneRow } from './commits';
 import { type Reference, referenceTo, refersTo, textOf, updatesBy } from './row-updates';
 
 export interface Transition {
@@ -97,7 +97,7 @@ function* testsBefore(
   if (clause.guard) yield { test: clause.guard, guarded, demand: demandOf(file, clause.guard, true) };
   if (binding.source.from !== 'value' && binding.source.from !== 'element') return;
   const read = [...dependenciesOf(file, binding.source.expr)].find(
-    (e): e is Call => e.kind === 'call' && isRepo(e) && /^(?:one|all|get_by)!?$/.test(e.name),
+    (e): e is Call => e.kind === 'call' && isRepo(e) && (readsOneRow(e) || e.name === 'all'),
   );
   if (!read) return;
   for (const test of dependenciesOf(file, read))

@@ -11,7 +11,7 @@ import { callsIn, type FileFacts, findModule } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
-import { isRepo } from './commits';
+import { isRepo, readsOneRow } from './commits';
 
 /** Which value is meant: a parameter of its function, or by its id an expression of the file that is looked at. */
 export interface Reference {
@@ -81,7 +81,7 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
 /** The call that reads the row, where it is certain. */
 function readOf(file: FileFacts, row: Expr, project: ProjectFacts | undefined): Call | undefined {
   for (const origin of originsOf(file, row))
-    if (origin.kind === 'call' && isRepo(origin.at) && /^(?:get|get_by|one|reload|fetch|fetch_by)!?$/.test(origin.at.name))
+    if (origin.kind === 'call' && (readsOneRow(origin.at) || (isRepo(origin.at) && /^(?:fetch|reload)/.test(origin.at.name))))
       return origin.at;
   // `Accounts.get_user!(id)`
   const made = definitionOf(file, row);
