@@ -5,13 +5,13 @@ import path from 'node:path';
 import { applyEdits, modify } from 'jsonc-parser';
 import { importTypeScript, root } from './bundles.mjs';
 import { qualityPage } from './quality.mjs';
-import { snippets } from './snippets.mjs';
 
 const isChecking = process.argv.includes('--check');
-// The rules are built on the list of the libraries.
+// The rules and the snippets are built on the list of the libraries.
 const libraries = ['core/libraries/index.ts', libraryIndex()];
 if (!isChecking) writeFileSync(path.join(root, libraries[0]), libraries[1]);
 
+const { snippets } = await import('./snippets.mjs');
 const { rules } = await importTypeScript('core/rules/index.ts');
 const { explain } = await importTypeScript('core/lint/explain.ts');
 const { levels, profiles } = await importTypeScript('core/lint/configuration.ts');
@@ -63,7 +63,7 @@ function read(file) {
 function libraryIndex() {
   const names = readdirSync(path.join(root, 'core/libraries'))
     .filter((file) =>
-      /^export const (?:functions|hovers|parts|clusterPackages|usualNames|behaviours|pureModules)\b/m.test(read(`core/libraries/${file}`)),
+      /^export const (?:functions|hovers|parts|packages|usualNames|behaviours|pureModules)\b/m.test(read(`core/libraries/${file}`)),
     )
     .map((file) => path.basename(file, '.ts'))
     .sort();

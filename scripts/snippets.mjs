@@ -3,7 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { importTypeScript, root } from './bundles.mjs';
 
-const { packages, recipes } = await importTypeScript('design/code/recipes.ts');
+const { packageOf } = await importTypeScript('core/libraries/functions.ts');
+const { recipes } = await importTypeScript('design/code/recipes.ts');
 const folder = path.join(root, 'design/code');
 
 /** `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
@@ -71,7 +72,7 @@ function firstSentence(text) {
 function neededBy(file, text) {
   const own = Object.values(recipes[path.dirname(file)] ?? {});
   const needed = own.find(({ pieces = [] }) => pieces.some(([, template]) => template === text))?.needs ?? [];
-  return needed.length === 0 ? '' : ` Needs ${needed.map((name) => `${name} ${packages[name]}`).join(', ')}.`;
+  return needed.length === 0 ? '' : ` Needs ${needed.map((name) => `${name} ${packageOf(name).requirement}`).join(', ')}.`;
 }
 
 function scopeOf(file, text) {

@@ -10,6 +10,7 @@ import { startedOnDemand } from '../../core/project/on-demand';
 import type { ProjectFacts } from '../../core/project/project';
 import { isOnOneNode } from '../../core/project/single';
 import { placeOfClusterName } from '../../core/project/usage/cluster-names';
+import { lessonAt } from '../../core/teach/teach';
 import { lineAt, lineStarts, type Range } from '../../core/text/positions';
 import { createLinter, type Linted } from '../../core/workspace/linting';
 import { Failure } from './failure';
@@ -79,13 +80,16 @@ function explain(
       ),
     ]);
   if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
-  if (all.length > 0) return [...all, ...runners].join('\n');
+  const lessons = here.flatMap((e) => lessonAt(file, (e.kind === 'call' ? e.callee : e.range).start, project)?.text ?? []);
+  const hovers = [...new Set(lessons)].map((lesson) => `Hover: ${lesson.replace(/\n+/g, '\n  ')}`);
+  if (all.length > 0) return [...all, ...hovers, ...runners].join('\n');
   const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
   return [
     looked.length === 0
       ? 'No rule looks at this file: its text has none of the words that they need.'
       : 'No rule has anything to say about this line. These have looked at the file:',
     ...looked.map(({ id }) => `  ${id}`),
+    ...hovers,
     ...runners,
   ].join('\n');
 }
@@ -116,10 +120,10 @@ function startsOf(file: FileFacts, { kind, by }: Entry, project: ProjectFacts | 
     })),
     ...startedOnDemand(project.code)
       .filter(({ module }) => module === by.module)
-      .map(({ path, range, horde }) => ({
+      .map(({ path, range, isTakenOver }) => ({
         path,
         range,
-        message: `it is started on demand${horde ? ', on any node' : ''}`,
+        message: `it is started on demand${isTakenOver ? ', on any node' : ''}`,
       })),
   ];
 }

@@ -2,7 +2,7 @@
 
 import { type FileFacts, groupBy, onceFor, type Part } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
-import { splitName } from '../libraries/functions';
+import { splitName, type Versions } from '../libraries/functions';
 import type { Place } from '../text/positions';
 import { lastGoodSummary } from './last-good';
 import type { Macros } from './macros';
@@ -27,6 +27,8 @@ type Plain<Data> = Data extends Expr | Part | ((...args: never) => unknown)
 
 /** The code that runs: without tests. */
 export interface Code {
+  /** Of its dependencies, to choose among the rows of a library. */
+  readonly versions: Versions | undefined;
   moduleNamed(name: string): ModuleSummary | undefined;
   functionsOf(module: string): readonly Summary[];
   /** The functions of that name: one, or several with different arities. */
@@ -73,7 +75,7 @@ interface Module {
   readonly byName: ReadonlyMap<string, readonly Summary[]>;
 }
 
-export function codeOf(sources: Sources): Code {
+export function codeOf(sources: Sources, versions?: Versions): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
   const holding = (words: Words): readonly SourceFile[] =>
     sources.where(`has ${words.join('\n')}`, (source) => runs(source) && words.every(source.has));
@@ -116,6 +118,7 @@ export function codeOf(sources: Sources): Code {
   };
 
   return {
+    versions,
     moduleNamed: (name) => find(name)?.module,
     functionsOf: (module) => find(module)?.functions ?? [],
     functionsNamed: (name) => find(splitName(name).module)?.byName.get(lastPart(name)) ?? [],

@@ -29,8 +29,10 @@ export interface Answer {
 }
 
 /** What a call does itself, as far as its library is known. */
-export const libraryOf = (code: Code, { calls }: Pick<Step, 'calls'>): LibraryFunction | undefined =>
-  libraryFunctions.get(calls) ?? ofUsers(code, calls, () => findLibrary(code, calls));
+export const libraryOf = (code: Code, { calls, arity }: Asked): LibraryFunction | undefined =>
+  libraryFunctions.has(calls)
+    ? libraryFunctionOf({ ...splitName(calls), arity }, code.versions)
+    : ofUsers(code, calls, () => findLibrary(code, calls));
 
 /** Functions that a module of the project has from the library that it uses. */
 const ofUsers = onceInCode<string, LibraryFunction | undefined>();

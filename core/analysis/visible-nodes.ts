@@ -10,7 +10,7 @@ import { ingredientsOf } from './values';
 
 /** Whether the value is certainly the number of nodes that `Node.list` names: without this one. */
 export function countsNodesWithoutSelf(file: FileFacts, e: Expr): boolean {
-  const isOthers = (o: Origin) => o.kind === 'nodes' && o.counted && !o.self && /^(?:Node|:erlang)$/.test(o.at.module ?? '');
+  const isOthers = (o: Origin) => o.kind === 'nodes' && o.counted && !o.self && doesAny(o.at, 'lists nodes');
   return allOrigins(originsOf(file, e), isOthers);
 }
 

@@ -1,13 +1,9 @@
 /** Caches of one node. */
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 import { type PartKind, unaffected } from './part';
 
 export const cachex: Library = {
   name: 'Local memory (ETS, Cachex), not replicated',
-  packages: [
-    { name: 'cachex', version: '4.1.1' },
-    { name: 'ets', note: 'part of OTP' },
-  ],
   partition: {
     majority: 'Not affected.',
     minority: 'Not affected.',
@@ -44,3 +40,5 @@ export const parts: readonly PartKind[] = [
     found: [{ child: 'Cachex', name: ['{name}', '{0}'], unless: [{ given: 'router' }, { given: 'nodes' }] }],
   },
 ];
+
+export const packages: Packages = { cachex: { version: '4.1.1', requirement: '~> 4.0' } };

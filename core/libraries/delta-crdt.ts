@@ -1,11 +1,10 @@
 /** A replicated map that merges. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 import { merges, type PartKind } from './part';
 
 export const deltaCrdt: Library = {
   name: 'CRDT with delta_crdt',
-  packages: [{ name: 'delta_crdt', version: '0.6.4' }],
   partition: {
     majority: 'Reads and writes locally.',
     minority: 'Reads and writes locally.',
@@ -25,7 +24,7 @@ export const functions: Functions = [
   ['DeltaCrdt', 'writes store', 'put merge mutate mutate_async', { value: 1, leaves: 'is replicated to other nodes' }],
 ];
 
-export const clusterPackages = ['delta_crdt'];
+export const packages: Packages = { delta_crdt: { cluster: true, version: '0.6.4', requirement: '~> 0.6.4' } };
 
 export const hovers: readonly Hover[] = [
   hoverOf(

@@ -1,5 +1,5 @@
 /** Rows of a database. `Ecto.Repo` stands for each Repo of the project. */
-import type { Functions } from './library';
+import type { Functions, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';
 import { postgres } from './postgres';
 
@@ -34,3 +34,5 @@ export const parts: readonly PartKind[] = [
     found: [{ use: 'Ecto.Repo', when: { given: 'adapter', is: 'Ecto.Adapters.Postgres' } }],
   },
 ];
+
+export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: { version: '3.13', requirement: '~> 3.10' } };

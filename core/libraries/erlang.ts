@@ -116,3 +116,5 @@ export const behaviours: Behaviours = {
   DynamicSupervisor: { callbacks: 'init/1' },
   Application: { callbacks: 'start/2 stop/1 prep_stop/1 config_change/3 start_phase/3' },
 };
+
+export const instead = { ':net_kernel.disconnect_node': 'Call `Node.disconnect/1`' };

@@ -1,12 +1,8 @@
 /** Consensus services outside of the cluster. */
-import type { Library } from './library';
+import type { Library, Packages } from './library';
 
 export const etcd: Library = {
   name: 'etcd or Consul',
-  packages: [
-    { name: 'eetcd', note: 'etcd v3 client' },
-    { name: 'req', note: 'Consul has an HTTP API' },
-  ],
   partition: {
     majority: 'Nodes that reach the majority of the service continue.',
     minority: 'Nodes that cannot reach it get errors, and their leases expire.',
@@ -19,3 +15,5 @@ export const etcd: Library = {
     'https://jepsen.io/analyses/etcd-3.4.3',
   ],
 };
+
+export const packages: Packages = { eetcd: { requirement: '~> 0.5', service: 'etcd' }, 'etcdex consul': { service: 'etcd' } };

@@ -1,4 +1,9 @@
 /** Requests to AWS. */
-import type { Functions } from './library';
+import type { Functions, Packages } from './library';
 
 export const functions: Functions = [['ExAws', 'asks another system', 'request']];
+
+export const packages: Packages = {
+  ex_aws_dynamo: { requirement: '~> 4.2', service: 'store' },
+  ex_aws_s3: { requirement: '~> 2.4', service: 'store' },
+};

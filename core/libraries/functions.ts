@@ -1,12 +1,13 @@
 /** The functions of all libraries, by their name and by what they do. */
 import { libraries } from './index';
 import type { Doing, LibraryFile, LibraryFunction } from './library';
+import * as others from './others';
 
 /** A function, with its arity or the arguments of a call where these are known. */
 export type Named = {
   readonly module?: string | undefined;
   readonly name: string;
-  readonly arity?: number;
+  readonly arity?: number | undefined;
   readonly args?: readonly unknown[];
 };
 
@@ -93,12 +94,13 @@ export const singletons = modulesThat('starts singleton');
 /** Whether the processes of this registry or supervisor are started again elsewhere when their node goes away. */
 export const takesOver = (module: string): boolean => rows.some(([of, , , how]) => of === module && how?.takesOver);
 
-/** The library of a package that is there to talk to other nodes; rather one that describes it than one that only lists it. */
-export function clusterLibraryOf(name: string): LibraryFile | undefined {
-  const isIt = (known: string): boolean => (known.endsWith('*') ? name.startsWith(known.slice(0, -1)) : name === known);
-  const naming = libraries.filter(({ clusterPackages }) => clusterPackages?.some(isIt));
-  return naming.find(({ functions, parts }) => functions ?? parts) ?? naming[0];
-}
+const packages = [...libraries.filter((file) => file !== others), others as LibraryFile].flatMap((file) =>
+  Object.entries(file.packages ?? {}).flatMap(([names, known]) => names.split(' ').map((name) => ({ ...known, name, file }))),
+);
+
+/** What is known of a package, and the file that says so. */
+export const packageOf = (asked: string) =>
+  packages.find(({ name }) => (name.endsWith('*') ? asked.startsWith(name.slice(0, -1)) : asked === name));
 
 /** Clients of other services. */
 export const clients = modulesThat('asks another system');

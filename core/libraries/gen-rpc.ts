@@ -1,9 +1,9 @@
 /** Remote calls over connections of their own. Read from the source of EMQX's fork, version 3.6.0. */
 import { functionsOf, type Hover } from './hover';
-import type { Functions } from './library';
+import type { Functions, Packages } from './library';
 import type { PartKind } from './part';
 
-export const clusterPackages = ['gen_rpc'];
+export const packages: Packages = { gen_rpc: { cluster: true } };
 
 export const functions: Functions = [
   // Unlike that of `:rpc`, a call to another node has a timeout by default.

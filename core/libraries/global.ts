@@ -8,7 +8,6 @@ import { ra } from './ra';
 
 export const global: Library = {
   name: ':global',
-  packages: [{ name: 'kernel', note: 'part of OTP' }],
   partition: {
     majority: 'Registers the name on its side.',
     minority: 'Registers the same name on its side.',
@@ -103,3 +102,5 @@ export const parts: readonly PartKind[] = [
     found: [{ calls: [':global.trans', ':global.set_lock'], name: '{0}' }],
   },
 ];
+
+export const instead = { ':global.lock': 'Call `:global.set_lock/1` or `:global.trans/2`' };

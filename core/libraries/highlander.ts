@@ -1,12 +1,11 @@
 /** One child for the whole cluster, on `:global`. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 import { copyPerSide, needsDatabase, type PartKind } from './part';
 import { advisoryLock } from './postgres';
 
 export const highlander: Library = {
   name: 'Highlander',
-  packages: [{ name: 'highlander', version: '0.2.1' }],
   partition: {
     majority: 'Runs a copy.',
     minority: 'Also runs a copy, once the owner’s node is considered down.',
@@ -21,7 +20,7 @@ export const functions: Functions = [
   ['HighlanderPG', 'starts singleton', 'start_link'],
 ];
 
-export const clusterPackages = ['highlander', 'highlander_pg'];
+export const packages: Packages = { highlander: { cluster: true, version: '0.2.1' }, highlander_pg: { cluster: true } };
 
 export const hovers: readonly Hover[] = [hoverOf(highlander, 'Highlander', 'child_spec', 'global-singleton-no-takeover')];
 

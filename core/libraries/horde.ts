@@ -1,11 +1,10 @@
 /** A registry and a supervisor over several nodes. */
 import { type Hover, hoverOf } from './hover';
-import type { Behaviours, Functions, Library } from './library';
+import type { Behaviours, Functions, Library, Packages } from './library';
 import { copyPerSide, namePerSide, type PartKind } from './part';
 
 export const horde: Library = {
   name: 'Horde, uniform distribution',
-  packages: [{ name: 'horde', version: '0.10.0' }],
   partition: {
     majority: 'Starts the children of the unreachable members.',
     minority: 'The same, so every child runs on both sides.',
@@ -21,7 +20,6 @@ export const horde: Library = {
 
 const hordeQuorum: Library = {
   name: 'Horde, quorum distribution',
-  packages: [{ name: 'horde', version: '0.10.0' }],
   partition: {
     majority: 'Starts the children of the unreachable members.',
     minority: 'Refuses new children and keeps the existing ones running.',
@@ -54,7 +52,7 @@ export const functions: Functions = [
   ['Horde.Cluster', 'lists nodes', 'members', { visible: 'with this node' }],
 ];
 
-export const clusterPackages = ['horde'];
+export const packages: Packages = { horde: { cluster: true, version: '0.10.0', requirement: '~> 0.10' } };
 
 const withQuorum: PartKind = {
   ...hordeQuorum,
@@ -117,3 +115,5 @@ export const ignoredOptions: Readonly<Record<string, string>> = {
   shutdown: 'Set it in the child specification of the Horde, or in `delta_crdt_options`.',
   restart: 'Set it in the child specification of the Horde.',
 };
+
+export const instead = { 'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_members/2`' };

@@ -34,3 +34,7 @@ export function hoverOf(about: Library | PartKind, module: string, names: string
     ...('id' in about && { part: about.id }),
   };
 }
+
+/** The same for a kind of part and each of its variants: the one that the project has is shown. */
+export const hoversOf = (kind: PartKind, module: string, names: string, ...rules: string[]): readonly Hover[] =>
+  [kind, ...(kind.variants ?? [])].map((each) => hoverOf(each, module, names, ...rules));

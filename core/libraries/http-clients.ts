@@ -1,5 +1,5 @@
 /** HTTP clients: the requests that may change something. */
-import type { Functions } from './library';
+import type { Functions, Packages } from './library';
 
 export const functions: Functions = [
   ['Req', 'asks another system', 'request post put patch delete'],
@@ -12,3 +12,5 @@ export const functions: Functions = [
   [':httpc', 'asks another system', 'request'],
   ['Mint.HTTP', 'asks another system', 'request'],
 ];
+
+export const packages: Packages = { req: { requirement: '~> 0.5' } };

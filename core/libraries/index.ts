@@ -6,6 +6,7 @@ import * as cubdb from './cubdb';
 import * as deltaCrdt from './delta-crdt';
 import * as ecto from './ecto';
 import * as erlang from './erlang';
+import * as etcd from './etcd';
 import * as ets from './ets';
 import * as exAws from './ex-aws';
 import * as flyRpc from './fly-rpc';
@@ -41,6 +42,7 @@ import * as stripe from './stripe';
 import * as swarm from './swarm';
 import * as syn from './syn';
 import * as timex from './timex';
+import * as yjs from './yjs';
 
 export const libraries: readonly LibraryFile[] = [
   cachex,
@@ -50,6 +52,7 @@ export const libraries: readonly LibraryFile[] = [
   deltaCrdt,
   ecto,
   erlang,
+  etcd,
   ets,
   exAws,
   flyRpc,
@@ -84,4 +87,5 @@ export const libraries: readonly LibraryFile[] = [
   swarm,
   syn,
   timex,
+  yjs,
 ];

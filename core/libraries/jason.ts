@@ -1,7 +1,9 @@
 /** JSON. */
 
-import type { Functions } from './library';
+import type { Functions, Packages } from './library';
 
 export const functions: Functions = [['Jason', 'encodes', 'encode']];
 
 export const pureModules = ['Jason'];
+
+export const packages: Packages = { jason: { requirement: '~> 1.4' } };

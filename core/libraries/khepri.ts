@@ -1,11 +1,10 @@
 /** A replicated tree on `:ra`. */
 import { type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 import { needsMajority, type PartKind } from './part';
 
 export const khepri: Library = {
   name: 'Khepri',
-  packages: [{ name: 'khepri', version: '0.18.0', note: 'before 1.0: the API may still change' }],
   partition: {
     majority: 'Stays available.',
     minority: 'Writes time out. Reads with `favor: :low_latency` return stale data, and reads with `favor: :consistency` time out.',
@@ -20,7 +19,7 @@ export const functions: Functions = [
   [':khepri', 'writes store', 'put create update delete'],
 ];
 
-export const clusterPackages = ['khepri'];
+export const packages: Packages = { khepri: { cluster: true, version: '0.18.0', requirement: '~> 0.17' } };
 
 export const hovers: readonly Hover[] = [
   hoverOf(

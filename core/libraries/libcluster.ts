@@ -1,4 +1,5 @@
 /** libcluster 3: its strategies, what they read of their configuration, and what people write instead. */
+import type { Packages } from './library';
 
 /** What a strategy reads of its `config:`; every other key is ignored. */
 export interface Strategy {
@@ -174,5 +175,29 @@ export const connectionFunctions: Readonly<Record<string, Readonly<Record<string
   Node: { connect: [1], disconnect: [1], list: [0, 1, 2] },
 };
 
-export const clusterPackages = ['libcluster', 'libcluster_*'];
-export const parts = [];
+export const packages: Packages = {
+  libcluster: { cluster: true, discovery: 'by topologies', requirement: '~> 3.3' },
+  libcluster_consul: { cluster: true, discovery: 'by topologies', service: 'etcd' },
+  'libcluster_*': { cluster: true, discovery: 'by topologies' },
+};
+
+/** Strategies that connect to `name@address`: they find addresses, and are told the name. */
+export const byAddress = /^Cluster\.Strategy\.(?:Kubernetes(?:\.DNS|\.DNSSRV)?|DNSPoll|Rancher)$/;
+export const baseNames: readonly string[] = ['node_basename', 'kubernetes_node_basename', 'application_name'];
+
+/** Strategies that disconnect the nodes which one answer of the name service leaves out. */
+export const pruning = /^Cluster\.Strategy\.(?:DNSPoll|Kubernetes\.DNS|Kubernetes\.DNSSRV)$/;
+
+export function isStrategy(module: string): boolean {
+  if (/(?:^|\.)Cluster\.Strategy\.|^(?:ClusterEC2|Libcluster\w*|ClusterECS)\./.test(module)) return true;
+  return (
+    /cluster/i.test(module) && /\.(?:Epmd|LocalEpmd|ErlangHosts|Gossip|DNSPoll|DNSSRV|KubernetesDNS|Kubernetes|DNS|Rancher)$/.test(module)
+  );
+}
+
+/** The functions of a topology: how many arguments libcluster appends, and what it calls by default. */
+export const functionKeys = [
+  { key: 'connect', appended: 1, usual: '{:net_kernel, :connect_node, []}' },
+  { key: 'disconnect', appended: 1, usual: '{:erlang, :disconnect_node, []}' },
+  { key: 'listNodes', appended: 0, usual: '{:erlang, :nodes, [:connected]}' },
+] as const;

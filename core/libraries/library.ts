@@ -2,11 +2,10 @@
 import type { Hover } from './hover';
 import type { PartKind } from './part';
 
-/** What is known of a library or a service that clusters are built on. Hovers, reviews and decisions read it; facts hold for the versions named. */
+/** What is known of a library or a service that clusters are built on. Hovers, reviews and decisions read it. */
 export interface Library {
   /** As in a heading: `Raft with :ra`. */
   readonly name: string;
-  readonly packages: readonly { readonly name: string; readonly version?: string; readonly note?: string }[];
   /** What each side has while the network is split, and what happens afterwards. */
   readonly partition: { readonly majority: string; readonly minority: string; readonly heal: string };
   /** Without these it does not do what it promises. */
@@ -18,17 +17,34 @@ export interface Library {
 export interface LibraryFile {
   readonly functions?: Functions;
   readonly hovers?: readonly Hover[];
-  /** What a review shows; empty for a library that only connects nodes. Local caches and remote calls are shown without this. */
+  /** What a review shows. Local caches and remote calls are shown without this. */
   readonly parts?: readonly PartKind[];
   /** Of a cache that a module uses with an `adapter:`, those that keep the entries on one node. */
   readonly localAdapters?: readonly string[];
-  /** Packages that are there to talk to other nodes: a project with one of them is a cluster. `*` at the end stands for any text. */
-  readonly clusterPackages?: readonly string[];
+  readonly packages?: Packages;
+  /** What to call in place of functions that many believe to exist, or that existed once. */
+  readonly instead?: Readonly<Record<string, string>>;
   /** By module of the library, what projects call their modules that have its functions. */
   readonly usualNames?: Readonly<Record<string, RegExp>>;
   readonly behaviours?: Behaviours;
   /** Modules that only compute values. Summaries leave their calls out. */
   readonly pureModules?: readonly string[];
+}
+
+/** By their names in `mix.exs`, separated by spaces. `*` at the end stands for any text. */
+export type Packages = Readonly<Record<string, Package>>;
+
+export interface Package {
+  /** It is there to talk to other nodes: a project that has it is a cluster. */
+  readonly cluster?: true;
+  /** The version that this file describes, and the versions that generated code asks for. */
+  readonly version?: string;
+  readonly requirement?: string;
+  /** It finds nodes, or it replaces distributed Erlang and is called so. */
+  readonly discovery?: 'by itself' | 'by topologies';
+  readonly transport?: string;
+  /** What a project that has it runs beside its nodes. */
+  readonly service?: 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
 }
 
 /** By the module that `use` or `@behaviour` names. */

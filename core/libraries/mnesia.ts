@@ -7,7 +7,6 @@ import { postgres } from './postgres';
 
 export const mnesia: Library = {
   name: 'Mnesia without majority',
-  packages: [{ name: 'mnesia', note: 'part of OTP' }],
   partition: {
     majority: 'Goes on.',
     minority: 'Accepts writes to its own copy.',
@@ -19,7 +18,6 @@ export const mnesia: Library = {
 
 export const mnesiaMajority: Library = {
   name: 'Mnesia with majority',
-  packages: [{ name: 'mnesia', note: 'part of OTP' }],
   partition: {
     majority: 'Transactions continue.',
     minority: 'Transactions abort with `{:no_majority, table}`. Dirty reads return stale data.',

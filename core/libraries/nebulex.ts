@@ -1,13 +1,9 @@
 /** Caches whose keys are spread over the nodes. */
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 import type { PartKind } from './part';
 
 export const nebulex: Library = {
   name: 'Partitioned cache (Nebulex, Cachex with a ring)',
-  packages: [
-    { name: 'nebulex', version: '3.0.4', note: 'with nebulex_distributed for Nebulex.Adapters.Partitioned' },
-    { name: 'cachex', version: '4.1.1' },
-  ],
   partition: {
     majority: 'Keys of unreachable owners are cache misses and are loaded again.',
     minority: 'The same, so each side has its own copy.',
@@ -36,3 +32,5 @@ export const parts: readonly PartKind[] = [
     found: [{ use: 'Nebulex.Cache', when: { given: 'adapter', is: 'Nebulex.Adapters.Partitioned' } }],
   },
 ];
+
+export const packages: Packages = { nebulex: { version: '3.0.4' } };

@@ -1,10 +1,9 @@
 /** Jobs in the database. */
-import type { Behaviours, Library } from './library';
+import type { Behaviours, Library, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';
 
 export const oban: Library = {
   name: 'Oban',
-  packages: [{ name: 'oban', version: '2.23.0', note: '`Oban.Plugins.Cron`, from 2.23 also `Oban.Cron`' }],
   partition: {
     majority: 'Nodes that reach the database continue, however few they are.',
     minority: 'Nodes that cannot reach it start no new jobs. Running jobs continue, and may be rescued and run again elsewhere.',
@@ -35,3 +34,14 @@ export const parts: readonly PartKind[] = [
     ],
   },
 ];
+
+export const packages: Packages = { oban: { version: '2.23.0', requirement: '~> 2.17', service: 'postgres' } };
+
+/** A plugin, or since 2.24 a service, is named by its module or by its key. */
+export interface Plugin {
+  readonly modules: readonly string[];
+  readonly key: string;
+}
+
+export const cron: Plugin = { modules: ['Oban.Plugins.Cron', 'Oban.Cron'], key: 'cron' };
+export const lifeline: Plugin = { modules: ['Oban.Plugins.Lifeline', 'Oban.Lifeline'], key: 'lifeline' };

@@ -1,3 +1,10 @@
-/** Libraries of which nothing is known but that they are made for clusters. */
+/** Packages that have no file. A file that names one of them takes its place. */
+import type { Packages } from './library';
 
-export const clusterPackages = ['process_hub', 'raft_fleet', 'rafted_value', 'ekka', 'mria', 'mnesiac', 'nebulex_distributed'];
+export const packages: Packages = {
+  'process_hub raft_fleet rafted_value ekka mria mnesiac nebulex_distributed': { cluster: true },
+  'xandra mongodb_driver': { service: 'store' },
+  'brod kafka_ex broadway_rabbitmq amqp gnat': { service: 'kafka' },
+  broadway_kafka: { requirement: '~> 0.4', service: 'kafka' },
+  fun_with_flags: { requirement: '~> 1.11' },
+};

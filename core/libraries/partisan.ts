@@ -1,5 +1,5 @@
 /** Partisan 5: the settings that it reads, and what people write instead. */
-import type { Functions } from './library';
+import type { Functions, Packages } from './library';
 
 /** Keys of `config :partisan` that are read; every other one is ignored. */
 export const partisanKeys: ReadonlySet<string> = new Set(
@@ -71,5 +71,4 @@ export const functions: Functions = [
   [':partisan_peer_service', 'lists nodes', 'members', { visible: 'with this node' }],
 ];
 
-export const clusterPackages = ['partisan'];
-export const parts = [];
+export const packages: Packages = { partisan: { cluster: true, transport: 'Partisan', requirement: '~> 5.0' } };

@@ -1,4 +1,4 @@
 /** Finds nodes and connects them. */
+import type { Packages } from './library';
 
-export const clusterPackages = ['peerage'];
-export const parts = [];
+export const packages: Packages = { peerage: { cluster: true, discovery: 'by itself' } };

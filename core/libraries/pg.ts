@@ -39,3 +39,5 @@ export const parts: readonly PartKind[] = [
     ],
   },
 ];
+
+export const instead = { ':pg.create': 'Groups need not be created: call `:pg.join/2`' };

@@ -1,11 +1,10 @@
 /** Messages and presence between connected nodes. */
-import { type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import { type Hover, hoverOf, hoversOf } from './hover';
+import type { Functions, Library, Packages } from './library';
 import { delivers, merges, type PartKind } from './part';
 
 export const tracker: Library = {
   name: 'Phoenix.Tracker or Phoenix.Presence',
-  packages: [{ name: 'phoenix_pubsub', version: '2.2.0' }],
   partition: {
     majority: 'Lists only its own side. Entries from the other side disappear after `down_period`.',
     minority: 'The same.',
@@ -20,7 +19,6 @@ export const tracker: Library = {
 
 export const pubsub: Library = {
   name: 'Phoenix.PubSub alone',
-  packages: [{ name: 'phoenix_pubsub', version: '2.2.0' }],
   partition: {
     majority: 'Delivers on its own side.',
     minority: 'Delivers on its own side.',
@@ -41,16 +39,6 @@ export const functions: Functions = [
   ['Phoenix.Tracker', 'writes store', 'track update', { value: 4, leaves: 'is replicated to other nodes' }],
 ];
 
-const telling = 'broadcast broadcast! broadcast_from broadcast_from! subscribe';
-const tracking = 'track untrack update list get_by_key';
-
-export const hovers: readonly Hover[] = [
-  hoverOf(pubsub, 'Phoenix.PubSub', `child_spec direct_broadcast direct_broadcast! ${telling}`, 'pubsub-pool-size-varies'),
-  hoverOf(pubsub, 'Phoenix.Endpoint', telling, 'pubsub-pool-size-varies'),
-  hoverOf(tracker, 'Phoenix.Tracker', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
-  hoverOf(tracker, 'Phoenix.Presence', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
-];
-
 const withAdapter: PartKind = {
   id: 'pubsub-adapter',
   heading: '`Phoenix.PubSub` with a custom adapter',
@@ -65,6 +53,26 @@ const withAdapter: PartKind = {
   cases: [{ when: { given: 'adapter' }, note: 'Uses the adapter {adapter}.' }],
 };
 
+const servers: PartKind = {
+  ...pubsub,
+  ...delivers,
+  id: 'pubsub',
+  heading: '`Phoenix.PubSub`',
+  rules: /^pubsub-/,
+  found: [{ child: 'Phoenix.PubSub', name: ['{name}', '`Phoenix.PubSub`'] }],
+  variants: [{ ...withAdapter, when: { given: 'adapter', isNot: 'Phoenix.PubSub.PG2' } }],
+};
+
+const telling = 'broadcast broadcast! broadcast_from broadcast_from! subscribe';
+const tracking = 'track untrack update list get_by_key';
+
+export const hovers: readonly Hover[] = [
+  ...hoversOf(servers, 'Phoenix.PubSub', `child_spec direct_broadcast direct_broadcast! ${telling}`, 'pubsub-pool-size-varies'),
+  ...hoversOf(servers, 'Phoenix.Endpoint', telling, 'pubsub-pool-size-varies'),
+  hoverOf(tracker, 'Phoenix.Tracker', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
+  hoverOf(tracker, 'Phoenix.Presence', tracking, 'tracker-diff-cluster-broadcast', 'pubsub-pool-size-varies'),
+];
+
 export const parts: readonly PartKind[] = [
   {
     ...tracker,
@@ -75,13 +83,7 @@ export const parts: readonly PartKind[] = [
     rules: /^tracker-/,
     found: [{ use: 'Phoenix.Presence' }, { use: 'Phoenix.Tracker' }],
   },
-  {
-    ...pubsub,
-    ...delivers,
-    id: 'pubsub',
-    heading: '`Phoenix.PubSub`',
-    rules: /^pubsub-/,
-    found: [{ child: 'Phoenix.PubSub', name: ['{name}', '`Phoenix.PubSub`'] }],
-    variants: [{ ...withAdapter, when: { given: 'adapter', isNot: 'Phoenix.PubSub.PG2' } }],
-  },
+  servers,
 ];
+
+export const packages: Packages = { phoenix_pubsub: { version: '2.2.0', requirement: '~> 2.1' } };

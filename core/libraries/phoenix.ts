@@ -1,5 +1,5 @@
 /** `Phoenix.Endpoint` stands for each endpoint of the project. A token may come back to any node, with the pid that it holds. */
-import type { Behaviours, Functions } from './library';
+import type { Behaviours, Functions, Packages } from './library';
 
 export const functions: Functions = [
   ['Phoenix.Channel.Server', 'tells all nodes', 'broadcast', { topic: 1, value: 2, isEvent: true, locally: 'local_broadcast' }],
@@ -30,3 +30,5 @@ export const behaviours: Behaviours = {
   'Phoenix.Tracker': { callbacks: 'init/1 handle_diff/2 handle_info/2', isProcess: true },
   'Phoenix.Presence': { callbacks: 'init/1 handle_metas/4 fetch/2', isProcess: true },
 };
+
+export const packages: Packages = { phoenix: { requirement: '~> 1.7' }, dns_cluster: { discovery: 'by itself' } };

@@ -1,9 +1,8 @@
 /** Postgres, as the nodes of a cluster see it. */
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 
 export const postgres: Library = {
   name: 'Postgres',
-  packages: [{ name: 'ecto_sql', version: '3.13' }, { name: 'postgrex' }],
   partition: {
     majority: 'Nodes that reach the primary continue, however few they are.',
     minority: 'Nodes that cannot reach it fail with a connection error. A replica can serve stale reads.',
@@ -18,7 +17,6 @@ export const postgres: Library = {
 
 export const advisoryLock: Library = {
   name: 'A lock in Postgres',
-  packages: [{ name: 'postgrex' }, { name: 'ecto_sql', version: '3.13' }],
   partition: {
     majority: 'Nodes that reach the database compete for the lock.',
     minority: 'A holder that loses its connection must stop. The database releases the lock when the session ends.',
@@ -32,3 +30,5 @@ export const advisoryLock: Library = {
 };
 
 export const functions: Functions = [['Postgrex.Notifications', 'listens', 'listen']];
+
+export const packages: Packages = { postgrex: { requirement: '~> 0.17', service: 'postgres' }, 'myxql tds': { service: 'postgres' } };

@@ -1,10 +1,9 @@
 import { functionsOf, type Hover, hoverOf } from './hover';
-import type { Behaviours, Functions, Library } from './library';
+import type { Behaviours, Functions, Library, Packages } from './library';
 import { needsMajority, type PartKind } from './part';
 
 export const ra: Library = {
   name: 'Raft with :ra',
-  packages: [{ name: 'ra', version: '3.1.10', note: 'needs OTP 26 or later; 2.16.0 was the last version to support OTP 25' }],
   partition: {
     majority: 'Stays available. If the leader was lost, a new one is elected, which delays commands by a few seconds at most.',
     minority: 'Commands return `{:timeout, server_id}`, which means that the outcome is unknown. `:ra.local_query/3` returns stale data.',
@@ -27,7 +26,8 @@ export const functions: Functions = [
   [':ra', 'starts voters', 'start_server/5', { members: 4 }],
 ];
 
-export const clusterPackages = ['ra'];
+// 2.16.0 was the last version for OTP 25.
+export const packages: Packages = { ra: { cluster: true, version: '3.1.10', requirement: '>= 2.0.0 and < 4.0.0' } };
 
 export const hovers: readonly Hover[] = [
   hoverOf(
@@ -107,3 +107,11 @@ export const withoutSystem = [
   // In 2.x these stand for the default system.
   { calls: 'restart_server/1 stop_server/1', since: 3 },
 ];
+
+export const instead = {
+  ':ra.get_leader': 'Ask `:ra_leaderboard.lookup_leader/1`',
+  ':ra.leader': 'Ask `:ra_leaderboard.lookup_leader/1`',
+  ':ra.command': 'Call `:ra.process_command/2`',
+  ':ra.query': 'Call `:ra.consistent_query/2`',
+  ':ra.stop': 'Stop the application: `Application.stop(:ra)`',
+};

@@ -1,9 +1,8 @@
 /** Redis, as the nodes of a cluster see it. */
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 
 export const redis: Library = {
   name: 'Redis',
-  packages: [{ name: 'redix', version: '1.6.0' }],
   partition: {
     majority: 'Nodes that reach the primary continue.',
     minority: 'Nodes that cannot reach it get errors. An old primary may still accept writes that are discarded later.',
@@ -26,3 +25,8 @@ export const functions: Functions = [
   ['Redix', 'writes store', 'command noreply_command', { store: 0, commands, atomic, value: 1, leaves: 'is sent to Redis' }],
   ['Redix', 'writes store', 'pipeline transaction_pipeline noreply_pipeline', { value: 1, leaves: 'is sent to Redis' }],
 ];
+
+export const packages: Packages = {
+  redix: { version: '1.6.0', requirement: '~> 1.1', service: 'redis' },
+  'exq hammer_backend_redis': { service: 'redis' },
+};

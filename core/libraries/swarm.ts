@@ -1,11 +1,10 @@
 /** A registry that moves processes; nobody maintains it. */
 import { hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Functions, Library, Packages } from './library';
 import { namePerSide, type PartKind } from './part';
 
 export const swarm: Library = {
   name: 'Swarm',
-  packages: [{ name: 'swarm', version: '3.4.0' }],
   partition: {
     majority: 'Runs the process.',
     minority: 'Also runs it, with the default ring.',
@@ -27,7 +26,7 @@ export const functions = modules.flatMap(
   ],
 );
 
-export const clusterPackages = ['swarm'];
+export const packages: Packages = { swarm: { cluster: true, version: '3.4.0' } };
 
 const naming = 'register_name unregister_name whereis_name whereis_or_register_name send';
 

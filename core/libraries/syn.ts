@@ -1,12 +1,11 @@
 /** Names and groups over several nodes. */
 import { downAfter } from './erlang';
 import { functionsOf, type Hover, hoverOf } from './hover';
-import type { Behaviours, Functions, Library } from './library';
+import type { Behaviours, Functions, Library, Packages } from './library';
 import { namePerSide, type PartKind } from './part';
 
 export const syn: Library = {
   name: 'syn',
-  packages: [{ name: 'syn', version: '3.4.1' }],
   partition: {
     majority: 'Registers names on its side.',
     minority: 'The same.',
@@ -33,7 +32,7 @@ export const functions: Functions = [
   [':syn', 'listens', 'join/2 join/3', { before: ['syn', '3'], value: 2, leaves }],
 ];
 
-export const clusterPackages = ['syn'];
+export const packages: Packages = { syn: { cluster: true, version: '3.4.1', requirement: '~> 3.3' } };
 
 export const hovers: readonly Hover[] = [
   hoverOf(syn, ':syn', 'register unregister lookup whereis_name', 'syn-wall-clock-conflict'),

@@ -1,9 +1,8 @@
 /** Documents that merge, in the clients and on the server. */
-import type { Library } from './library';
+import type { Library, Packages } from './library';
 
 export const yjs: Library = {
   name: 'Document CRDT with Yjs (y_ex)',
-  packages: [{ name: 'y_ex', version: '0.10.5', note: 'binding to the Rust library y-crdt' }],
   partition: {
     majority: 'People edit together on each side that can still save.',
     minority: 'Where saving fails, documents close and cannot be opened. Edits stay in each browser.',
@@ -12,3 +11,5 @@ export const yjs: Library = {
   needs: ['A persistence module for the documents.', 'Yjs in the clients and a Phoenix channel between them.'],
   references: ['https://hexdocs.pm/y_ex', 'https://docs.yjs.dev'],
 };
+
+export const packages: Packages = { y_ex: { version: '0.10.5', requirement: '~> 0.10' } };

@@ -2,7 +2,7 @@
 
 import { type Code, codeOf } from '../analysis/code';
 import type { SourceFile, Sources } from '../analysis/sources';
-import { clusterLibraryOf } from '../libraries/functions';
+import { packageOf } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, cookiesIn, signsInCode, sizesInCode, topologiesOf } from './contribution';
@@ -10,7 +10,7 @@ import { isNamedLike, isOfAnotherApp, readFly, readYaml, type Workload } from '.
 import { isForTrial, kindOf, type ManifestKind } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readLock, readMix } from './mix';
-import type { App, Dependency, ProjectFacts } from './project';
+import { type App, type Dependency, isBefore, type ProjectFacts } from './project';
 import { type ImageFacts, type ReleaseSetting, readDockerfile, readFlags, readShell, readToolVersions } from './release';
 import { lostSignals } from './shutdown';
 
@@ -94,7 +94,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     range,
     ...(name !== undefined && { name }),
   }));
-  const code = codeOf(sources);
+  const code = codeOf(sources, (name, version) => isBefore({ dependencies }, name, version));
   const roots = rootsOf(mixes).map(({ mix, directory }) => ({
     directory,
     ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
@@ -117,7 +117,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     lostSignals: lostSignals(texts),
     migrations: migrationsOf(texts),
     releaseImages: texts.flatMap(({ path, facts }) => (facts.release && !isForTrial(path) ? [{ path, range: facts.release }] : [])),
-    ...packageOf(mixes),
+    ...publishedIn(mixes),
     code,
     // Many questions are answered by the manifests alone: for these no code is read.
     get config() {
@@ -305,7 +305,7 @@ function clusterSizeOf(
   return first && sizes.every(({ size }) => size === first.size) ? first : undefined;
 }
 
-function packageOf(mixes: readonly MixFile[]): Pick<ProjectFacts, 'package'> {
+function publishedIn(mixes: readonly MixFile[]): Pick<ProjectFacts, 'package'> {
   for (const { mix, path } of mixes) if (mix.packageRange) return { package: { path, range: mix.packageRange } };
   return {};
 }
@@ -322,7 +322,7 @@ function signsOf(
   };
   for (const { name, only, place } of dependencies.values()) {
     const runs = only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
-    if (place && runs && clusterLibraryOf(name)) add(name, place);
+    if (place && runs && packageOf(name)?.cluster) add(name, place);
   }
   for (const sign of signsInCode(code)) add(sign.what, sign);
   for (const setting of release) {

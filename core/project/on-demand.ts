@@ -6,7 +6,7 @@ import { definitionOf, resultsOf } from '../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { keywordValue } from '../elixir/ir';
-import { functionsThat } from '../libraries/functions';
+import { functionsThat, takesOver } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 
 /** It stands at the call of `start_child`, or of the function around it that is given the specification. */
@@ -19,19 +19,19 @@ export interface StartedChild extends Place {
   readonly restart?: string;
   /** The function that starts it: `Module.function`. */
   readonly by: string;
-  /** Whether `Horde` starts it, and starts it again on another node. */
-  readonly horde: boolean;
+  /** Whether its supervisor starts it again on another node. */
+  readonly isTakenOver: boolean;
 }
 
 const starts = functionsThat('starts child').map((name) => `${name}/2`);
 
 /** What is started on demand. */
 export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
-  code.gather(['start_child'], startsIn).flatMap(({ by, horde, children, parameter }) => {
-    if (parameter === undefined) return children.map((child) => ({ ...child, horde }));
+  code.gather(['start_child'], startsIn).flatMap(({ by, isTakenOver, children, parameter }) => {
+    if (parameter === undefined) return children.map((child) => ({ ...child, isTakenOver }));
     // A function of a supervisor of the project's own, which is given the specification.
     const passed = code.gatherCalling(by, passedChildrenIn).filter(({ to, at, child }) => to === by && at === parameter && child.by !== by);
-    return passed.map(({ child }) => ({ ...child, horde }));
+    return passed.map(({ child }) => ({ ...child, isTakenOver }));
   }),
 );
 
@@ -41,7 +41,7 @@ const startsIn = (file: FileFacts) =>
     const children = resultsOf(spec).flatMap((result) => childAt(file, call, result));
     return {
       by: functionAround(file, call),
-      horde: call.module?.startsWith('Horde.') ?? false,
+      isTakenOver: takesOver(call.module ?? ''),
       children,
       parameter: parameterOf(file, spec),
     };
@@ -55,7 +55,7 @@ const passedChildrenIn = (file: FileFacts) =>
     ),
   );
 
-function childAt(file: FileFacts, call: Call, spec: Expr): readonly Omit<StartedChild, 'horde'>[] {
+function childAt(file: FileFacts, call: Call, spec: Expr): readonly Omit<StartedChild, 'isTakenOver'>[] {
   const child = childOf(file, spec);
   return child ? [{ ...child, path: file.path, range: call.callee, by: functionAround(file, call) }] : [];
 }

@@ -11,7 +11,6 @@ import type { Condition, PartKind, Trace, When } from '../libraries/part';
 import { code } from '../text/markdown';
 import { contains } from '../text/positions';
 import { settingOf } from './config';
-import { versionsOf } from './project';
 import { isOnOneNode } from './single';
 import { type Around, constantsOf, type Given, gatherAround, type Site, siteOf, startsOf, usesOf } from './sites';
 import { type ClusterName, clusterNameOf, nameOfStart, registrars } from './usage/cluster-names';
@@ -114,7 +113,7 @@ function namesOf(registry: string, around: Around): readonly Site[] {
   return [
     ...started.flatMap((site) => named(site, site.given[0])),
     ...calls.flatMap((site) => {
-      const row = libraryFunctionOf({ ...splitName(site.what), arity: site.arity }, versionsOf(around.project));
+      const row = libraryFunctionOf({ ...splitName(site.what), arity: site.arity }, around.project?.code.versions);
       return named(site, site.given[row?.name ?? -1]);
     }),
   ];

@@ -3,7 +3,6 @@
 import type { Code } from '../analysis/code';
 import type { Value } from '../analysis/evaluation/value';
 import type { Expr } from '../elixir/ir';
-import type { Versions } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 import type { MigrationsOfDeployment } from './migrations';
 import type { LostSignal } from './shutdown';
@@ -113,19 +112,16 @@ export interface Topology extends Place {
 }
 
 /** The locked version of a dependency, else the lowest that its requirement names; undefined when neither is known. */
-export function versionOf(project: ProjectFacts | undefined, name: string): string | undefined {
+export function versionOf(project: Pick<ProjectFacts, 'dependencies'> | undefined, name: string): string | undefined {
   const dependency = project?.dependencies.get(name);
   return dependency?.locked ?? /\d+(?:\.\d+)*/.exec(dependency?.requirement ?? '')?.[0];
 }
 
 /** Whether the project's version of a dependency is older; undefined where it is not known. */
-export function isBefore(project: ProjectFacts | undefined, name: string, version: string): boolean | undefined {
+export function isBefore(project: Pick<ProjectFacts, 'dependencies'> | undefined, name: string, version: string): boolean | undefined {
   const known = versionOf(project, name);
   return known === undefined ? undefined : compareVersions(known, version) < 0;
 }
-
-/** For the rows of a library that differ by version. */
-export const versionsOf = (project: ProjectFacts | undefined): Versions => isBefore.bind(undefined, project);
 
 /** Whether a dependency is taken from a place that no version describes, so that it may have what no release has. */
 export function isUnreleased(project: ProjectFacts | undefined, name: string): boolean {

@@ -5,7 +5,7 @@ import { type Entry, entriesOf, type ListValue, optionsOf, type Value } from '..
 import { roleOf } from '../analysis/role';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
-import { strategies as ownStrategies, topologyKeys } from '../libraries/libcluster';
+import { baseNames, byAddress, isStrategy, strategies as ownStrategies, topologyKeys } from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
 import type { Range } from '../text/positions';
 import { configIn } from './config';
@@ -79,10 +79,6 @@ const isVariable = (file: FileFacts, e: Expr): boolean => {
   const value = e.kind === 'variable' || e.kind === 'call' ? evaluate(file, e) : undefined;
   return value?.kind === 'unknown' && value.source?.kind === 'variable';
 };
-
-/** Strategies that connect to `name@address`: they find addresses, and are told the name. */
-const byAddress = /^Cluster\.Strategy\.(?:Kubernetes(?:\.DNS|\.DNSSRV)?|DNSPoll|Rancher)$/;
-const baseNames: readonly string[] = ['node_basename', 'kubernetes_node_basename', 'application_name'];
 
 /** The option that says how the nodes are called which a strategy looks for by their address. */
 export function baseNameOf(file: FileFacts, { config, strategyName = '' }: TopologyExpr): Entry | undefined {
@@ -164,13 +160,6 @@ function isOption(item: Expr): boolean {
   if (item.kind !== 'pair' || item.key.kind !== 'atom') return true;
   const { value: key } = item.key;
   return topologyKeys.includes(key) || configKeys.has(key) || nearest(key, topologyKeys) !== undefined;
-}
-
-function isStrategy(module: string): boolean {
-  if (/(?:^|\.)Cluster\.Strategy\.|^(?:ClusterEC2|Libcluster\w*|ClusterECS)\./.test(module)) return true;
-  return (
-    /cluster/i.test(module) && /\.(?:Epmd|LocalEpmd|ErlangHosts|Gossip|DNSPoll|DNSSRV|KubernetesDNS|Kubernetes|DNS|Rancher)$/.test(module)
-  );
 }
 
 interface Name {

@@ -1,5 +1,7 @@
 /** The five answers that a review begins with. */
+
 import { fullMeshLimit, nodeDownSeconds } from '../libraries/erlang';
+import { packageOf } from '../libraries/functions';
 import type { Consistency } from '../libraries/part';
 import type { Severity } from '../lint/rule';
 import { code, continued } from '../text/markdown';
@@ -57,7 +59,15 @@ export function answersOf(facts: ReviewFacts): readonly Answer[] {
     serious.filter((finding) => !isCause(finding)),
   );
   if (facts.cluster.evidence !== 'signs') return [clustering(facts.cluster), recommended];
-  return [consistency(facts.parts), clustering(facts.cluster), failureModes(facts, findings), splitBrain(facts.parts, causes), recommended];
+  const unknown = enumerated(facts.cluster.libraries.flatMap(({ name, modelled }) => (modelled ? [] : code(name))));
+  const gap = unknown && `Unknown for ${unknown}, which this review does not describe.`;
+  return [
+    consistency(facts.parts, gap),
+    clustering(facts.cluster),
+    failureModes(facts, findings),
+    splitBrain(facts.parts, causes, gap),
+    recommended,
+  ];
 }
 
 const models: Readonly<Record<Consistency, { readonly name: string; readonly why: string }>> = {
@@ -68,14 +78,15 @@ const models: Readonly<Record<Consistency, { readonly name: string; readonly why
   unmerged: { name: 'No guarantee', why: 'Both sides accept writes, and nothing merges them.' },
 };
 
-function consistency(parts: readonly ReviewedPart[]): Answer {
+function consistency(parts: readonly ReviewedPart[], gap: string): Answer {
   const points = (Object.keys(models) as Consistency[]).flatMap((id): Point[] => {
     const kept = parts.filter((part) => part.consistency === id);
     return kept.length === 0 ? [] : [{ text: `${models[id].name}: ${headingsOf(kept)}. ${models[id].why}` }];
   });
   const names = new Set(parts.flatMap((part) => (part.consistency ? [models[part.consistency].name] : [])));
   const [only] = names;
-  const summary = only === undefined ? 'The nodes share no state.' : names.size === 1 ? `${only}.` : 'Mixed (CP and AP).';
+  const summary =
+    only === undefined ? gap || 'The nodes share no state.' : `${names.size === 1 ? only : 'Mixed (CP and AP)'}. ${gap}`.trim();
   return { id: 'consistency-model', title: 'Consistency model', summary, points };
 }
 
@@ -95,10 +106,10 @@ function clustering({ evidence, package: itself, topologies, connects, libraries
   const deployed = topologies.filter(({ environment }) => environment !== 'dev' && environment !== 'test');
   const finders = [
     ...(topologies.length > 0 ? ['libcluster'] : []),
-    ...libraries.flatMap(({ name }) => (/^(?:dns_cluster|peerage)$/.test(name) ? [code(name)] : [])),
+    ...libraries.flatMap(({ name }) => (packageOf(name)?.discovery === 'by itself' ? [code(name)] : [])),
     ...(connects.length > 0 ? ['`Node.connect/1`'] : []),
   ];
-  const mesh = libraries.some(({ name }) => name === 'partisan') ? 'Partisan' : 'Distributed Erlang in a full mesh';
+  const mesh = libraries.flatMap(({ name }) => packageOf(name)?.transport ?? [])[0] ?? 'Distributed Erlang in a full mesh';
   const kind = itself ? 'A package for clustered applications' : mesh;
   return answer(finders.length > 0 ? `${kind}. Nodes are connected by ${enumerated(finders)}.` : `${kind}. No node discovery was found.`, [
     ...deployed.map(({ name, strategy, ...at }) => ({
@@ -145,7 +156,7 @@ function failureModes({ cluster: { size, tickSeconds }, parts }: ReviewFacts, fi
   };
 }
 
-function splitBrain(parts: readonly ReviewedPart[], causes: readonly ReviewFinding[]): Answer {
+function splitBrain(parts: readonly ReviewedPart[], causes: readonly ReviewFinding[], gap: string): Answer {
   const byDesign = parts.filter(
     ({ consistency, findings }) =>
       (consistency === 'one-per-side' || consistency === 'unmerged') && !findings.some((finding) => causes.includes(finding)),
@@ -155,7 +166,7 @@ function splitBrain(parts: readonly ReviewedPart[], causes: readonly ReviewFindi
       ? 'High: two nodes can act as the only one.'
       : byDesign.length > 0
         ? 'Moderate: by design, each side of a partition has its own copy of some components.'
-        : 'Low: no cause was found.';
+        : gap || 'Low: no cause was found.';
   return {
     id: 'split-brain-risk',
     title: 'Split-brain risk',

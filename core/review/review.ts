@@ -1,7 +1,7 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
 
 import { fullMeshLimit, meshConnections } from '../libraries/erlang';
-import { clusterLibraryOf } from '../libraries/functions';
+import { packageOf } from '../libraries/functions';
 import { declaredKinds, partKinds } from '../libraries/kinds';
 import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
@@ -185,7 +185,7 @@ function clusterOf(project: ProjectFacts, spotOf: (place: Place) => Spot): Revie
     ...(elixir && { elixir: { ...spotOf(elixir), requirement: elixir.requirement } }),
     ...(otp && { otp: { ...spotOf(otp), major: otp.major } }),
     libraries: [...project.dependencies.values()]
-      .filter(({ name, place }) => place !== undefined && clusterLibraryOf(name))
+      .filter(({ name, place }) => place !== undefined && packageOf(name)?.cluster)
       .map(({ name, locked, requirement, place }) => {
         const version = locked ?? requirement;
         return {
@@ -257,8 +257,8 @@ function spots(textOf: (path: string) => string | undefined): (place: { readonly
   };
 }
 
-/** Remote calls are shown also where their library names no parts. */
+/** What only connects nodes has no parts, and remote calls are shown without any. */
 function isModelled(dependency: string): boolean {
-  const { parts, functions = [] } = clusterLibraryOf(dependency) ?? {};
-  return parts !== undefined || functions.some(([, does]) => does === 'runs on other nodes');
+  const { file, discovery, transport } = packageOf(dependency) ?? {};
+  return Boolean(discovery ?? transport ?? file?.parts ?? file?.functions?.some(([, does]) => does === 'runs on other nodes'));
 }

@@ -1,4 +1,5 @@
 /** The code for a decision: a few short files, made of the templates beside this one, which are Elixir. */
+import { packageOf } from '../../core/libraries/functions';
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { assume, optionFor } from '../decide/decide';
 import { kinds } from '../decide/kinds/index';
@@ -7,7 +8,7 @@ import { type OptionId, options } from '../decide/options/index';
 import { type Answers, answersOf } from '../decide/questions';
 import type { Decision } from '../decide/types';
 import { camelCase, named, snakeCase } from './names';
-import { packages, type Recipe, recipes } from './recipes';
+import { type Recipe, recipes } from './recipes';
 
 /** What the code builds on, read from the project; nothing of it is needed. */
 export interface ProjectFacts {
@@ -81,7 +82,7 @@ export function codeOf(option: OptionId, kind: string, name: string, project: Pr
     children: (recipe.children ?? []).map(write),
     dependencies: recipe.needs
       .filter((one) => !project.dependencies.includes(one))
-      .map((one) => ({ name: one, requirement: packages[one] })),
+      .map((one) => ({ name: one, requirement: packageOf(one)?.requirement ?? '>= 0.0.0' })),
   };
 }
 

@@ -125,37 +125,8 @@ export interface Recipe {
   readonly pieces: readonly Piece[];
   /** What the supervision tree starts, in this order, after the repo and `Phoenix.PubSub`. */
   readonly children?: readonly string[];
-  readonly needs: readonly PackageName[];
+  readonly needs: readonly string[];
 }
-
-/** Versions whose functions the templates call. */
-export const packages = {
-  broadway_kafka: '~> 0.4',
-  cachex: '~> 4.0',
-  delta_crdt: '~> 0.6.4',
-  ecto: '~> 3.14',
-  ecto_sql: '~> 3.10',
-  eetcd: '~> 0.5',
-  ex_aws_dynamo: '~> 4.2',
-  ex_aws_s3: '~> 2.4',
-  fun_with_flags: '~> 1.11',
-  horde: '~> 0.10',
-  jason: '~> 1.4',
-  khepri: '~> 0.17',
-  libcluster: '~> 3.3',
-  oban: '~> 2.17',
-  partisan: '~> 5.0',
-  phoenix: '~> 1.7',
-  phoenix_pubsub: '~> 2.1',
-  postgrex: '~> 0.17',
-  ra: '>= 2.0.0 and < 4.0.0',
-  redix: '~> 1.1',
-  req: '~> 0.5',
-  syn: '~> 3.3',
-  y_ex: '~> 0.10',
-} as const;
-
-export type PackageName = keyof typeof packages;
 
 const main = 'lib/my_app/thing.ex';
 
@@ -164,16 +135,16 @@ function table(template: string): Piece {
 }
 
 /** One module, with nothing to set up. */
-function one(template: string, what: string, ...needs: readonly PackageName[]): Recipe {
+function one(template: string, what: string, ...needs: readonly string[]): Recipe {
   return { pieces: [[main, template, what]], needs };
 }
 
 /** One module that the supervision tree starts. */
-function started(template: string, what: string, ...needs: readonly PackageName[]): Recipe {
+function started(template: string, what: string, ...needs: readonly string[]): Recipe {
   return { ...one(template, what, ...needs), children: ['MyApp.Thing'] };
 }
 
-function inPostgres(template: string, migration: string, what: string, ...more: readonly PackageName[]): Recipe {
+function inPostgres(template: string, migration: string, what: string, ...more: readonly string[]): Recipe {
   return { pieces: [[main, template, what], table(migration)], needs: ['ecto_sql', 'postgrex', ...more] };
 }
 

@@ -1,7 +1,7 @@
-/** What "Add a library" in docs/contributing.md promises, done in a copy of the repository. */
+/** What docs/libraries.md promises, done in a copy of the repository. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { rangeOf, startEditor, uriOf } from '../lsp/editor';
@@ -14,6 +14,11 @@ test('one new file makes a library known to the rules, the review and the hover'
     cpSync(part, path.join(copy, part), { recursive: true });
   symlinkSync(path.resolve('node_modules'), path.join(copy, 'node_modules'), 'junction');
   cpSync('test/fixtures/new-library/acme.ts', path.join(copy, 'core/libraries/acme.ts'));
+  // It takes the place of an entry of `others.ts`, although it comes later in the list.
+  writeFileSync(
+    path.join(copy, 'core/libraries/zeta.ts'),
+    'export const packages = { rafted_value: { cluster: true } };\nexport const parts = [];\n',
+  );
   for (const script of ['generate', 'build']) execFileSync(process.execPath, [`scripts/${script}.mjs`], { cwd: copy });
 
   const cwd = fixture(t, '../new-library/app');
@@ -32,6 +37,7 @@ test('one new file makes a library known to the rules, the review and the hover'
     'lib/names.ex register-result-ignored',
     'lib/names.ex remote-process-alive',
     'lib/plan.ex cache-cleared-on-one-node',
+    'lib/pools.ex quorum-forgets-self',
     'lib/shelf.ex clock-monotonic-shared',
     'lib/shelf.ex kv-get-then-put',
   ]);
@@ -41,7 +47,17 @@ test('one new file makes a library known to the rules, the review and the hover'
     review,
     /Acme names.*:leader.*younger process.*Acme singletons.*Shop\.Single.*Remote calls.*Shop\.Far.*Local caches.*:plans/s,
   );
+  assert.match(review, /### Acme pools\n[^#]*:carts.*### Acme pools with a quorum\n[^#]*:tills/s);
+  assert.match((await netsplit(['review', '--evidence'], { cwd })).stdout, /`rafted_value`.*not part of this review/);
+  assert.match(review, /`rafted_value`/);
   assert.doesNotMatch(review, /not part of this review/);
+
+  const why = async (line: number) => (await netsplit(['check', '--why', `lib/pools.ex:${line}`], run)).stdout;
+  assert.match(await why(5), /Hover: .*Also runs it/s);
+  assert.match(await why(6), /Hover: .*Stops its children/s);
+  mkdirSync(path.join(cwd, 'config'));
+  writeFileSync(path.join(cwd, 'config/config.exs'), 'import Config\nconfig :acme, strategy: Acme.Quorum\n');
+  assert.match(await why(5), /Hover: .*Stops its children/s);
 
   const editor = await startEditor(t, stdioOf(path.join(copy, 'dist/server.js')));
   for (const [file, part] of Object.entries({ 'lib/names.ex': 'find', 'lib/application.ex': 'Solo', 'lib/single.ex': ':via' })) {

@@ -1,11 +1,20 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { deltaCrdt } from '../../core/libraries/delta-crdt';
-import { horde } from '../../core/libraries/horde';
-import { pubsub } from '../../core/libraries/phoenix-pubsub';
+import { noSources } from '../../core/analysis/sources';
+import { createExtractor } from '../../core/elixir/extract';
+import { functionsWhere, libraryFunctionOf, packageOf } from '../../core/libraries/functions';
 import { hasQuorum, majority, quorumTable, recommendedVoters, toleratedFailures } from '../../core/libraries/quorum';
-import { ra } from '../../core/libraries/ra';
+import { lint } from '../../core/lint/linter';
+import { buildProject } from '../../core/project/build';
+import { compareVersions } from '../../core/project/project';
+import { reviewProject } from '../../core/review/review';
+import { rules } from '../../core/rules';
+import { lessonAt } from '../../core/teach/teach';
+import { codeOf } from '../../design/code/code';
+import { recipes } from '../../design/code/recipes';
+import { options } from '../../design/decide/options';
+import { parsedProject } from '../support/project';
 
 /** What the libraries export: library, version, module, function, arity. */
 const rows = readFileSync('core/libraries/exports.tsv', 'utf8')
@@ -15,7 +24,8 @@ const rows = readFileSync('core/libraries/exports.tsv', 'utf8')
   .map((row) => row.split('\t'));
 
 test('what is known of a library and of its functions holds for the same version', () => {
-  for (const { name, version = '' } of [deltaCrdt, horde, pubsub, ra].flatMap(({ packages }) => packages)) {
+  for (const name of ['delta_crdt', 'horde', 'phoenix_pubsub', 'ra']) {
+    const version = packageOf(name)?.version ?? '';
     const newest = rows.filter(([library]) => library === name).at(-1)?.[1];
     assert.ok(newest !== undefined && version.startsWith(newest), `${name} ${version}: its functions are those of ${newest}`);
   }
@@ -36,6 +46,110 @@ test('every function that is advised exists, where its library is known', () => 
     known.filter((name) => !functions.has(name)),
     [],
   );
+});
+
+const extract = await createExtractor();
+
+/** A project that has locked one package, and runs this code. */
+function using(name: string, version: string, body: string) {
+  const mix = `defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, deps: [{:${name}, ">= 0.0.0"}]]\nend\n`;
+  const file = extract('lib/a.ex', `defmodule A do\n  def f(x) do\n    ${body}\n  end\nend\n`);
+  const texts = new Map([['mix.lock', `%{\n  "${name}": {:hex, :${name}, "${version}", "0", [:mix], [], "hexpm", "0"},\n}\n`]]);
+  const project = parsedProject({ texts, facts: [extract('mix.exs', mix), file] });
+  return {
+    review: reviewProject({ project, name: 'app', findings: [], textOf: () => file.text }),
+    hover: lessonAt(file, file.text.indexOf(body) + 1, project)?.text ?? '',
+    found: lint(file, { rules, context: { rpcWrappers: [], project }, levelOf: ({ severity }) => severity }).findings.map(
+      ({ rule }) => rule.id,
+    ),
+  };
+}
+
+test('a row may hold for one arity', () => {
+  const taken = (arity: number) => libraryFunctionOf({ module: 'Swarm', name: 'register_name', arity })?.taken;
+  assert.deepEqual([2, 4].map(taken), [':no', '{:error, reason}']);
+  const name = (arity: number) => libraryFunctionOf({ module: ':syn', name: 'register', arity })?.name;
+  assert.deepEqual([1, 2, 3, 4].map(name), [undefined, 0, 1, 1]);
+});
+
+test('the locked version chooses the row, for the review and for the rules', () => {
+  const [old, current] = ['2.1.4', '3.3.0'].map((version) =>
+    using('syn', version, ':syn.register(:first, :second, System.monotonic_time())'),
+  );
+  assert.equal(old?.review.parts[0]?.items[0]?.name, '`:first`');
+  assert.equal(current?.review.parts[0]?.items[0]?.name, '`:second`');
+  assert.ok(old.found.includes('clock-monotonic-shared'));
+  assert.ok(!current.found.includes('clock-monotonic-shared'));
+});
+
+// Not syn: the code of the design brings a resolver, with which a partition ends otherwise.
+for (const [option, name, body] of [
+  ['horde', 'horde', '{Horde.DynamicSupervisor, name: Jobs}'],
+  ['delta-crdt', 'delta_crdt', 'DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)'],
+  ['ra', 'ra', ':ra.start_server(:default, x)'],
+  ['khepri', 'khepri', ':khepri.put(:khepri.start(), x)'],
+] as const) {
+  test(`the design, the hover and the review read the same file: ${name}`, () => {
+    const { file, version = '', requirement } = packageOf(name) ?? assert.fail();
+    const { partition } = file.parts?.[0] ?? assert.fail();
+    const { review, hover } = using(name, version, body);
+    assert.equal(options[option].partition, partition);
+    assert.equal(review.parts[0]?.partition, partition);
+    for (const sentence of Object.values(partition)) assert.ok(hover.includes(sentence), hover);
+    const { dependencies } = codeOf(option, 'other', 'thing', { app: 'app', dependencies: [], files: new Map() });
+    assert.equal(dependencies.find((each) => each.name === name)?.requirement, requirement ?? assert.fail());
+  });
+}
+
+test('generated code asks for versions that the libraries name, and for none newer than they describe', () => {
+  const needed = Object.values(recipes).flatMap((kinds) =>
+    Object.values(kinds).flatMap((recipe) => (typeof recipe === 'string' ? [] : (recipe.needs ?? []))),
+  );
+  assert.ok(needed.length > 20);
+  for (const name of needed) {
+    const { requirement = '', version } = packageOf(name) ?? {};
+    const lowest = /\d[\d.]*/.exec(requirement)?.[0] ?? assert.fail(name);
+    assert.ok(compareVersions(lowest, version ?? lowest) <= 0, name);
+  }
+});
+
+test('the review does not vouch for a cluster package that it does not describe', () => {
+  const said = (name: string) =>
+    using(name, '1.0.0', 'x')
+      .review.answers.map(({ summary }) => summary)
+      .join('\n');
+  assert.match(said('libcluster'), /share no state.*Low: no cause/s);
+  assert.doesNotMatch(said('raft_fleet'), /share no state|Low: no cause/);
+  assert.match(said('raft_fleet'), /Unknown for `raft_fleet`/);
+});
+
+test('the parts are found without reading a file that has none of their words', () => {
+  const read: string[] = [];
+  const texts = new Map([
+    ['lib/a.ex', 'defmodule A do\n  def f(n), do: :rpc.call(n, B, :g, [])\nend\n'],
+    ['lib/b.ex', 'defmodule B do\n  def g, do: Enum.sum([1])\nend\n'],
+  ]);
+  const sources = noSources((path, ...rest) => {
+    read.push(path);
+    return extract(path, ...rest);
+  }).with(texts);
+  const project = buildProject({ root: '', texts: new Map(), sources });
+  assert.equal(reviewProject({ project, name: 'app', findings: [], textOf: (path) => texts.get(path) }).parts.length, 1);
+  assert.deepEqual(read, ['lib/a.ex']);
+});
+
+test('the table of docs/libraries.md names rows and rules that exist', () => {
+  const lines = readFileSync('docs/libraries.md', 'utf8')
+    .split('\n')
+    .map((line) => line.split('|'));
+  const column = (at: number) => lines.flatMap((cells) => (cells.length === 6 ? (cells[at]?.match(/(?<=`)\w[\w -]+(?=`)/g) ?? []) : []));
+  assert.ok(column(2).length > 10);
+  for (const does of column(2)) assert.ok(functionsWhere((row) => row.does === does).length > 0, does);
+  for (const name of column(4))
+    assert.ok(
+      rules.some(({ id }) => id === name),
+      name,
+    );
 });
 
 test('majority and tolerance', () => {

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import path from 'node:path';
 import test from 'node:test';
+import { splitName } from '../../core/libraries/functions';
+import { libraries } from '../../core/libraries/index';
 import { rules } from '../../core/rules';
 
 /** TypeScript files below a folder of the repository, relative to the repository, with `/`. */
@@ -37,7 +40,7 @@ test('imports are seen', () => {
 });
 
 test('core imports itself and a few libraries that need no host', () => {
-  const libraries = new Set([
+  const packages = new Set([
     'brace-expansion',
     'fastest-levenshtein',
     'fflate/browser',
@@ -48,7 +51,7 @@ test('core imports itself and a few libraries that need no host', () => {
   ]);
   const isWasm = (imported: string) => imported.endsWith('.wasm');
   assert.deepEqual(
-    forbidden(sources('core'), (imported) => imported.startsWith('core/') || libraries.has(imported) || isWasm(imported)),
+    forbidden(sources('core'), (imported) => imported.startsWith('core/') || packages.has(imported) || isWasm(imported)),
     [],
   );
 });
@@ -84,6 +87,44 @@ test('rules see facts, the project, libraries, edits and what their family share
     forbidden(files, (imported, file) => may.test(imported) || imported.startsWith(`core/rules/${file.split('/')[2]}/shared/`)),
     [],
   );
+});
+
+// It cannot be bundled with the test.
+const { transformSync }: typeof import('esbuild') = createRequire(path.resolve('package.json'))('esbuild');
+
+/** Elixir and OTP themselves, as far as `core/libraries` describes them. Mnesia counts as a library. */
+const language = new Set(
+  `Agent Application DateTime DynamicSupervisor Enum File GenServer Kernel Keyword Map NaiveDateTime Node Process Registry Supervisor System Task Time
+   :calendar :crypto :dets :erlang :erpc :ets :gen_event :gen_server :gen_statem :global :httpc :net_adm :net_kernel :os :persistent_term :pg :pg2 :rand :rpc :timer`.split(
+    /\s+/,
+  ),
+);
+
+/** By file: the libraries that it may name, and why. */
+const mayName: Readonly<Record<string, readonly [modules: string, why: string]>> = {
+  'core/project/topologies.ts': ['Cluster', 'It reads the configuration format of libcluster, for three families of rules and the review.'],
+};
+
+test('only the libraries and the rules name a module of a library', () => {
+  const modules = libraries.flatMap(({ functions = [], behaviours = {}, hovers = [], parts = [], pureModules = [] }) => [
+    ...functions.map(([module]) => module),
+    ...Object.keys(behaviours),
+    ...pureModules,
+    ...hovers.flatMap((hover) => hover.functions.map((name) => splitName(name).module)),
+    ...parts.flatMap(({ found = [] }) => found.flatMap(({ child, use, registry }) => child ?? use ?? registry ?? [])),
+  ]);
+  const exported = readFileSync('core/libraries/exports.tsv', 'utf8').match(/(?<=\t)[:A-Z][\w.]*/g) ?? [];
+  const roots = [...new Set([...modules, ...exported].map((module) => module.replace(/\..*/, '')))].filter((root) => !language.has(root));
+  for (const root of ['Horde', ':syn', 'Oban', 'Quantum', 'Phoenix', ':mnesia']) assert.ok(roots.includes(root), root);
+  // `Cluster` alone is a word of the review.
+  const naming = new RegExp(String.raw`(?<![\w.])(?:${roots.join('|').replace(/\bCluster\b/, String.raw`Cluster(?=\\?\.)`)})\b`, 'g');
+  const named = sources('core').flatMap((file) => {
+    if (/^core\/(?:libraries|rules)\//.test(file)) return [];
+    const withoutComments = transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true }).code;
+    const found = [...new Set(withoutComments.replaceAll('\\b', ' ').match(naming))];
+    return found.length > 0 ? [[file, found.sort().join(' ')]] : [];
+  });
+  assert.deepEqual(Object.fromEntries(named), Object.fromEntries(Object.entries(mayName).map(([file, [names]]) => [file, names])));
 });
 
 test('the design knows no tree, no analysis and no rules', () => {

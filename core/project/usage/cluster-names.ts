@@ -19,9 +19,17 @@ import {
   onceFor,
 } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { argumentOf, functionsThat, functionsWhere, libraryFunctionOf, modulesThat, registries } from '../../libraries/functions';
+import {
+  argumentOf,
+  functionsThat,
+  functionsWhere,
+  knownBehaviours,
+  libraryFunctionOf,
+  modulesThat,
+  registries,
+} from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { type ProjectFacts, versionsOf } from '../project';
+import type { ProjectFacts } from '../project';
 import { answerWhenTaken, type TakenAnswer } from './already-started';
 
 /** A name such as `{:global, name}` or `{:via, Horde.Registry, {registry, name}}`. */
@@ -84,7 +92,12 @@ function writtenName(at: Expr & { readonly kind: 'tuple' }): ClusterName | undef
   return registries.includes(registry) ? { registry, term: third, at } : undefined;
 }
 
-const starters = ['GenServer', 'Agent', 'GenStage', 'GenStateMachine', 'PartitionSupervisor', ...modulesThat('starts child')];
+const starters = [
+  'Agent',
+  'PartitionSupervisor',
+  ...[...knownBehaviours].flatMap(([name, { isProcess }]) => (isProcess ? name : [])),
+  ...modulesThat('starts child'),
+];
 
 /** The name that a call like `GenServer.start_link(module, argument, name: …)` gives its process, where it is one of the whole cluster. */
 export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts): ClusterName | undefined {
@@ -179,7 +192,9 @@ export const registrars = functionsThat('registers name');
 /** Registrations of the file, in the order of the text; not those that a `name:` option makes. */
 export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: ProjectFacts): readonly Registration[] {
   return callsTo(file, registrars, within).flatMap((call): Registration[] => {
-    const [name, process, resolver] = (['name', 'process', 'resolver'] as const).map((part) => argumentOf(call, part, versionsOf(project)));
+    const [name, process, resolver] = (['name', 'process', 'resolver'] as const).map((part) =>
+      argumentOf(call, part, project?.code.versions),
+    );
     return name ? [{ call, registry: call.module ?? '', name, ...(process && { process }), ...(resolver && { resolver }) }] : [];
   });
 }

@@ -1,9 +1,9 @@
 /** Where values leave this VM: other nodes, disks, databases, other systems. */
 
 import { namesProcess } from '../../analysis/words';
-import { type FileFacts, onceFor } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
-import { libraryFunctionOf, registries } from '../../libraries/functions';
+import { libraryFunctionOf, registries, type Versions } from '../../libraries/functions';
 
 export interface Sink {
   readonly call: Call;
@@ -17,24 +17,18 @@ export interface Sink {
 const storeWrite = /^(?:storage|repo)\.insert$/;
 
 /** Every call of the file through which values leave this VM. */
-export const sinksIn = onceFor((file: FileFacts): readonly Sink[] => {
-  const found: Sink[] = [];
-  for (const calls of file.calls.values()) {
-    for (const call of calls) {
-      const sink = sinkOf(call);
-      if (sink && sink.data.length > 0) found.push(sink);
-    }
-  }
-  return found.sort((a, b) => a.call.range.start - b.call.range.start);
-});
+export function sinksIn(file: FileFacts, versions?: Versions): readonly Sink[] {
+  const sinks = [...file.calls.values()].flat().flatMap((call) => sinkOf(call, versions) ?? []);
+  return sinks.filter(({ data }) => data.length > 0).sort((a, b) => a.call.range.start - b.call.range.start);
+}
 
-function sinkOf(call: Call): Sink | undefined {
+function sinkOf(call: Call, versions: Versions | undefined): Sink | undefined {
   if (call.module === undefined) {
     const receiver = call.receiver;
     const named = receiver && 'name' in receiver && typeof receiver.name === 'string' ? receiver.name : '';
     return storeWrite.test(`${named}.${call.name}`) ? { call, what: 'is written to storage', data: call.args } : undefined;
   }
-  const known = libraryFunctionOf(call);
+  const known = libraryFunctionOf(call, versions);
   if (!known) return undefined;
   const { does, leaves, key, value, runs, node } = known;
   const data = call.args.slice(key ?? value);

@@ -78,9 +78,9 @@ export default {
   ],
   triggers: { calls: clockReads.monotonic },
 
-  *check(file) {
+  *check(file, { project }) {
     const reported = new Set<number>();
-    for (const sink of sinksIn(file)) {
+    for (const sink of sinksIn(file, project?.code.versions)) {
       for (const value of sink.data.flatMap((data) => containedIn(file, data))) {
         if (reported.has(value.id) || !allOrigins(originsOf(file, value), (o) => o.kind === 'clock' && o.clock === 'monotonic')) continue;
         reported.add(value.id);

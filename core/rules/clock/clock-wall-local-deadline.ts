@@ -126,9 +126,7 @@ function settersOf(file: FileFacts, deadline: Expr): readonly Expr[] {
 }
 
 /** A file that hands times to other nodes or stores them may hand over this one. */
-function leavesVm(file: FileFacts): boolean {
-  return sinksIn(file).length > 0;
-}
+const leavesVm = onceFor((file: FileFacts): boolean => sinksIn(file).length > 0);
 
 interface Column {
   readonly table: Expr;

@@ -3,7 +3,7 @@ import { keyOf, listOf, type Value } from '../../analysis/evaluation/value';
 import { branchesAround, callSitesOf } from '../../analysis/values';
 import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, keywordValue, type Pair } from '../../elixir/ir';
-import { connectionFunctions } from '../../libraries/libcluster';
+import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
@@ -394,12 +394,6 @@ function usedAt(file: FileFacts, child: Expr): Expr {
 }
 
 // --- functions
-
-const functionKeys = [
-  { key: 'connect', appended: 1, usual: '{:net_kernel, :connect_node, []}' },
-  { key: 'disconnect', appended: 1, usual: '{:erlang, :disconnect_node, []}' },
-  { key: 'listNodes', appended: 0, usual: '{:erlang, :nodes, [:connected]}' },
-] as const;
 
 function* missingFunctions(file: FileFacts, topology: TopologyExpr): Iterable<Finding> {
   for (const { key, appended, usual } of functionKeys) {

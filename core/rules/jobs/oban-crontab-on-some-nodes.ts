@@ -3,9 +3,10 @@ import { keyOf, lookUp, type Value } from '../../analysis/evaluation/value';
 import { ingredientsOf } from '../../analysis/values';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
+import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { cron, hasCrontab, isProduction, optionsOfPlugin } from './shared/oban';
+import { hasCrontab, isProduction, optionsOfPlugin } from './shared/oban';
 
 export default {
   id: 'oban-crontab-on-some-nodes',

@@ -1,7 +1,8 @@
 import { lookUp } from '../../analysis/evaluation/value';
+import { lifeline } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { lifeline, obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './shared/oban';
+import { obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './shared/oban';
 
 const hour = 3_600_000;
 

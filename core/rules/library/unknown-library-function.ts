@@ -1,21 +1,11 @@
 import type { FileFacts } from '../../elixir/facts';
+import { libraries } from '../../libraries/index';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { meantFunction, type UnknownFunction, unknownFunctions } from './shared/exports';
+import { knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './shared/exports';
 import { callsWithoutSystem, isUnknownCrdtCall } from './shared/known-mistakes';
 
-/** What to call instead of functions that many believe to exist, or that existed once. */
-const instead: Readonly<Record<string, string>> = {
-  ':ra.get_leader': 'Ask `:ra_leaderboard.lookup_leader/1`',
-  ':ra.leader': 'Ask `:ra_leaderboard.lookup_leader/1`',
-  ':ra.command': 'Call `:ra.process_command/2`',
-  ':ra.query': 'Call `:ra.consistent_query/2`',
-  ':ra.stop': 'Stop the application: `Application.stop(:ra)`',
-  ':net_kernel.disconnect_node': 'Call `Node.disconnect/1`',
-  ':global.lock': 'Call `:global.set_lock/1` or `:global.trans/2`',
-  ':pg.create': 'Groups need not be created: call `:pg.join/2`',
-  'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_members/2`',
-};
+const instead = Object.fromEntries(libraries.flatMap((library) => Object.entries(library.instead ?? {})));
 
 export default {
   id: 'unknown-library-function',
@@ -127,27 +117,7 @@ export default {
         end`,
     },
   ],
-  triggers: {
-    calls: [
-      ':erpc.*',
-      ':global.*',
-      ':mnesia.*',
-      ':net_kernel.*',
-      ':pg.*',
-      ':rpc.*',
-      ':ra.*',
-      ...['aux', 'counters', 'directory', 'env', 'leaderboard', 'lib', 'machine', 'server', 'snapshot', 'system'].map((m) => `:ra_${m}.*`),
-      'Cluster.Logger.*',
-      'Cluster.Strategy.*',
-      'Cluster.Supervisor.*',
-      'DeltaCrdt.*',
-      'HashRing.*',
-      'Horde.*',
-      'Phoenix.PubSub.*',
-      'Phoenix.Tracker.*',
-    ],
-    parts: ['partisan'],
-  },
+  triggers: { calls: knownModules.map((module) => `${module}.*`) },
 
   *check(file, context) {
     const withoutSystem = callsWithoutSystem(file, context).map(({ call }) => call);

@@ -10,8 +10,9 @@ import {
 } from '../../analysis/quorum';
 import { definitionOf } from '../../analysis/values';
 import { countsNodesWithoutSelf, visibleNodesOf } from '../../analysis/visible-nodes';
-import { type FileFacts, parentOf } from '../../elixir/facts';
+import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Binary, Expr } from '../../elixir/ir';
+import { functionsThat } from '../../libraries/functions';
 import { insertAt, replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
@@ -154,7 +155,7 @@ export default {
         #                              ^^^^^^^^^^^^^^^^^^^`,
     },
   ],
-  triggers: { calls: ['Node.list', ':erlang.nodes'] },
+  triggers: { calls: functionsThat('lists nodes') },
 
   *check(file) {
     for (const e of file.exprs) {
@@ -163,7 +164,7 @@ export default {
       const fix = fixOf(file, found.count, found.operator === undefined ? [] : [replace(e.operatorRange, found.operator)]);
       yield {
         range: found.count.range,
-        message: '`Node.list/0` leaves this node out, so that this count is one too low. Count `[node() | Node.list()]`.',
+        message: messageOf(file, found.count, ', so that this count is one too low'),
         ...(fix && { fix }),
       };
     }
@@ -174,11 +175,16 @@ export default {
       yield {
         range: value.range,
         ...(isOnlyReported && { severity: 'info' }),
-        message: '`Node.list/0` leaves this node out: the cluster is one larger. Count `[node() | Node.list()]`.',
+        message: messageOf(file, value, ': the cluster is one larger'),
       };
     }
   },
 } satisfies Rule;
+
+function messageOf(file: FileFacts, count: Expr, effect: string): string {
+  const { module = 'Node', name = 'list', args = [] } = visibleNodesOf(file, count)[0]?.at ?? {};
+  return `\`${module}.${name}/${args.length}\` leaves this node out${effect}. Count \`[node() | ${module}.${name}(${args.length > 0 ? '…' : ''})]\`.`;
+}
 
 function isAddedTo(file: FileFacts, use: Expr): boolean {
   const parent = parentOf(file, use);
@@ -196,7 +202,10 @@ function fixOf(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix |
   const isFactor = parent?.kind === 'binary' && /^[*/]$/.test(parent.operator);
   const inList = counted.piped || isFactor || !/^(?:length|count)$/.test(counted.name);
   if (!alone || (inList && counted.args[0] !== nodes.at)) return undefined;
-  const edits = [inList ? replace(nodes.at.range, '[node() | Node.list()]') : insertAt(counted.range.end, ' + 1'), ...others];
+  const edits = [
+    inList ? replace(nodes.at.range, `[node() | ${textOf(file, nodes.at.range)}]`) : insertAt(counted.range.end, ' + 1'),
+    ...others,
+  ];
   return { title: 'Count this node too', edits };
 }
 

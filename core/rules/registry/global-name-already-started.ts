@@ -436,12 +436,12 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
 const foreign = 'This pid may be of another node: a supervisor that stops here then stops the process there. Answer `:ignore`.';
 
 /** What becomes of a supervisor that starts the process on demand, when two nodes have started it. */
-function dies({ kind }: Pick<TakenAnswer, 'kind'>, { horde }: StartedChild, registry: string): Pick<Finding, 'message' | 'severity'> {
+function dies({ kind }: Pick<TakenAnswer, 'kind'>, { isTakenOver }: StartedChild, registry: string): Pick<Finding, 'message' | 'severity'> {
   // What to do depends on those who start it and use the answer.
   const severity = 'info' as const;
   if (kind === 'foreign') return { severity, message: foreign };
   const loser = `When two nodes have started it, \`${registry}\` stops one. Its restart fails until the supervisor dies with all its children.`;
-  return { severity, message: `${loser} ${horde ? 'Answer `:ignore`.' : 'Use `restart: :temporary`.'}` };
+  return { severity, message: `${loser} ${isTakenOver ? 'Answer `:ignore`.' : 'Use `restart: :temporary`.'}` };
 }
 
 /** The place where a supervisor starts the process on demand, and would start it again when it is stopped for having the name of another. */
@@ -461,7 +461,7 @@ function onDemand(
     const mode = child.restart ?? restart;
     if (mode === 'temporary' || (isTold && (mode === 'transient' || !takesConflict))) return false;
     // Without Horde, a name that is made for each process is started once, by the node that made it.
-    return child.horde || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
+    return child.isTakenOver || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
   });
 }
 

@@ -1,5 +1,6 @@
 import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
+import { functionsThat } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './shared/hash-rings';
@@ -118,7 +119,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: ['Node.list', ':erlang.nodes'], pattern: /Ring|:hash_ring/ },
+  triggers: { calls: functionsThat('lists nodes'), pattern: /Ring|:hash_ring/ },
 
   *check(file) {
     const reported = new Set<Call>();

@@ -1,5 +1,7 @@
-import type { FileFacts } from '../../elixir/facts';
+import { declaredKinds } from '../../libraries/kinds';
+import { pruning } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
+import { findParts } from '../../project/parts';
 import type { ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import type { Place } from '../../text/positions';
@@ -94,37 +96,15 @@ export default {
 
 function isPruning({ environment, strategyName, disconnect }: TopologyExpr): boolean {
   if (disconnect || environment === 'dev' || environment === 'test') return false;
-  return /^Cluster\.Strategy\.(?:DNSPoll|Kubernetes\.DNS|Kubernetes\.DNSSRV)$/.test(strategyName ?? '');
+  return pruning.test(strategyName ?? '');
 }
 
-const supervised = ['Horde.DynamicSupervisor', 'Horde.Registry', 'Highlander'];
-const registers = [':global.register_name', ':global.re_register_name', 'Horde.DynamicSupervisor.start_child', 'Swarm.register_name'];
+const single = declaredKinds.filter(
+  ({ consistency, found }) => consistency === 'one-per-side' && found?.some((by) => by.child ?? by.registry),
+);
 
 /** A place where the project starts or names something that is to be there once. */
 function singletonOf(project: ProjectFacts): Place | undefined {
-  for (const name of supervised) {
-    const [place] = project.children.get(name) ?? [];
-    if (place) return place;
-  }
-  for (const name of registers) {
-    const [place] = project.code.callsTo(name);
-    if (place) return place;
-  }
-  if (!project.code.names('global')) return undefined;
-  return project.code.gather([':global'], globalNamesIn)[0];
-}
-
-function globalNamesIn(file: FileFacts): readonly Place[] {
-  const range = globalName(file);
-  return range ? [{ path: file.path, range }] : [];
-}
-
-/** `name: {:global, name}`. */
-function globalName(file: FileFacts): Place['range'] | undefined {
-  for (const e of file.exprs) {
-    if (e.kind !== 'pair' || e.key.kind !== 'atom' || e.key.value !== 'name' || e.value.kind !== 'tuple') continue;
-    const [tag] = e.value.items;
-    if (tag?.kind === 'atom' && tag.value === 'global') return e.range;
-  }
-  return undefined;
+  const [part] = single.flatMap((kind) => findParts(kind, { project }));
+  return part && { path: part.path, range: part.range };
 }

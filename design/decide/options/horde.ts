@@ -1,4 +1,4 @@
-import { horde as library } from '../../../core/libraries/horde';
+import { horde as library, quorumDefect } from '../../../core/libraries/horde';
 import type { Option } from '../option';
 
 export const horde: Option = {
@@ -24,7 +24,7 @@ export const horde: Option = {
   watch: [
     'After a partition one of the two is killed, with its state: it may be the better one.',
     'Processes that every node starts at boot collide as soon as two nodes meet.',
-    'Its quorum distribution does not stop the smaller side up to 0.10.0.',
+    `Its quorum distribution does not stop the smaller side up to ${quorumDefect.until}.`,
   ],
   references: library.references,
 };

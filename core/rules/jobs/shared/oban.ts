@@ -5,18 +5,10 @@ import { lookUp, type Value } from '../../../analysis/evaluation/value';
 import { resultsOf } from '../../../analysis/values';
 import { type FileFacts, findFunction } from '../../../elixir/facts';
 import { descendants, isAtom, keywordPair, keywordValue } from '../../../elixir/ir';
+import type { Plugin } from '../../../libraries/oban';
 import { environmentsAt, environmentsOfPath } from '../../../project/environment';
 import type { ConfigEntry } from '../../../project/project';
 import type { Place } from '../../../text/positions';
-
-/** A plugin, or since 2.24 a service, is named by its module or by its key. */
-export interface Plugin {
-  readonly modules: readonly string[];
-  readonly key: string;
-}
-
-export const cron: Plugin = { modules: ['Oban.Plugins.Cron', 'Oban.Cron'], key: 'cron' };
-export const lifeline: Plugin = { modules: ['Oban.Plugins.Lifeline', 'Oban.Lifeline'], key: 'lifeline' };
 
 /** The options of a plugin in those of Oban: an empty list where it has none; undefined where it is not there. */
 export function optionsOfPlugin(oban: Value, plugin: Plugin): Value | undefined {

@@ -35,6 +35,8 @@ export interface UnknownFunction {
 /** Names that several packages use, or that an application may well have itself: only the dependencies tell which one is meant. */
 const ambiguous = /^(?:HashRing|Cluster)(?:\.|$)/;
 
+export const knownModules = [...new Set(table.match(/\t[:A-Z][\w.]*/g))].map((column) => column.trim());
+
 let parsed: ReadonlyMap<string, LibraryModule> | undefined;
 
 function modules(): ReadonlyMap<string, LibraryModule> {

@@ -6,6 +6,7 @@ import { type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
 
 /** A ring, or a node or nodes of it, is given to the call. */
 export interface RingFilling {
@@ -47,7 +48,7 @@ export function othersIn(file: FileFacts, nodes: Expr): Call | undefined {
 }
 
 function namesOthers({ at }: Extract<Origin, { kind: 'nodes' }>): boolean {
-  if (at.module !== 'Node' && at.module !== ':erlang') return false;
+  if (at.module !== 'Node' && at.module !== ':erlang') return doesAny(at, 'lists nodes');
   const [kinds] = at.args;
   const items = kinds?.kind === 'list' ? kinds.items : kinds ? [kinds] : [];
   return items.every((kind) => kind.kind === 'atom' && /^(?:visible|connected)$/.test(kind.value));
