@@ -1,19 +1,16 @@
 /** Whom a lock of `:global`, or an activity of Mnesia, keeps out. */
 
 import { type FileFacts, textOf } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
+import { type Call, type Expr, isAtom } from '../elixir/ir';
+import { libraryFunctionOf } from '../libraries/functions';
 import { type Origin, originsOf } from './origins';
 import { definitionOf } from './values';
 
 export const guardsNothing = (file: FileFacts, call: Call): boolean =>
-  call.module === ':global'
-    ? /^(?:trans|set_lock)$/.test(call.name) && !hasRealRequester(file, call)
-    : call.module === ':mnesia' && isDirtyActivity(call);
+  call.module === ':global' ? /^(?:trans|set_lock)$/.test(call.name) && !hasRealRequester(file, call) : isExempt(call);
 
-/** Whether a call of Mnesia runs its function without a transaction. */
-export function isDirtyActivity({ name, args: [kind] }: Call): boolean {
-  return /^(?:async_dirty|sync_dirty|ets)$/.test(name === 'activity' && kind?.kind === 'atom' ? kind.value : name);
-}
+/** Whether the row of the function does not hold for this first argument. */
+export const isExempt = (call: Call): boolean => libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
 
 /** Names that a requester has whose value differs from caller to caller. */
 const requesterName = /pid|owner|from|ref|requester|node|caller|holder/i;

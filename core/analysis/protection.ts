@@ -25,7 +25,7 @@ export function protectionOf(file: FileFacts, call: Call): Protection | undefine
 function guardOf(spot: Spot): Protection | undefined {
   const { under, clause } = stepAt(spot);
   for (const by of [...under].reverse()) {
-    if (doesAny(splitName(by), 'isolates') || /^:mnesia\.activity$|^[^:]*transaction$/.test(by)) return { kind: 'transaction', by };
+    if (doesAny(splitName(by), 'isolates') || /^[^:]*transaction$/.test(by)) return { kind: 'transaction', by };
     if (by === ':global.trans' || namesLock(lastPart(by))) return { kind: 'lock', by };
   }
   const held = spot.by.steps.find((step, at) => at < spot.at && step.clause === clause && !step.inVain && locking.includes(step.calls));

@@ -120,8 +120,8 @@ export interface LibraryFunction {
   readonly does: Doing;
   /** The row is for older versions of a package. It wins where the project has such a one, or where no other row has the arity. */
   readonly before?: readonly [name: string, version: string];
-  /** It needs a cluster only where its first argument is this atom. */
-  readonly onlyFor?: string;
+  /** It neither isolates nor needs a cluster where its first argument is one of these atoms. */
+  readonly notFor?: readonly string[];
   /** The list of the voters that it starts. */
   readonly members?: number;
 

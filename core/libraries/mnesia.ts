@@ -31,11 +31,15 @@ export const mnesiaMajority: Library = {
   references: ['https://www.erlang.org/doc/apps/mnesia/mnesia.html', 'https://github.com/rabbitmq/rabbitmq-server/issues/1841'],
 };
 
+/** These run a function without a transaction. */
+export const dirtyActivities = ['async_dirty', 'sync_dirty', 'ets'];
+
 export const functions: Functions = [
   [':mnesia', 'isolates', 'transaction sync_transaction'],
+  [':mnesia', 'isolates', 'activity', { notFor: dirtyActivities }],
   [':mnesia', 'finds processes', 'read wread dirty_read match_object dirty_match_object'],
   [':mnesia', 'needs a cluster', 'add_table_copy'],
-  [':mnesia', 'needs a cluster', 'change_config', { onlyFor: 'extra_db_nodes' }],
+  [':mnesia', 'needs a cluster', 'change_config', { notFor: ['dc_dump_limit'] }],
   ['Memento', 'isolates', 'transaction'],
   [':mnesia', 'writes store', 'write dirty_write dirty_update_counter', { leaves: 'is written to Mnesia' }],
   ['Memento.Query', 'writes store', 'write', { leaves: 'is written to Mnesia' }],

@@ -3,12 +3,11 @@
 import type { Code } from '../analysis/code';
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { textOf } from '../analysis/evaluation/value';
-import { isLocalLock } from '../analysis/otp-locks';
+import { isExempt, isLocalLock } from '../analysis/otp-locks';
 import { isBeside } from '../analysis/role';
 import { lastPart } from '../analysis/sources';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
-import { type Call, isAtom } from '../elixir/ir';
-import { functionsThat, libraryFunctionOf, namesOf, splitName } from '../libraries/functions';
+import { functionsThat, namesOf, splitName } from '../libraries/functions';
 import { contains, type Place, type Range } from '../text/positions';
 import { childrenIn } from './children';
 import type { MixFacts } from './mix';
@@ -68,15 +67,10 @@ function signsIn(file: FileFacts): ProjectFacts['signs'] {
   if (isBeside(file.path)) return [];
   const signs: ProjectFacts['signs'][number][] = [];
   for (const [name, calls] of file.calls) {
-    const first = distributed.has(name) && calls.find((call) => needsOthers(file, call));
+    const first = distributed.has(name) && calls.find((call) => !isLocalLock(file, call) && !isExempt(call));
     if (first) signs.push({ what: name, path: file.path, range: first.callee });
   }
   return signs;
-}
-
-function needsOthers(file: FileFacts, call: Call): boolean {
-  const only = libraryFunctionOf(call)?.onlyFor;
-  return only === undefined ? !isLocalLock(file, call) : isAtom(call.args[0], only);
 }
 
 const voterStarts = functionsThat('starts voters');

@@ -4,7 +4,7 @@ import { fullMeshLimit, nodeDownSeconds } from '../libraries/erlang';
 import { packageOf } from '../libraries/functions';
 import type { Consistency } from '../libraries/part';
 import type { Severity } from '../lint/rule';
-import { code, continued } from '../text/markdown';
+import { code } from '../text/markdown';
 import { counted, enumerated } from './prose';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding, Spot } from './review';
 
@@ -91,7 +91,7 @@ function consistency(parts: readonly ReviewedPart[], gap: string): Answer {
 }
 
 function headingsOf(parts: readonly ReviewedPart[]): string {
-  return parts.map(({ heading }) => continued(heading)).join(', ');
+  return parts.map(({ heading }) => heading).join(', ');
 }
 
 function clustering({ evidence, package: itself, topologies, connects, libraries, size }: ReviewedCluster): Answer {
@@ -174,7 +174,7 @@ function splitBrain(parts: readonly ReviewedPart[], causes: readonly ReviewFindi
     points: [
       ...briefly(causes),
       ...byDesign.map(({ heading, items }) => ({
-        text: `By design: ${continued(heading)}.`,
+        text: `By design: ${heading}.`,
         at: items.flatMap(({ places }) => places.slice(0, 1)),
       })),
     ],
@@ -187,7 +187,7 @@ function recommendations(parts: readonly ReviewedPart[], causes: readonly Review
     ...(alternatives.length > 0
       ? [
           {
-            text: `Where two leaders or copies would do harm, use one of these: ${alternatives.map(continued).join('; ')}.`,
+            text: `Where two leaders or copies would do harm, use one of these: ${alternatives.join('; ').replace(/\bA /g, 'a ')}.`,
           },
         ]
       : []),

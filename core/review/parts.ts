@@ -4,7 +4,7 @@ import { groupBy } from '../elixir/facts';
 import type { PartKind } from '../libraries/part';
 import { definerOf, filled, holds, type Part } from '../project/parts';
 import type { ProjectFacts } from '../project/project';
-import { continued } from '../text/markdown';
+import { continued } from './prose';
 
 /** Several places of one name are one item. They are in the order of the files. */
 export function itemsOf(parts: readonly Part[], project: ProjectFacts) {

@@ -9,3 +9,6 @@ export function enumerated(names: readonly string[]): string {
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
+
+/** A sentence that goes on from another one. */
+export const continued = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);

@@ -2,12 +2,12 @@
 
 import { bindingOf } from '../../../analysis/bindings';
 import { constantOf } from '../../../analysis/evaluation/evaluate';
-import { isDirtyActivity } from '../../../analysis/otp-locks';
+import { isExempt } from '../../../analysis/otp-locks';
 import { protectionOf } from '../../../analysis/protection';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../../elixir/ir';
-import { copyTypes, tableCreations } from '../../../libraries/mnesia';
+import { copyTypes, dirtyActivities, tableCreations } from '../../../libraries/mnesia';
 
 export interface MnesiaTable {
   /** `:mnesia.create_table/2`, `Memento.Table.create/2`. */
@@ -144,14 +144,15 @@ function isGuarded(file: FileFacts, call: Call): boolean {
 function transactionAround(file: FileFacts, e: Expr): Call | undefined {
   for (const ancestor of ancestorsOf(file, e)) {
     if (ancestor.kind !== 'call' || !/^(?::mnesia|Memento)$/.test(ancestor.module ?? '')) continue;
-    if (/^(?:sync_)?transaction!?$/.test(ancestor.name) || (ancestor.name === 'activity' && !isDirtyActivity(ancestor))) return ancestor;
+    if (/^(?:sync_)?transaction!?$/.test(ancestor.name) || (ancestor.name === 'activity' && !isExempt(ancestor))) return ancestor;
   }
   return undefined;
 }
 
 function isInDirtyActivity(file: FileFacts, e: Expr): boolean {
   for (const ancestor of ancestorsOf(file, e))
-    if (ancestor.kind === 'call' && ancestor.module === ':mnesia' && isDirtyActivity(ancestor)) return true;
+    if (ancestor.kind === 'call' && ancestor.module === ':mnesia' && (isExempt(ancestor) || dirtyActivities.includes(ancestor.name)))
+      return true;
   return false;
 }
 
