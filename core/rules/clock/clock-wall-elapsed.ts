@@ -1,9 +1,9 @@
 import { clockReads } from '../../analysis/known-functions';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { sameValue } from '../../analysis/values';
-import { type FileFacts, parentOf } from '../../elixir/facts';
+import { resultsOf, sameValue } from '../../analysis/values';
+import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import type { Related, Rule } from '../../lint/rule';
+import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import {
   type Difference,
   differencesIn,
@@ -24,6 +24,9 @@ const keptMessage =
 
 const timeOfDayMessage = 'Over midnight this elapsed time is negative: `Time` has no date. Measure with `System.monotonic_time/1`.';
 
+/** A public function that only reads the clock: the difference may be taken in another file. */
+const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
+
 export default {
   id: 'clock-wall-elapsed',
   summary: 'Elapsed time is the difference of two wall-clock readings.',
@@ -43,7 +46,8 @@ export default {
 
     The fix replaces both readings, and is offered when they are used for nothing else; whole seconds may be rounded to one more or less. Where the
     start is also stored or sent as a date,
-    add a monotonic reading beside it instead.`,
+    add a monotonic reading beside it instead. A public function that only reads the wall clock is reported where it stands when other
+    modules measure with it: fixing it fixes them all.`,
   references: ['https://hexdocs.pm/elixir/System.html#module-time', 'https://www.erlang.org/doc/apps/erts/time_correction.html'],
   examples: [
     {
@@ -210,7 +214,7 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: clockReads.wall, pattern: differenceText },
+  triggers: { calls: clockReads.wall, pattern: differenceText.map(({ source }) => new RegExp(`${source}|${handsOutTime.source}`)) },
 
   *check(file, context) {
     const jumps = (context.project?.otp?.major ?? 0) >= 26;
@@ -230,6 +234,7 @@ export default {
         ...(fix && { fix }),
       };
     }
+    yield* sharedHelpers(file, context);
   },
 } satisfies Rule;
 
@@ -258,4 +263,37 @@ function isKept(file: FileFacts, side: Expr): boolean {
   const reading = directReading(file, side);
   const readers = reading && reading !== side ? readersOf(file, reading) : [];
   return readers?.some((reader) => leaves(file, reader)) ?? false;
+}
+
+const sharedMessage =
+  'The time between two of these is taken elsewhere, and wrong when the clock is set in between. Measure with `System.monotonic_time/1`.';
+
+/** Public functions that only read the wall clock, where another module of the project measures with them. */
+function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
+  if (!context.project) return;
+  for (const module of file.modules) {
+    for (const def of module.functions) {
+      const result =
+        def.kind === 'def' && def.arity === 0 && def.clauses.length === 1
+          ? resultsOf((def.clauses[0] as (typeof def.clauses)[0]).clause.body)
+          : [];
+      const reading = result.length === 1 ? result[0] : undefined;
+      if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
+      const name = `${module.name}.${def.name}`;
+      const related = context.project.code
+        .gatherCalling(name, measurementsIn)
+        .filter(({ clock, path }) => clock === name && path !== file.path)
+        .map(({ path, range }) => ({ message: 'Here the time between two readings is taken.', range, path }));
+      if (related.length > 0) yield { range: reading.range, message: sharedMessage, related };
+    }
+  }
+}
+
+/** The differences of two results of one function. */
+function measurementsIn(file: FileFacts) {
+  return differencesIn(file).flatMap(({ expr, left, right }) => {
+    const origins = [...originsOf(file, left), ...originsOf(file, right)];
+    const [clock, ...others] = new Set(origins.map((o) => (o.kind === 'call' && o.path.length === 0 ? `${o.at.module}.${o.at.name}` : '')));
+    return clock && others.length === 0 && callsTo(file, [`${clock}/0`]).length > 1 ? { clock, path: file.path, range: expr.range } : [];
+  });
 }
