@@ -23,11 +23,20 @@ const mnesia = (name: string, change: string): string => `
     end
   end`;
 
+test('one update of a Mnesia table that sets a column and copies the rest undoes little', () => {
+  assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)')), ['info']);
+});
+
 test('two updates of a Mnesia table that set different columns undo each other', () => {
   assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('move', 'put_elem(row, 3, value)')), [
     'warning',
     'warning',
   ]);
+});
+
+test('of two updates of a Mnesia table the one that sets all that the other does undoes nothing', () => {
+  const both = 'row |> put_elem(2, value) |> put_elem(3, value)';
+  assert.deepEqual(severitiesOf(mnesia('rename', 'put_elem(row, 2, value)'), mnesia('replace', both)), ['warning', 'info']);
 });
 
 test('a column of a Mnesia row that is computed from the row is lost', () => {

@@ -113,6 +113,16 @@ const lists: Readonly<Record<string, List>> = {
       { rule: 'quorum-half-is-not-majority', says: 'nothing', code: 'def committed?(follower_acks, n), do: follower_acks >= div(n, 2)' },
     ],
   },
+  commentSaysOthers: {
+    stays: 'it keeps a fix off correct code',
+    cases: [
+      {
+        rule: 'quorum-half-is-not-majority',
+        says: 'nothing',
+        code: '# Not counting the leader.\ndef committed?(acks, n), do: acks >= div(n, 2)',
+      },
+    ],
+  },
   clusterSize: {
     stays: 'one project needs it',
     cases: [

@@ -1,7 +1,7 @@
 import { codeAround } from '../../analysis/code';
 import { isRunByMany } from '../../analysis/processes';
 import type { Rule } from '../../lint/rule';
-import { rowUpdates } from './shared/mnesia';
+import { isAlone, rowUpdates } from './shared/mnesia';
 
 export default {
   id: 'mnesia-dirty-read-modify-write',
@@ -16,7 +16,8 @@ export default {
     operation of its own, \`:mnesia.dirty_update_counter/3\`, which is atomic. A dirty operation inside a transaction is as dirty as outside, and a
     row that was read before the transaction may be an old one by the time it is written.
 
-    It is a warning where requests, channels or jobs are seen to run it, and else information.
+    It is a warning where requests, channels or jobs are seen to run it, and else information, as it is where the one update of a table copies all
+    columns but its own.
 
     Silent where the written row does not depend on the one that was read, under a lock, and in the callbacks of one process.`,
   references: [
@@ -126,10 +127,12 @@ export default {
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {
-    for (const { read, write, kind, counts } of rowUpdates(file)) {
+const updates = rowUpdates(file);
+for (const update of updates) {
+const { read, write, kind, counts } = update;
       yield {
         range: write.range,
-        ...(!isRunByMany(codeAround(file, project), file, write) && { severity: 'info' as const }),
+        ...((isAlone(file, update, updates) || !isRunByMany(codeAround(file, project), file, write)) && { severity: 'info' as const }),
         message:
           kind === 'outside'
             ? 'The row was read before this transaction, and what others wrote since then is overwritten. Read it here, with `:mnesia.read(table, key, :write)`.'

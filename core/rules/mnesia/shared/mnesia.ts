@@ -1,5 +1,6 @@
 /** Mnesia: tables, where their copies are, and what becomes of them in a partition. */
 
+import { type Columns, columnsSet, undoesNothing } from './columns';
 import { bindingOf } from '../../../analysis/bindings';
 import { constantOf } from '../../../analysis/evaluation/evaluate';
 import { isExempt } from '../../../analysis/otp-locks';
@@ -44,6 +45,8 @@ export interface RowUpdate {
   readonly kind: 'dirty' | 'outside';
   /** The value is a number of the row that something is added to, or taken from. */
   readonly counts: boolean;
+  readonly table: Expr | undefined;
+  readonly sets: Columns | undefined;
 }
 
 interface RowRead {
@@ -73,11 +76,19 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
       const inTransaction = transaction !== undefined && !write.name.startsWith('dirty_');
       if (inTransaction && (transaction === transactionAround(file, read.call) || readsAgain(file, transaction))) continue;
       if (!inTransaction && !read.call.name.startsWith('dirty_') && !isInDirtyActivity(file, read.call)) continue;
+      const sets = columnsSet(file, record, read.call, 2);
       const kind = inTransaction ? 'outside' : 'dirty';
-      return [{ read: read.call, write, kind, counts: changed.kind === 'binary' }];
+      return [{ read: read.call, write, kind, counts: changed.kind === 'binary', table: read.table, sets }];
     }
     return [];
   });
+}
+
+/** Whether nothing that the other updates of the same table do is undone by this one. */
+export function isAlone(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
+  if (sets === undefined) return false;
+  const undone = updates.filter((other) => other.write !== write && !undoesNothing(sets, [other.sets]));
+  return !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
 
 function rowReads(file: FileFacts): readonly RowRead[] {
