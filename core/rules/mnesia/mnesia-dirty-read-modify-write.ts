@@ -127,9 +127,9 @@ export default {
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {
-const updates = rowUpdates(file);
-for (const update of updates) {
-const { read, write, kind, counts } = update;
+    const updates = rowUpdates(file);
+    for (const update of updates) {
+      const { read, write, kind, counts } = update;
       yield {
         range: write.range,
         ...((isAlone(file, update, updates) || !isRunByMany(codeAround(file, project), file, write)) && { severity: 'info' as const }),

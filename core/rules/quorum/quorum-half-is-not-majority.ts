@@ -327,7 +327,21 @@ const others = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups
 /** Whether the count is, or may be, of the others only, so that the node that counts is one more. */
 function countsOthers(file: FileFacts, comparison: QuorumComparison): boolean {
   if ([...wordsOf(comparison.count, ...comparison.through)].some((word) => others.test(word))) return true;
-  return originsOf(file, comparison.count).some(isOthers);
+  return originsOf(file, comparison.count).some(isOthers) || commentSaysOthers(file, comparison.expr);
+}
+
+/** A comment on the line or the line above that says the counting node is left out. */
+function commentSaysOthers(file: FileFacts, e: Expr): boolean {
+  const lineStart = file.text.lastIndexOf('\n', e.range.start - 1);
+  const above = file.text.lastIndexOf('\n', lineStart - 1);
+  const next = file.text.indexOf('\n', e.range.end);
+  const end = next < 0 ? file.text.length : next;
+  return file.comments.some(
+    ({ range, text }) =>
+      range.start > above &&
+      range.end <= end &&
+      /\b(?:exclud\w+|without|besides|plus|except|not counting)\b.{0,200}\b(?:self|itself|us|leader|me|this node)\b/i.test(text),
+  );
 }
 
 const isOthers = (origin: Origin): boolean => origin.kind === 'nodes' && !origin.self;

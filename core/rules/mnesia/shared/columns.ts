@@ -1,9 +1,9 @@
 /** Rows that are written back after they were read: which of their columns are new, and which are copied. */
 
-import type { FileFacts } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
 import { bindingOf } from '../../../analysis/bindings';
 import { definitionOf, dependsOn } from '../../../analysis/values';
+import type { FileFacts } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
 
 /** Columns by their position in the tuple. */
 export type Columns = ReadonlySet<number>;

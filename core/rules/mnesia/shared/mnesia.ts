@@ -1,6 +1,5 @@
 /** Mnesia: tables, where their copies are, and what becomes of them in a partition. */
 
-import { type Columns, columnsSet, undoesNothing } from './columns';
 import { bindingOf } from '../../../analysis/bindings';
 import { constantOf } from '../../../analysis/evaluation/evaluate';
 import { isExempt } from '../../../analysis/otp-locks';
@@ -9,6 +8,7 @@ import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '..
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../../elixir/ir';
 import { copyTypes, dirtyActivities, tableCreations } from '../../../libraries/mnesia';
+import { type Columns, columnsSet, undoesNothing } from './columns';
 
 export interface MnesiaTable {
   /** `:mnesia.create_table/2`, `Memento.Table.create/2`. */
