@@ -142,7 +142,7 @@ export interface Example {
   readonly title: string;
   readonly bad?: string;
   readonly good?: string;
-  /** Of the findings in `bad`, where it is not the rule's. */
+  /** Of the gravest finding in `bad`, where it is not the rule's. */
   readonly severity?: Severity;
   /** The findings in `bad` are for the strict profile only. */
   readonly strict?: true;

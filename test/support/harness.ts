@@ -139,7 +139,7 @@ function* defectsOfShape({ example, isElixir, lint }: Subject): Iterable<string>
 const crlf = (text: string) => text.replaceAll('\n', '\r\n');
 
 /** Reported exactly at the carets, wherever the text stands and however its lines end; what is said is worded as it should be. */
-function* defectsWhereReported({ example, lint }: Subject): Iterable<string> {
+function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
   const bad = dedent(example.bad);
   if (marksIn(bad).length === 0) yield '`bad` has no carets under what is reported.';
@@ -153,10 +153,12 @@ function* defectsWhereReported({ example, lint }: Subject): Iterable<string> {
       break;
     }
   }
-  for (const { message, severity, strict = false, related = [], fix } of lint(bad).own) {
+  const { own } = lint(bad);
+  const gravest = ['error', 'warning', 'info', 'hint'].find((severity) => own.some((finding) => finding.severity === severity));
+  const stated = example.severity ?? rule.severity;
+  if (gravest && gravest !== stated) yield `its gravest finding is of severity ${gravest}, not ${stated}.`;
+  for (const { message, strict = false, related = [], fix } of own) {
     if (strict !== (example.strict ?? false)) yield `the finding “${message}” is ${strict ? '' : 'not '}for the strict profile only.`;
-    if (example.severity && severity !== example.severity)
-      yield `the finding “${message}” is of severity ${severity}, not ${example.severity}.`;
     for (const sentence of [message, ...related.map((one) => one.message)]) {
       if (!/[.?]$/.test(sentence)) yield `the message “${sentence}” does not end with a full stop.`;
       if (sentence.length > 160) yield `the message “${sentence}” has ${sentence.length} characters: say it in 160.`;

@@ -116,6 +116,7 @@ const wrong: readonly { readonly what: string; readonly rule: Rule; readonly def
     defect: /exactly at the carets/,
   },
   { what: 'no finding', rule: withFindings(() => []), defect: /exactly at the carets/ },
+  { what: 'a severity that is not stated', rule: withFindings((f) => [{ ...f, severity: 'info' }]), defect: /severity info, not warning/ },
   { what: 'silence for CRLF', rule: withFindings((f, text) => (text.includes('\r') ? [] : [f])), defect: /with CRLF/ },
   {
     what: 'ranges that count characters',

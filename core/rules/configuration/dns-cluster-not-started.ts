@@ -43,6 +43,7 @@ export default {
   examples: [
     {
       title: 'Only the query is there',
+      severity: 'info',
       path: 'config/runtime.exs',
       project: { 'mix.exs': mix, 'lib/shop/application.ex': application('{Phoenix.PubSub, name: Shop.PubSub}, ShopWeb.Endpoint') },
       bad: `

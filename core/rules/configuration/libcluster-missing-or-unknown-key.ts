@@ -30,6 +30,7 @@ export default {
   examples: [
     {
       title: 'The interval of DNSPoll',
+      severity: 'info',
       path: 'config/runtime.exs',
       bad: `
         config :libcluster,
@@ -113,6 +114,7 @@ export default {
     },
     {
       title: 'Without hosts it does nothing',
+      severity: 'warning',
       path: 'config/config.exs',
       bad: `
         config :libcluster,
@@ -123,6 +125,7 @@ export default {
     },
     {
       title: 'Beside `config:` instead of in it',
+      severity: 'warning',
       path: 'config/config.exs',
       bad: `
         config :libcluster,

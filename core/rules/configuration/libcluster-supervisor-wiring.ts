@@ -193,6 +193,7 @@ export default {
     },
     {
       title: 'Nobody starts it',
+      severity: 'warning',
       path: 'config/config.exs',
       project: {
         'mix.exs':

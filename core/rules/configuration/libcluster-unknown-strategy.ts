@@ -73,6 +73,7 @@ export default {
     },
     {
       title: 'Nothing like it exists',
+      severity: 'info',
       path: 'config/prod.exs',
       project: { 'mix.exs': 'defmodule Shop.MixProject do\nend' },
       bad: `

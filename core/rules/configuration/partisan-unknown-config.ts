@@ -85,6 +85,7 @@ export default {
     },
     {
       title: 'Settings of HyParView for another manager',
+      severity: 'info',
       path: 'config/config.exs',
       bad: `
         config :partisan,

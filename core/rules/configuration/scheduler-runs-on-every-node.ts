@@ -59,6 +59,7 @@ export default {
     },
     {
       title: 'An option that is ignored',
+      severity: 'error',
       path: 'config/config.exs',
       project: {
         'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:quantum, "~> 3.5"}]]\nend\n',

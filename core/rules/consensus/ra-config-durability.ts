@@ -38,6 +38,7 @@ export default {
   examples: [
     {
       title: 'Members are who is visible',
+      severity: 'info',
       bad: `
         def form do
           ids = for node <- [node() | Node.list()], do: {:stock, node}
@@ -47,6 +48,7 @@ export default {
     },
     {
       title: 'In a function of its own',
+      severity: 'info',
       bad: `
         defmodule Shop.Cluster do
           def start(id) do

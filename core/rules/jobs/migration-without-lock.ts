@@ -91,6 +91,7 @@ export default {
     },
     {
       title: 'A child of the application',
+      severity: 'info',
       path: 'lib/depot/application.ex',
       project: {
         'priv/repo/migrations/20250101000000_index_orders.exs': index,

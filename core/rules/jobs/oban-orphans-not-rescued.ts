@@ -71,6 +71,7 @@ export default {
     },
     {
       title: 'Production has plugins of its own',
+      severity: 'info',
       path: 'config/runtime.exs',
       project: {
         ...application,
@@ -166,6 +167,7 @@ export default {
     },
     {
       title: 'No plugins at all',
+      severity: 'info',
       path: 'config/config.exs',
       project: application,
       bad: `

@@ -71,6 +71,7 @@ export default {
     },
     {
       title: 'The newer functions',
+      severity: 'info',
       strict: true,
       bad: `
         def store(crdt, key, value) do

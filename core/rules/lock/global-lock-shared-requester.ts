@@ -34,6 +34,7 @@ export default {
   examples: [
     {
       title: 'The key is taken for the requester',
+      severity: 'warning',
       bad: `
         defmodule Shop.Queue do
           def pop(table) do
@@ -68,6 +69,7 @@ export default {
     },
     {
       title: 'Taken and given back',
+      severity: 'warning',
       bad: `
         defmodule Shop.Import do
           def start(id) do

@@ -30,6 +30,7 @@ export default {
   examples: [
     {
       title: 'Held for ever by who crashed',
+      severity: 'info',
       bad: `
         defmodule Shop.Lock do
           def acquire(conn, id, token) do
@@ -46,6 +47,7 @@ export default {
     },
     {
       title: 'The old command, and a gap before it expires',
+      severity: 'info',
       bad: `
         defmodule Shop.Lock do
           def acquire(conn, key) do
@@ -57,6 +59,7 @@ export default {
     },
     {
       title: 'Anyone’s release',
+      severity: 'warning',
       bad: `
         defmodule Shop.Lock do
           def acquire(conn, key, token) do

@@ -27,6 +27,7 @@ export default {
   examples: [
     {
       title: 'An account',
+      severity: 'info',
       bad: `
         def withdraw(id, amount) do
           [{:accounts, ^id, balance}] = :mnesia.dirty_read(:accounts, id)
@@ -36,6 +37,7 @@ export default {
     },
     {
       title: 'The record is changed in place',
+      severity: 'info',
       bad: `
         def hide(id) do
           [row] = :mnesia.dirty_read({:articles, id})
@@ -45,6 +47,7 @@ export default {
     },
     {
       title: 'In a dirty activity',
+      severity: 'info',
       bad: `
         def add(key, item) do
           :mnesia.async_dirty(fn ->
@@ -56,6 +59,7 @@ export default {
     },
     {
       title: 'Read before the transaction',
+      severity: 'info',
       bad: `
         def withdraw(id, amount) do
           [{:accounts, ^id, balance}] = :mnesia.dirty_read(:accounts, id)

@@ -45,6 +45,7 @@ export default {
   examples: [
     {
       title: 'Copies on all nodes',
+      severity: 'info',
       path: 'lib/bank/tables.ex',
       project: { 'mix.exs': 'defmodule Bank.MixProject do\nend' },
       bad: `
@@ -70,6 +71,7 @@ export default {
     },
     {
       title: 'A node that adds its copy',
+      severity: 'info',
       path: 'lib/bank/join.ex',
       project: { 'mix.exs': 'defmodule Bank.MixProject do\nend' },
       bad: `

@@ -63,6 +63,7 @@ export default {
     },
     {
       title: 'Mnesia runs already',
+      severity: 'error',
       bad: `
         def setup do
           :mnesia.start()

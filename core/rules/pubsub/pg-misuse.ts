@@ -39,6 +39,7 @@ export default {
   examples: [
     {
       title: 'Removed in OTP 24',
+      severity: 'error',
       bad: `
         def init(_) do
           :pg2.join(:workers, self())

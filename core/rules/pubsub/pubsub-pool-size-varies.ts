@@ -49,6 +49,7 @@ export default {
     },
     {
       title: 'From the environment',
+      severity: 'info',
       bad: `
         def child do
           size = String.to_integer(System.get_env("PUBSUB_POOL", "1"))
@@ -58,6 +59,7 @@ export default {
     },
     {
       title: 'From the configuration',
+      severity: 'info',
       project: {
         'config/config.exs': 'import Config\n\nconfig :shop, Shop.PubSub, pool_size: System.schedulers_online()\n',
       },

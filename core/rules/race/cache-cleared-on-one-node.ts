@@ -59,6 +59,7 @@ export default {
   examples: [
     {
       title: 'Whoever asks another node gets the old plan',
+      severity: 'info',
       path: 'lib/shop/plan_cache.ex',
       project: { 'mix.exs': mix, 'lib/shop/plan.ex': plan, 'lib/shop/plans.ex': plans },
       bad: `
@@ -93,6 +94,7 @@ export default {
     },
     {
       title: 'A table that each node loads when it starts',
+      severity: 'info',
       path: 'lib/shop/bans.ex',
       project: {
         'mix.exs': mix,
@@ -220,6 +222,7 @@ export default {
     },
     {
       title: 'An expiry that never comes',
+      severity: 'info',
       path: 'lib/shop/plan_cache.ex',
       project: { 'mix.exs': mix, 'lib/shop/plan.ex': plan, 'lib/shop/plans.ex': plans },
       bad: `
@@ -234,6 +237,7 @@ export default {
     },
     {
       title: 'A map in an Agent',
+      severity: 'info',
       path: 'lib/shop/plan_cache.ex',
       project: { 'mix.exs': mix, 'lib/shop/plan.ex': plan, 'lib/shop/plans.ex': plans },
       bad: `

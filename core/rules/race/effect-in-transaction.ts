@@ -22,6 +22,7 @@ export default {
   examples: [
     {
       title: 'A payment',
+      severity: 'info',
       bad: `
         def pay(order) do
           Repo.transaction(fn ->

@@ -39,6 +39,7 @@ export default {
   examples: [
     {
       title: 'Renewed by a timer',
+      severity: 'info',
       bad: `
         defmodule Harbour.Tides do
           use GenServer
@@ -89,6 +90,7 @@ export default {
     },
     {
       title: 'Row by row, in a function that is given the table',
+      severity: 'info',
       bad: `
         defmodule Mail.Blocklist do
           @domains :blocked_domains

@@ -94,6 +94,7 @@ export default {
     },
     {
       title: 'Money is sent where the state allows it',
+      severity: 'info',
       bad: `
         def refund(%Booking{} = booking) do
           with :ok <- refundable(booking),

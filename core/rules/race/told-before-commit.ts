@@ -97,6 +97,7 @@ export default {
     },
     {
       title: 'The client is answered first',
+      severity: 'info',
       bad: `
         def create(conn, params) do
           {:ok, conn} =
@@ -224,7 +225,12 @@ export default {
           Repo.delete_all(from(role in Role, where: role.user_id == ^user_id))
         end`,
     },
-    { title: 'A listener reads the row', project: withListener('Shop.Repo.get(Card, id)'), bad: cards('\n      # ^^^^^^^^^^^^^^^^^^^') },
+    {
+      title: 'A listener reads the row',
+      severity: 'info',
+      project: withListener('Shop.Repo.get(Card, id)'),
+      bad: cards('\n      # ^^^^^^^^^^^^^^^^^^^'),
+    },
     { title: 'The listener needs nothing but the message', project: withListener('id'), good: cards() },
     {
       title: 'The transaction goes on after the broadcast',

@@ -120,6 +120,7 @@ export default {
     },
     {
       title: 'Started in one file, named in another',
+      severity: 'info',
       path: 'lib/my_app/leader.ex',
       project: {
         'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:horde, "~> 0.10"}]]\nend',
@@ -158,6 +159,7 @@ export default {
     },
     {
       title: 'The supervisor gives the name',
+      severity: 'info',
       path: 'lib/my_app/application.ex',
       project: {
         'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:libcluster, "~> 3.5"}]]\nend',
@@ -302,6 +304,7 @@ export default {
     },
     {
       title: 'A process of another node under the supervisor of this one',
+      severity: 'info',
       path: 'lib/lamp/scheduler.ex',
       project: {
         'mix.exs': 'defmodule Lamp.MixProject do\n  def project, do: [app: :lamp, deps: [{:libcluster, "~> 3.5"}]]\nend',

@@ -47,6 +47,7 @@ export default {
     },
     {
       title: 'Not read',
+      severity: 'info',
       bad: `
         children = [
           {Horde.Registry, name: MyApp.Registry, keys: :unique, members: :auto, partitions: 4}
@@ -55,6 +56,7 @@ export default {
     },
     {
       title: 'Misspelt',
+      severity: 'info',
       bad: `
         def init(_) do
           Horde.DynamicSupervisor.init(

@@ -68,6 +68,7 @@ export default {
     },
     {
       title: 'The name is made in another file',
+      severity: 'info',
       path: 'lib/my_app/room.ex',
       project: {
         'lib/my_app/names.ex': 'defmodule MyApp.Names do\n  def via(id), do: {:via, Horde.Registry, {MyApp.Registry, id}}\nend',
@@ -91,6 +92,7 @@ export default {
     },
     {
       title: 'The default only logs it',
+      severity: 'info',
       bad: `
         defmodule MyApp.Room do
           use GenServer

@@ -45,6 +45,7 @@ export default {
     },
     {
       title: 'Nobody stops the other one',
+      severity: 'warning',
       bad: `
         defmodule MyApp.SynHandler do
           @behaviour :syn_event_handler
@@ -57,6 +58,7 @@ export default {
     },
     {
       title: 'Each node keeps its own',
+      severity: 'warning',
       bad: `
         defmodule MyApp.SynHandler do
           @behaviour :syn_event_handler
@@ -71,6 +73,7 @@ export default {
     },
     {
       title: 'By the order of the arguments',
+      severity: 'warning',
       bad: `
         defmodule MyApp.SynHandler do
           @behaviour :syn_event_handler

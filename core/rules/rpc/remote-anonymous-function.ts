@@ -69,6 +69,7 @@ export default {
     },
     {
       title: 'Refused by ra 3',
+      severity: 'error',
       path: 'lib/my_app/stock.ex',
       project: { 'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:ra, "~> 3.1"}]]\nend' },
       bad: `

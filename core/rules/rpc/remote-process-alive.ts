@@ -140,6 +140,7 @@ export default {
     },
     {
       title: 'Told by a broadcast',
+      severity: 'info',
       path: 'apps/chat_web/lib/chat_web/typing.ex',
       project: {
         'apps/chat/lib/chat.ex':
@@ -160,6 +161,7 @@ export default {
     },
     {
       title: 'Stopped by the supervisor of this node',
+      severity: 'info',
       path: 'lib/my_app/rooms.ex',
       project: { 'lib/my_app/names.ex': 'defmodule MyApp.Names do\n  def pid(id), do: :global.whereis_name({:room, id})\nend' },
       bad: `

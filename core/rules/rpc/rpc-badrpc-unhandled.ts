@@ -33,6 +33,7 @@ export default {
   examples: [
     {
       title: 'As a number',
+      severity: 'info',
       bad: `
         def total(node) do
           :rpc.call(node, Queue, :size, [], 5_000) + 1
@@ -41,6 +42,7 @@ export default {
     },
     {
       title: 'As a list',
+      severity: 'info',
       bad: `
         def names(node) do
           node
@@ -51,6 +53,7 @@ export default {
     },
     {
       title: 'No clause for it',
+      severity: 'info',
       bad: `
         def fetch(node, key) do
           case :rpc.call(node, Cache, :get, [key], 5_000) do
@@ -109,6 +112,7 @@ export default {
     },
     {
       title: 'Among the results of several nodes',
+      severity: 'info',
       bad: `
         def total(nodes) do
           {sizes, bad} = :rpc.multicall(nodes, Queue, :size, [], 5_000)

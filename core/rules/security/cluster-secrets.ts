@@ -131,6 +131,7 @@ export default {
     },
     {
       title: 'A request says what runs',
+      severity: 'error',
       bad: `
         defmodule ShopWeb.AdminController do
           use ShopWeb, :controller

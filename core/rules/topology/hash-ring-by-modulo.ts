@@ -36,6 +36,7 @@ export default {
   examples: [
     {
       title: 'The owner of a user',
+      severity: 'info',
       bad: `
         def owner(user_id) do
           nodes = Enum.sort([node() | Node.list()])
@@ -55,6 +56,7 @@ export default {
     },
     {
       title: 'A list that is called nodes',
+      severity: 'info',
       bad: `
         def owner(nodes, key) do
           Enum.fetch!(nodes, :erlang.phash2(key, Enum.count(nodes)))
