@@ -3,8 +3,8 @@ import { constantOf } from '../../analysis/evaluation/evaluate';
 import { findIn, libraryOf, onEveryWayTo, searchFor, spotOf } from '../../analysis/linking';
 import { originsOf } from '../../analysis/origins';
 import { isInOwnProcess } from '../../analysis/processes';
-import { callSitesOf, definitionOf, exprsRunBy, precedes } from '../../analysis/values';
-import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
+import { definitionOf, exprsRunBy, precedes } from '../../analysis/values';
+import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAtStart } from '../../project/usage/startup';
@@ -271,11 +271,10 @@ function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (st
 /** Several rows, or one in a loop. */
 function hasMany(file: FileFacts, insert: Call): boolean {
   const rows = insert.args[1] && definitionOf(file, insert.args[1]);
-  return rows?.kind !== 'tuple' || isRepeated(file, insert);
+  return rows?.kind !== 'tuple' || runInLoops(file).has(insert);
 }
 
-function isRepeated(file: FileFacts, call: Call, hops = 2): boolean {
-  for (const { kind } of ancestorsOf(file, call)) if (kind === 'fn' || kind === 'for') return true;
-  const def = functionClauseOf(file, call)?.def;
-  return hops > 0 && def !== undefined && callSitesOf(file, def).some((caller) => isRepeated(file, caller, hops - 1));
-}
+const runInLoops = onceFor((file: FileFacts) => {
+  const loops = file.exprs.filter(({ kind }) => kind === 'fn' || kind === 'for');
+  return new Set(exprsRunBy(file, loops));
+});

@@ -7,6 +7,7 @@ import { protectionOf } from '../../../analysis/protection';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, tableCreations } from '../../../libraries/mnesia';
 import { type Columns, columnsSet, undoesNothing } from './columns';
 
@@ -152,13 +153,9 @@ function isGuarded(file: FileFacts, call: Call): boolean {
   return protection !== undefined && !(protection.kind === 'transaction' && /^(?::mnesia|Memento)\./.test(protection.by ?? ''));
 }
 
-function transactionAround(file: FileFacts, e: Expr): Call | undefined {
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (ancestor.kind !== 'call' || !/^(?::mnesia|Memento)$/.test(ancestor.module ?? '')) continue;
-    if (/^(?:sync_)?transaction!?$/.test(ancestor.name) || (ancestor.name === 'activity' && !isExempt(ancestor))) return ancestor;
-  }
-  return undefined;
-}
+/** The call itself, to tell two transactions apart: a summary has only their names. */
+const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
+  [...ancestorsOf(file, e)].find((each): each is Call => each.kind === 'call' && doesAny(each, 'isolates') && !isExempt(each));
 
 function isInDirtyActivity(file: FileFacts, e: Expr): boolean {
   for (const ancestor of ancestorsOf(file, e))

@@ -3,7 +3,15 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { patternIds } from '../../../analysis/field-writes';
 import { allOrigins, originsOf } from '../../../analysis/origins';
-import { branchesAround, calledFunction, callSitesOf, definitionOf, dependenciesOf, resultsOf } from '../../../analysis/values';
+import {
+  branchesAround,
+  calledFunction,
+  callSitesOf,
+  definitionOf,
+  dependenciesOf,
+  reachedFrom,
+  resultsOf,
+} from '../../../analysis/values';
 import { wordsIn, wordsOf } from '../../../analysis/words';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
@@ -23,13 +31,12 @@ export function namesLeader(name: string): boolean {
  */
 export function claimsIn(file: FileFacts): readonly Expr[] {
   const patterns = patternIds(file);
-  const claims = new Set<Expr>(file.exprs.filter((e) => isClaim(file, e) && !patterns.has(e.id)));
-  for (const claim of claims) {
+  const written = file.exprs.filter((e) => isClaim(file, e) && !patterns.has(e.id));
+  const claims = reachedFrom(written, (claim) => {
     const def = functionClauseOf(file, claim)?.def;
     const [condition] = branchesAround(file, claim);
-    // The set grows while it is walked: callers of callers are claims too.
-    if (def && !condition && def.clauses.length === 1) for (const call of callSitesOf(file, def)) claims.add(call);
-  }
+    return !condition && def?.clauses.length === 1 ? callSitesOf(file, def) : [];
+  });
   return [...claims];
 }
 
