@@ -63,7 +63,9 @@ function read(file) {
 function libraryIndex() {
   const names = readdirSync(path.join(root, 'core/libraries'))
     .filter((file) =>
-      /^export const (?:functions|hovers|parts|packages|usualNames|behaviours|pureModules)\b/m.test(read(`core/libraries/${file}`)),
+      /^export const (?:functions|hovers|parts|packages|usualNames|behaviours|pureModules|sessions|inputs)\b/m.test(
+        read(`core/libraries/${file}`),
+      ),
     )
     .map((file) => path.basename(file, '.ts'))
     .sort();

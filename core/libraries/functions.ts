@@ -18,6 +18,7 @@ const rows = libraries.flatMap(({ functions = [] }) => functions);
 const usualNames = libraries.flatMap(({ usualNames = {} }) => Object.entries(usualNames));
 
 export const knownBehaviours = new Map(libraries.flatMap(({ behaviours = {} }) => Object.entries(behaviours)));
+export const servers = ['GenServer', ':gen_server', ...[...knownBehaviours].flatMap(([module, { isServer }]) => (isServer ? module : []))];
 
 const variants = rows.flatMap(([module, does, names, how]) =>
   names.split(' ').flatMap((written) => {

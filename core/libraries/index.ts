@@ -32,10 +32,12 @@ import * as pg from './pg';
 import * as phoenix from './phoenix';
 import * as phoenixPubsub from './phoenix-pubsub';
 import * as postgres from './postgres';
+import * as pow from './pow';
 import * as quantum from './quantum';
 import * as ra from './ra';
 import * as redis from './redis';
 import * as rpc from './rpc';
+import * as samly from './samly';
 import * as servers from './servers';
 import * as singleton from './singleton';
 import * as stripe from './stripe';
@@ -77,10 +79,12 @@ export const libraries: readonly LibraryFile[] = [
   phoenix,
   phoenixPubsub,
   postgres,
+  pow,
   quantum,
   ra,
   redis,
   rpc,
+  samly,
   servers,
   singleton,
   stripe,

@@ -201,3 +201,9 @@ export const functionKeys = [
   { key: 'disconnect', appended: 1, usual: '{:erlang, :disconnect_node, []}' },
   { key: 'listNodes', appended: 0, usual: '{:erlang, :nodes, [:connected]}' },
 ] as const;
+
+export const application = 'libcluster';
+export const namespace = 'Cluster';
+export const supervisor = 'Cluster.Supervisor';
+export const topologyWords = /topolog|strategy|Cluster/;
+export const byHosts = /\.Epmd$/;

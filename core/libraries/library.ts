@@ -27,8 +27,12 @@ export interface LibraryFile {
   /** By module of the library, what projects call their modules that have its functions. */
   readonly usualNames?: Readonly<Record<string, RegExp>>;
   readonly behaviours?: Behaviours;
+  /** By callback, the parameter that comes from outside; with `key`, only that field of it. */
+  readonly inputs?: Readonly<Record<string, { index: number; from: 'socket' | 'request' | 'queue'; key?: string }>>;
   /** Modules that only compute values. Summaries leave their calls out. */
   readonly pureModules?: readonly string[];
+  /** By plug or child, where it keeps sessions on one node: with this `store:`, or `unless` an option or setting (`below` a key) is there. */
+  readonly sessions?: Readonly<Record<string, { advice: string; store?: string; unless?: readonly string[]; below?: string }>>;
 }
 
 /** By their names in `mix.exs`, separated by spaces. `*` at the end stands for any text. */
@@ -55,6 +59,8 @@ export interface Behaviour {
   readonly callbacks: string;
   /** They run in one process, which keeps its state in their last argument. */
   readonly isProcess?: true;
+  /** Its module has `call` and `stop`, which exit like those of `GenServer`. */
+  readonly isServer?: true;
   /** Many processes run them at once: one for each `request`, `job`, … that ends with it, or a `pool` that stays. */
   readonly per?: string;
   /** `use MyAppWeb, :live_view` brings it too. */
@@ -99,6 +105,7 @@ export type Doing =
   | 'starts voters'
   | 'draws at random'
   | 'sends mail'
+  | 'inserts job'
   | 'sets expiry'
   /** Like `Map.put/3`. */
   | 'sets field'

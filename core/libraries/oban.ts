@@ -1,5 +1,5 @@
 /** Jobs in the database. */
-import type { Behaviours, Library, Packages } from './library';
+import type { Behaviours, Functions, Library, Packages } from './library';
 import { needsDatabase, type PartKind } from './part';
 
 export const oban: Library = {
@@ -15,6 +15,8 @@ export const oban: Library = {
   ],
   references: ['https://hexdocs.pm/oban/periodic_jobs.html', 'https://hexdocs.pm/oban/Oban.Peer.html'],
 };
+
+export const functions: Functions = [['Oban', 'inserts job', 'insert insert_all']];
 
 export const behaviours: Behaviours = { 'Oban.Worker': { callbacks: 'perform/1 timeout/1 backoff/1', per: 'job' } };
 

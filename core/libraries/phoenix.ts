@@ -32,3 +32,15 @@ export const behaviours: Behaviours = {
 };
 
 export const packages: Packages = { phoenix: { requirement: '~> 1.7' }, dns_cluster: { discovery: 'by itself' } };
+
+export const sessions = { 'Plug.Session': { store: 'ets', advice: 'use `store: :cookie`' } };
+
+export const inputs = {
+  'Phoenix.Channel.handle_in/3': { index: 1, from: 'socket' },
+  'Phoenix.Channel.join/3': { index: 1, from: 'socket' },
+  'Phoenix.Socket.Transport.handle_in/2': { index: 0, from: 'socket' },
+  'Phoenix.LiveView.mount/3': { index: 0, from: 'request' },
+  'Phoenix.LiveView.handle_params/3': { index: 0, from: 'request' },
+  'Phoenix.LiveView.handle_event/3': { index: 1, from: 'request' },
+  'Phoenix.LiveComponent.handle_event/3': { index: 1, from: 'request' },
+} as const;

@@ -5,7 +5,7 @@ import { type Entry, entriesOf, type ListValue, optionsOf, type Value } from '..
 import { roleOf } from '../analysis/role';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
-import { baseNames, byAddress, isStrategy, strategies as ownStrategies, topologyKeys } from '../libraries/libcluster';
+import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
 import type { Range } from '../text/positions';
 import { configIn } from './config';
@@ -38,7 +38,7 @@ export interface TopologyExpr {
 /** Every libcluster topology of the file, in the order of the text. */
 export const topologiesIn = onceFor((file: FileFacts): readonly TopologyExpr[] => {
   const topologies = new Map<number, TopologyExpr>();
-  if (/topolog|strategy|Cluster/.test(file.text)) {
+  if (libcluster.topologyWords.test(file.text)) {
     const collector: Collector = { file, topologies, named: environmentsOfPath(file.path) };
     configured(collector);
     supervised(collector);
@@ -61,10 +61,10 @@ export function isUnread(file: FileFacts, { options }: TopologyExpr, project: Pr
   const isSetting = /(?:^|\/)config\/|^[^/]*$/.test(file.path);
   if (file.path.endsWith('.exs') && !(isSetting && (!project || isImported || isReadByItself.test(file.path)))) return true;
   const isOfLibcluster = [...ancestorsOf(file, options)].some(
-    (e) => e.kind === 'call' && e.name === 'config' && e.args[0]?.kind === 'atom' && e.args[0].value === 'libcluster',
+    (e) => e.kind === 'call' && e.name === 'config' && e.args[0]?.kind === 'atom' && e.args[0].value === libcluster.application,
   );
-  if (!project || !isOfLibcluster || isBefore(project, 'libcluster', '3')) return false;
-  return !project.code.filesWith([':libcluster']).some(({ path }) => roleOf(path) === 'production');
+  if (!project || !isOfLibcluster || isBefore(project, libcluster.application, '3')) return false;
+  return !project.code.filesWith([`:${libcluster.application}`]).some(({ path }) => roleOf(path) === 'production');
 }
 
 /** Whether a variable of the environment decides about the topology: whoever sets that one sets the names as well. */
@@ -82,8 +82,8 @@ const isVariable = (file: FileFacts, e: Expr): boolean => {
 
 /** The option that says how the nodes are called which a strategy looks for by their address. */
 export function baseNameOf(file: FileFacts, { config, strategyName = '' }: TopologyExpr): Entry | undefined {
-  if (!config || !byAddress.test(strategyName)) return undefined;
-  return entriesOf(evaluate(file, config.value))?.find(({ name }) => baseNames.includes(name));
+  if (!config || !libcluster.byAddress.test(strategyName)) return undefined;
+  return entriesOf(evaluate(file, config.value))?.find(({ name }) => libcluster.baseNames.includes(name));
 }
 
 interface Collector {
@@ -96,7 +96,7 @@ interface Collector {
 /** `config :libcluster, topologies: …` */
 function configured(to: Collector): void {
   for (const entry of configIn(to.file)) {
-    if (entry.app === 'libcluster' && entry.keys.length === 1 && entry.keys[0] === 'topologies') {
+    if (entry.app === libcluster.application && entry.keys.length === 1 && entry.keys[0] === 'topologies') {
       addAll(to, evaluate(to.file, entry.value), entry.environment ? bitOf(entry.environment) : everyEnvironment, false);
     }
   }
@@ -111,11 +111,11 @@ function supervised(to: Collector): void {
     addAll(to, first && first.kind !== 'tuple' ? first : value, environmentsAt(to.file, argument), false);
   };
   for (const name of ['start_link', 'child_spec']) {
-    for (const call of to.file.calls.get(`Cluster.Supervisor.${name}`) ?? []) add(call.args[0]);
+    for (const call of to.file.calls.get(`${libcluster.supervisor}.${name}`) ?? []) add(call.args[0]);
   }
-  if (!to.file.text.includes('Cluster.Supervisor') && !to.file.text.includes('alias Cluster')) return;
+  if (!to.file.text.includes(libcluster.supervisor) && !to.file.text.includes(`alias ${libcluster.namespace}`)) return;
   for (const e of to.file.exprs) {
-    if (e.kind === 'tuple' && e.items.length === 2 && e.items[0]?.kind === 'alias' && e.items[0].name === 'Cluster.Supervisor')
+    if (e.kind === 'tuple' && e.items.length === 2 && e.items[0]?.kind === 'alias' && e.items[0].name === libcluster.supervisor)
       add(e.items[1]);
   }
 }
@@ -146,20 +146,20 @@ function strategies(to: Collector): void {
     );
     if (!strategy || to.topologies.has(e.id)) continue;
     const value = evaluate(to.file, strategy.value);
-    if (!optionsOf(value).some((v) => v.kind === 'module' && isStrategy(v.name))) continue;
+    if (!optionsOf(value).some((v) => v.kind === 'module' && libcluster.isStrategy(v.name))) continue;
     if (!e.items.every(isOption)) continue;
     const options = evaluate(to.file, e);
     if (options.kind === 'list') add(to, nameFor(to.file, e), options, everyEnvironment);
   }
 }
 
-const configKeys = new Set([...ownStrategies.values()].flatMap((s) => [...s.required, ...s.optional, ...Object.keys(s.renamed)]));
+const configKeys = new Set([...libcluster.strategies.values()].flatMap((s) => [...s.required, ...s.optional, ...Object.keys(s.renamed)]));
 
 /** Whether libcluster may be what the pair is for, misplaced or misspelled as it may be: others keep a strategy beside settings of their own. */
 function isOption(item: Expr): boolean {
   if (item.kind !== 'pair' || item.key.kind !== 'atom') return true;
   const { value: key } = item.key;
-  return topologyKeys.includes(key) || configKeys.has(key) || nearest(key, topologyKeys) !== undefined;
+  return libcluster.topologyKeys.includes(key) || configKeys.has(key) || nearest(key, libcluster.topologyKeys) !== undefined;
 }
 
 interface Name {
@@ -233,7 +233,7 @@ function add(to: Collector, name: Name, options: ListValue, reached: Environment
 
 /** The number of nodes that literal configuration names: the hosts of `Cluster.Strategy.Epmd`; undefined where they are not all known. */
 export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nodes: readonly string[]; readonly range: Range } | undefined {
-  if (!/\.Epmd$/.test(topology.strategyName ?? '') || !topology.config) return undefined;
+  if (!libcluster.byHosts.test(topology.strategyName ?? '') || !topology.config) return undefined;
   const config = evaluate(file, topology.config.value);
   const entry = entriesOf(config)?.find((e) => e.name === 'hosts');
   if (entry?.value.kind !== 'list' || entry.value.open) return undefined;

@@ -100,15 +100,69 @@ const language = new Set(
   ),
 );
 
-/** By file: the libraries that it may name, and why. */
-const mayName: Readonly<Record<string, readonly [modules: string, why: string]>> = {
-  'core/project/topologies.ts': ['Cluster', 'It reads the configuration format of libcluster, for three families of rules and the review.'],
+/** By how the name of a rule or of a shared file begins: the libraries that it is about. */
+const about: Readonly<Record<string, string>> = {
+  'horde-': 'Horde',
+  'oban|job-': 'Oban',
+  'ra[-.]': ':ra',
+  'syn[-.]': ':syn',
+  'swarm-': 'Swarm :swarm',
+  'amqp-': 'Connection',
+  'partisan-': ':partisan',
+  'libcluster-|cluster-looks-': 'Cluster',
+  'scheduler-': 'Quantum',
+  redis: 'Redix',
+  mnesia: ':mnesia Memento',
+  'crdt-|neighbours': 'DeltaCrdt',
+  'repo|row-|migration-|commits|schemas': 'Ecto',
+  'pubsub-|channel-|tracker|broadcasts': 'Phoenix',
 };
 
-test('only the libraries and the rules name a module of a library', () => {
-  const modules = libraries.flatMap(({ functions = [], behaviours = {}, hovers = [], parts = [], pureModules = [] }) => [
+/** What still has to move to `core/libraries`. Add nothing. */
+const notYetMoved: Readonly<Record<string, string>> = {
+  'clock/clock-wall-lease.ts': 'Ecto Mutex',
+  'clock/shared/monotonic-fix.ts': 'Timex',
+  'configuration/dns-cluster-not-started.ts': 'Cluster',
+  'consensus/ra-machine-nondeterministic.ts': 'Ecto UUID',
+  'consensus/ra-machine-side-effect.ts': 'Ecto Redix',
+  'consensus/ra-start-without-system.ts': ':khepri',
+  'consensus/ra-timeout-as-failure.ts': 'UUID',
+  'library/shared/exports.ts': 'HashRing',
+  'library/shared/known-mistakes.ts': ':ra DeltaCrdt',
+  'mnesia/mnesia-no-partition-strategy.ts': 'Pow',
+  'partition/node-disconnect-overlap.ts': 'Cluster',
+  'partition/nodedown-not-handled.ts': ':ra',
+  'partition/shared/node-events.ts': ':partisan',
+  'pubsub/channel-end-removes-user.ts': 'DeltaCrdt',
+  'quorum/quorum-even-or-two-node.ts': ':ra Horde Swarm',
+  'quorum/shared/cluster-bootstrap.ts': ':mnesia :ra',
+  'race/repo-check-then-update.ts': 'ExAws',
+  'race/rows-wiped-at-start.ts': ':mnesia',
+  'registry/global-name-already-started.ts': ':syn',
+  'registry/register-result-ignored.ts': 'UUID',
+  'rpc/hidden-node-given-work.ts': 'HashRing Quantum',
+  'rpc/remote-anonymous-function.ts': ':ra',
+  'rpc/remote-process-alive.ts': 'Horde',
+  'security/cluster-secrets.ts': 'Cluster',
+  'security/shared/untrusted.ts': 'Jason Plug',
+  'security/unsafe-binary-to-term.ts': 'Plug',
+  'topology/hash-ring-by-modulo.ts': ':partisan',
+};
+
+/** Without comments, and of a rule without its documentation, Elixir code and sentences. */
+function logicOf(file: string): string {
+  const { code } = transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true });
+  if (!file.startsWith('core/rules/')) return code;
+  const text = readFileSync(file, 'utf8').replace(/^ {2}(?:summary|rationale|references|examples):.*\n(?:(?: {3}.*| {2}\].*)?\n)*/gm, '');
+  return text.replace(/\/\*\*[\s\S]*?\*\/|(?<=\s)\/\/ .*|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g, (part) =>
+    /^\/|\n|\S \S+ \S/.test(part) ? '' : part,
+  );
+}
+
+test('only its file and the rules about it name a module of a library', () => {
+  const modules = libraries.flatMap(({ functions = [], behaviours = {}, hovers = [], parts = [], pureModules = [], sessions = {} }) => [
     ...functions.map(([module]) => module),
-    ...Object.keys(behaviours),
+    ...Object.keys({ ...behaviours, ...sessions }),
     ...pureModules,
     ...hovers.flatMap((hover) => hover.functions.map((name) => splitName(name).module)),
     ...parts.flatMap(({ found = [] }) => found.flatMap(({ child, use, registry }) => child ?? use ?? registry ?? [])),
@@ -119,12 +173,14 @@ test('only the libraries and the rules name a module of a library', () => {
   // `Cluster` alone is a word of the review.
   const naming = new RegExp(String.raw`(?<![\w.])(?:${roots.join('|').replace(/\bCluster\b/, String.raw`Cluster(?=\\?\.)`)})\b`, 'g');
   const named = sources('core').flatMap((file) => {
-    if (/^core\/(?:libraries|rules)\//.test(file)) return [];
-    const withoutComments = transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true }).code;
-    const found = [...new Set(withoutComments.replaceAll('\\b', ' ').match(naming))];
-    return found.length > 0 ? [[file, found.sort().join(' ')]] : [];
+    if (file.startsWith('core/libraries/')) return [];
+    const own = Object.entries(about).flatMap(([start, names]) =>
+      new RegExp(`^core/rules/.+/(?:${start})`).test(file) ? names.split(' ') : [],
+    );
+    const found = [...new Set(logicOf(file).replaceAll('\\b', ' ').match(naming))].filter((name) => !own.includes(name.replace(/_.*/, '')));
+    return found.length > 0 ? [[file.replace('core/rules/', ''), found.sort().join(' ')]] : [];
   });
-  assert.deepEqual(Object.fromEntries(named), Object.fromEntries(Object.entries(mayName).map(([file, [names]]) => [file, names])));
+  assert.deepEqual(Object.fromEntries(named), notYetMoved);
 });
 
 test('the design knows no tree, no analysis and no rules', () => {

@@ -3,17 +3,12 @@ import { allOrigins, originsOf } from '../../analysis/origins';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { modulesThat } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Finding, Rule } from '../../lint/rule';
 import { readingOf } from './shared/clocks';
 
-const fromUnix = [
-  'DateTime.from_unix',
-  'DateTime.from_unix!',
-  'NaiveDateTime.from_gregorian_seconds',
-  'DateTime.from_gregorian_seconds',
-  'Timex.from_unix',
-];
+const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
 
 export default {
   id: 'clock-monotonic-as-timestamp',

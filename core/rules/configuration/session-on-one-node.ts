@@ -5,12 +5,16 @@ import { summaryOf } from '../../analysis/summary';
 import { definitionOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { namesOf } from '../../libraries/functions';
+import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 
 const clustered =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n';
+
+const stores = new Map(libraries.flatMap(({ sessions = {} }) => Object.entries(sessions)));
 
 export default {
   id: 'session-on-one-node',
@@ -131,8 +135,8 @@ export default {
     },
   ],
   triggers: {
-    words: ['Session', 'Samly', ...cacheTriggers.words],
-    pattern: new RegExp(String.raw`\bplug\b.*Plug\.Session|Samly\.Provider|${cacheTriggers.pattern.source}`),
+    words: [...namesOf([...stores.keys()]), ...cacheTriggers.words],
+    pattern: new RegExp([...stores.keys(), cacheTriggers.pattern.source].join('|')),
     when: (_, project): boolean => hasSeveralNodes(project),
   },
 
@@ -143,9 +147,9 @@ export default {
       const advice = e.kind === 'call' && e.name === 'plug' ? adviceFor(file, e, project) : undefined;
       if (advice !== undefined) yield inMemory(e, advice);
     }
-    if (isSet(project, 'store', 'Samly.State')) return;
-    for (const { path, range } of project.children.get('Samly.Provider') ?? []) {
-      if (path === file.path) yield inMemory({ range }, 'set `store: Samly.State.Session`');
+    for (const [child, { store, unless, below, advice }] of stores) {
+      if (store || unless?.some((key) => isSet(project, key, below))) continue;
+      for (const start of project.children.get(child) ?? []) if (start.path === file.path) yield inMemory(start, advice);
     }
   },
 } satisfies Rule;
@@ -174,13 +178,10 @@ function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Findi
 
 function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: ProjectFacts): string | undefined {
   const options = given && definitionOf(file, given);
-  if (plug?.kind !== 'alias') return undefined;
-  if (plug.name === 'Plug.Session') {
-    const store = keywordValue(options, 'store');
-    return store?.kind === 'atom' && store.value === 'ets' ? 'use `store: :cookie`' : undefined;
-  }
-  const isOwn = ['cache_store_backend', 'session_store'].some((key) => keywordValue(options, key) || isSet(project, key));
-  return plug.name === 'Pow.Plug.Session' && !isOwn ? 'set `cache_store_backend:`' : undefined;
+  const known = plug?.kind === 'alias' ? stores.get(plug.name) : undefined;
+  if (!known || known.unless?.some((key) => keywordValue(options, key) || isSet(project, key, known.below))) return undefined;
+  const store = keywordValue(options, 'store');
+  return !known.store || (store?.kind === 'atom' && store.value === known.store) ? known.advice : undefined;
 }
 
 /** Whether the configuration has the key, below another where one is named. */

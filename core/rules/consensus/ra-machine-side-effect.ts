@@ -1,5 +1,5 @@
 import type { Call } from '../../elixir/ir';
-import { clients, doesAny } from '../../libraries/functions';
+import { clients, doesAny, modulesThat, servers } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './shared/ra';
 
@@ -20,11 +20,11 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
   { call: /^(?:Kernel|:erlang)\.send$|^Process\.send$/, instead: 'Return `{:send_msg, pid, message}`' },
   { call: /^Process\.send_after$|^:timer\.|^:erlang\.(?:send_after|start_timer)$/, instead: 'Return `{:timer, name, milliseconds}`' },
   { call: /^Process\.monitor$|^:erlang\.monitor$|^Node\.monitor$/, instead: 'Return `{:monitor, :process, pid}`' },
-  { call: /^(?:GenServer|:gen_server|:gen_statem|GenStage)\.(?:cast|call|reply|abcast|multi_call)$/, instead: modCall },
+  { call: new RegExp(`^(?:${servers.join('|')}|:gen_statem)\\.(?:cast|call|reply|abcast|multi_call)$`), instead: modCall },
   { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCall },
   { call: new RegExp(`^(?:${clients.join('|')}|Redix)\\.`), instead: modCall },
   { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCall },
-  { call: /^(?:DynamicSupervisor|Supervisor|Horde\.DynamicSupervisor)\.(?:start_child|terminate_child)$/, instead: modCall },
+  { call: new RegExp(`^(?:${modulesThat('starts child').join('|')})\\.(?:start|terminate)_child$`), instead: modCall },
   { call: /^:ra\.(?:process_command|pipeline_command)$/, instead: 'Return `{:append, command}`' },
   {
     call: /^:ets\.(?:insert\w*|delete\w*|update_\w+)$/,

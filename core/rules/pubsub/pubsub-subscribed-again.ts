@@ -4,7 +4,7 @@ import { messagesToItself } from '../../analysis/local-caches';
 import { branchesAround } from '../../analysis/values';
 import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
-import { functionsThat, namesOf } from '../../libraries/functions';
+import { functionsThat, knownBehaviours, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -170,7 +170,7 @@ export default {
   *check(file, { project }) {
     if (!project) return;
     for (const module of file.modules) {
-      if (!module.behaviours.some((behaviour) => /^Phoenix\.Live(?:View|Component)$/.test(behaviour))) continue;
+      if (!module.behaviours.some((behaviour) => knownBehaviours.get(behaviour)?.per === 'LiveView')) continue;
       const clauses = module.functions.flatMap((def) => def.clauses);
       const again = clauses.flatMap((clause) => subscriptionAgain(file, module, clause, project) ?? []);
       // One way back to `mount` leads all of them there.

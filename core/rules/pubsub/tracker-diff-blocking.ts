@@ -1,13 +1,13 @@
 import { isInTask } from '../../analysis/processes';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
-import { clients, doesAny, libraryFunctionOf, libraryModuleOf } from '../../libraries/functions';
+import { clients, doesAny, libraryFunctionOf, libraryModuleOf, modulesThat } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { diffCallbacks } from './shared/tracker';
 
 /** By module, which functions wait for something, and for what. */
 const waits: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [
-  { module: /^Ecto\.Repo$/, what: 'the database' },
+  { module: new RegExp(`^(?:${modulesThat('reads rows').join('|')})$`), what: 'the database' },
   { module: new RegExp(`^(?:${clients.join('|')})$`), what: 'another service' },
   {
     module: /^(?:GenServer|:gen_server|:gen_statem|Agent)$/,

@@ -4,7 +4,7 @@ import { type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { dependsOn } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
+import { functionsWhere, libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { agentApi, libraryStores, overwriting, ownStores } from './shared/stores';
 
@@ -13,7 +13,7 @@ const writesOwn = /(?:Store|Storage|Cache|Agent)\.(?:put|update|cast|dirty)|\bas
 const writesStore = new RegExp([writesOwn.source, ...overwriting.map((name) => name.split('.').slice(-2).join('\\.'))].join('|'));
 
 /** Modules that keep something. */
-const keeping = new Set(['Agent', 'GenServer', 'Ecto.Repo', '?', ...modulesThat('fills cache'), ...modulesThat('writes store')]);
+const keeping = new Set(['Agent', 'GenServer', '?', ...(['reads rows', 'fills cache', 'writes store'] as const).flatMap(modulesThat)]);
 
 export default {
   id: 'kv-get-then-put',
@@ -138,7 +138,7 @@ export default {
     },
   ],
   triggers: {
-    calls: ['Agent.update', 'Agent.cast', 'Redix.command', 'Redix.command!', ...overwriting],
+    calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwriting],
     pattern: writesStore,
     parts: ['store', 'storage', 'cache'],
   },

@@ -6,7 +6,7 @@ import type { Step } from '../../analysis/summary';
 import { dependenciesOf, precedes } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, keywordValue } from '../../elixir/ir';
-import { doesAny, splitName } from '../../libraries/functions';
+import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isLocked, usesOptimisticLock } from './shared/repo';
@@ -203,10 +203,10 @@ function noticedIn(file: FileFacts, { clause }: FunctionClause, project: Project
   });
 }
 
-const seenByOthers = searchFor(clientOr('Mailer', 'Oban', 'update_all'), (code, step) => {
+const senders = namesOf([...modulesThat('sends mail'), ...modulesThat('inserts job')]);
+const seenByOthers = searchFor(clientOr(...senders, 'update_all'), (code, step) => {
   const { calls, args } = step;
-  if (/^Oban\.insert/.test(calls))
-    return !args.some(({ from }) => from.some((source) => typeof source === 'string' && isUnique(code, source)));
+  if (isJob(step)) return !args.some(({ from }) => from.some((source) => typeof source === 'string' && isUnique(code, source)));
   if (/Repo\.update_all$/.test(calls)) return args.some(({ options }) => options !== undefined && 'inc' in options);
   return (
     isMail(step) ||
@@ -216,15 +216,18 @@ const seenByOthers = searchFor(clientOr('Mailer', 'Oban', 'update_all'), (code, 
   );
 });
 
+const isJob = ({ calls }: Step): boolean => doesAny(splitName(calls), 'inserts job');
 const isMail = ({ calls }: Step): boolean => doesAny(splitName(calls), 'sends mail');
 
 /** Whether the worker whose `new` makes the job says `unique:`. */
 const isUnique = (code: Code, source: string): boolean =>
-  code.moduleNamed(splitName(source).module)?.uses.some(({ module, options }) => module === 'Oban.Worker' && 'unique' in options) ?? false;
+  code
+    .moduleNamed(splitName(source).module)
+    ?.uses.some(({ module, options }) => knownBehaviours.get(module)?.per === 'job' && 'unique' in options) ?? false;
 
 function whatIs(step: Step): string {
   if (isMail(step)) return 'the mail is sent twice';
-  if (step.calls.startsWith('Oban.')) return 'the job is inserted twice';
+  if (isJob(step)) return 'the job is inserted twice';
   return step.calls.endsWith('update_all') ? 'a number is changed twice' : `\`${step.calls}\` runs twice`;
 }
 

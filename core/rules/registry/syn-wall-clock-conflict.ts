@@ -3,6 +3,7 @@ import { originsOf } from '../../analysis/origins';
 import { calledFunction, exprsRunBy } from '../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { registries } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
@@ -314,7 +315,7 @@ function isOfThisNode(e: Expr): boolean {
 function isView(e: Expr): boolean {
   if (e.kind !== 'call') return false;
   return (
-    /^(?::syn|:ets|:pg|:global|Registry|Horde\.Registry|Process)$/.test(e.module ?? '') ||
+    [...registries, ':ets', ':pg', 'Registry', 'Process'].includes(e.module ?? '') ||
     /^(?:Node\.list|:erlang\.nodes)$/.test(`${e.module}.${e.name}`)
   );
 }

@@ -1,5 +1,6 @@
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, type Try } from '../../elixir/ir';
+import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 
@@ -7,7 +8,7 @@ import { remotenessOf } from '../../project/usage/remote-targets';
 const reasons = ['noproc', 'nodedown', 'timeout'] as const;
 
 /** Functions that wait for the answer of a process. */
-const calling = /^(?:GenServer|GenStage|:gen_server|:gen_statem|:gen)\.call$/;
+const calling = [...servers, ':gen_statem', ':gen'].map((module) => `${module}.call`);
 
 export default {
   id: 'remote-call-exit-unhandled',
@@ -152,6 +153,6 @@ function remoteCallIn(file: FileFacts, { body }: Try): Call | undefined {
 function isRemoteCall(file: FileFacts, call: Call): boolean {
   const target: Expr | undefined = call.args[0];
   const remoteness = target && remotenessOf(file, target);
-  if (calling.test(`${call.module}.${call.name}`)) return remoteness !== undefined;
+  if (calling.includes(`${call.module}.${call.name}`)) return remoteness !== undefined;
   return remoteness === 'node' && call.module !== undefined && !/^(?:Kernel|Logger|IO|Enum|:ets)$/.test(call.module);
 }

@@ -3,6 +3,7 @@ import { codeAround } from '../../analysis/code';
 import { waiterOf } from '../../analysis/processes';
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, Try } from '../../elixir/ir';
+import { servers } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 
@@ -211,8 +212,9 @@ const takesAll = (pattern: Expr | undefined): boolean => pattern?.kind === 'vari
 /** Whether the process is one that was looked up or handed in, and may be gone; a server with a name of its own mostly runs as long as its callers. */
 const isFound = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
 
-const exiting =
-  /^(?:GenServer\.(?:call|stop)|:gen_server\.call|:gen_statem\.call|GenStateMachine\.call|GenStage\.call|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$/;
+const exiting = new RegExp(
+  String.raw`^(?:(?:${servers.join('|')}|:gen_statem)\.call|GenServer\.stop|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$`,
+);
 
 /** Whether the call can only fail with an exit: also what it is given cannot raise. */
 function exits(call: Call): boolean {

@@ -2,9 +2,10 @@ import { bindingOf } from '../../analysis/bindings';
 import { runnersOf } from '../../analysis/linking';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
-const stops = ['GenServer.stop', ':gen_server.stop', 'Agent.stop', 'Supervisor.stop', 'DynamicSupervisor.stop', 'GenStage.stop'];
+const stops = [...servers, 'Agent', 'Supervisor', 'DynamicSupervisor'].map((module) => `${module}.stop`);
 
 export default {
   id: 'stop-of-found-process',

@@ -17,7 +17,7 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import type { Binary, Call, Expr } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
+import { doesAny, modulesThat } from '../../../libraries/functions';
 
 /** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
 export interface Difference {
@@ -33,7 +33,8 @@ export interface Comparison {
   readonly right: Expr;
 }
 
-const comparisonCalls = /^(?:DateTime|NaiveDateTime|Time|Timex)\.(?:compare|after\?|before\?)$/;
+const dates = modulesThat('shifts time').join('|');
+const comparisonCalls = new RegExp(String.raw`^(?:${dates})\.(?:compare|after\?|before\?)$`);
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 
 /** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
@@ -160,7 +161,7 @@ const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
     if ((parent.kind === 'call' && doesAny(parent, 'subtracts time')) || comparisonCalls.test(callName(parent))) return false;
     if (parent.kind === 'binary' && (comparisons.has(parent.operator) || /^[-=!]/.test(parent.operator))) return false;
     if (parent.kind === 'call')
-      return !/^(?:Logger|Kernel|Process|System|DateTime|NaiveDateTime|Time|Timex|:telemetry|:erlang)\./.test(callName(parent));
+      return !new RegExp(`^(?:Logger|Kernel|Process|System|${dates}|:telemetry|:erlang)\\.`).test(callName(parent));
     if (parent.kind === 'tuple' || parent.kind === 'list' || parent.kind === 'pair') return true;
     if (parent.kind === 'block' || parent.kind === 'clause' || parent.kind === 'fn')
       return parent.kind === 'block' && parent.body.at(-1) === below;

@@ -15,6 +15,7 @@ import {
 import { wordsIn, wordsOf } from '../../../analysis/words';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { modulesThat, registries } from '../../../libraries/functions';
 import type { Range } from '../../../text/positions';
 
 const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
@@ -192,7 +193,7 @@ const guarding =
 /** Whether a quorum, lock, lease or consensus is in sight in the expressions: their names, or calls of `:global` and `:ra`. */
 export function isGuarded(exprs: Iterable<Expr>): boolean {
   for (const e of exprs) {
-    if (e.kind === 'call' && (e.module === ':global' || e.module === ':ra' || e.module === ':syn')) return true;
+    if (e.kind === 'call' && [...registries, ...modulesThat('starts voters')].includes(e.module ?? '')) return true;
     const names = 'name' in e && typeof e.name === 'string' ? [e.name] : e.kind === 'atom' ? [e.value] : [];
     if (e.kind === 'call' && e.module !== undefined) names.push(e.module);
     if (names.some((name) => wordsIn(name).some((w) => guarding.test(w)))) return true;

@@ -3,6 +3,7 @@
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
 
 /** A question for a row, and the insert in the branch for its absence. */
 export interface ConditionalInsert {
@@ -81,7 +82,7 @@ function branchOn(file: FileFacts, asked: Call): Branch | undefined {
 const isEmpty = (e: Expr): boolean => e.kind === 'list' && e.items.length === 0 && !e.tail;
 
 const starting =
-  /^(?:Kernel\.(?:spawn\w*|send)|(?:Dynamic|Task\.)?Supervisor\.(?:start_child|async\w*)|\w+Supervisor\.start_child|(?:Horde\.)?DynamicSupervisor\.start_child|Task\.(?:start\w*|async\w*)|(?:GenServer|Agent)\.(?:start\w*|cast)|Process\.send\w*|Port\.open|:gen_tcp\.connect|:gen_udp\.open|:ets\.new|Oban\.insert!?)$/;
+  /^(?:Kernel\.(?:spawn\w*|send)|(?:Dynamic|Task\.)?Supervisor\.(?:start_child|async\w*)|\w+Supervisor\.start_child|Task\.(?:start\w*|async\w*)|(?:GenServer|Agent)\.(?:start\w*|cast)|Process\.send\w*|Port\.open|:gen_tcp\.connect|:gen_udp\.open|:ets\.new)$/;
 
 /** What goes wrong when two callers both find the row absent; undefined where the second insert changes nothing of importance. */
 export function harmOf(
@@ -89,7 +90,14 @@ export function harmOf(
   { insert, table, branch }: ConditionalInsert,
 ): 'started twice' | 'counts lost' | 'counter replaced' | 'two winners' | undefined {
   const others = [...descendants(branch.absent)].filter((e): e is Call => e.kind === 'call' && e !== insert);
-  if (others.some((call) => starting.test(`${call.module}.${call.name}`) || /(?:^|\.)Repo\.insert!?$/.test(`${call.module}.${call.name}`)))
+  if (
+    others.some(
+      (call) =>
+        doesAny(call, 'starts child', 'inserts job') ||
+        starting.test(`${call.module}.${call.name}`) ||
+        /(?:^|\.)Repo\.insert!?$/.test(`${call.module}.${call.name}`),
+    )
+  )
     return 'started twice';
   if (others.some((call) => /^:(?:atomics|counters)$/.test(call.module ?? '') && call.name === 'new')) return 'counter replaced';
   if (!branch.present) return undefined;

@@ -4,6 +4,7 @@ import { bindingOf } from '../../../analysis/bindings';
 import { branchesAround, clausesCalledBy, exprsRunBy, inputsOf, reachedFrom, resultsOf, sameValue } from '../../../analysis/values';
 import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { servers } from '../../../libraries/functions';
 
 /** The functions of the file that resolve conflicts. */
 export function conflictResolvers(file: FileFacts): readonly FunctionDef[] {
@@ -17,8 +18,7 @@ export interface Ending {
 }
 
 /** Functions that end a process and raise where there is none any more; `exit/2` only sends a signal. */
-const stops =
-  /^(?:GenServer|Supervisor|DynamicSupervisor|Agent|GenStateMachine|:gen_server|:gen_statem|:proc_lib)\.stop$|^:sys\.terminate$/;
+const stops = new RegExp(String.raw`^(?:${servers.join('|')}|(?:Dynamic)?Supervisor|Agent|:gen_statem|:proc_lib)\.stop$|^:sys\.terminate$`);
 
 export const raisesWhenGone = (call: Call): boolean => stops.test(`${call.module}.${call.name}`);
 

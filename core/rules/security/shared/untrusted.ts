@@ -5,6 +5,7 @@ import { behaviourTaking } from '../../../analysis/summary';
 import { calledFunction, callSitesOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Clause, type Expr, keywordValue } from '../../../elixir/ir';
+import { libraries } from '../../../libraries/index';
 
 /** Where untrusted data comes in. */
 export interface Untrusted {
@@ -182,23 +183,13 @@ function fromParameter(
   });
 }
 
-/** Callbacks that are handed what has arrived, by the index of that parameter. */
-const entries: Readonly<Record<string, { readonly index: number; readonly from: Untrusted['from']; readonly key?: string }>> = {
-  'Phoenix.Channel.handle_in/3': { index: 1, from: 'socket' },
-  'Phoenix.Channel.join/3': { index: 1, from: 'socket' },
-  'Phoenix.Socket.Transport.handle_in/2': { index: 0, from: 'socket' },
-  'Phoenix.LiveView.mount/3': { index: 0, from: 'request' },
-  'Phoenix.LiveView.handle_params/3': { index: 0, from: 'request' },
-  'Phoenix.LiveView.handle_event/3': { index: 1, from: 'request' },
-  'Phoenix.LiveComponent.handle_event/3': { index: 1, from: 'request' },
-  'Broadway.handle_message/3': { index: 1, from: 'queue', key: 'data' },
-};
+const entries = new Map(libraries.flatMap(({ inputs = {} }) => Object.entries(inputs)));
 
 /** Where the parameter is what a web server, a channel or a queue hands over. */
 function entryOf(file: FileFacts, { def, clause }: FunctionClause, index: number, path: Path, at: Expr): Untrusted | undefined {
   const [step] = path;
   const key = step?.step === 'key' ? step.key : undefined;
-  const entry = entries[def.callback ?? ''];
+  const entry = entries.get(def.callback ?? '');
   if (entry) return entry.index === index && (entry.key ?? key) === key ? { from: entry.from, at } : undefined;
   if (index === 0 && /^(?:websocket_handle|handle_in)$/.test(def.name) && def.arity === 2) return { from: 'socket', at };
   if (key !== undefined && requestFields.test(key) && behaviourTaking(clause.patterns[index])) return { from: 'request', at };
