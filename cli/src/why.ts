@@ -27,12 +27,13 @@ export function readLine(value: string): { readonly file: string; readonly line:
 }
 
 /** What each rule says about a line, and what the project has settled where one is silent. `request` has the file as its only target. */
-export async function explainLine(request: LintRequest, line: number): Promise<string> {
+export async function explainLine(request: LintRequest, line: number, note: (message: string) => void): Promise<string> {
   let said = 'No rule looks at this file: it cannot be read as text.';
   await lintTargets({
     ...request,
     watch: (target, linted) => {
       said = explain(target, line, linted, request);
+      if (!linted.project) note('No `mix.exs` was found for this file, so it is looked at alone. If it has one, run this in its folder.');
     },
   });
   return said;

@@ -334,11 +334,10 @@ function answerOrigins(file: FileFacts, call: Call, path: Path, hops: number, at
 
 /** Where the answer is the nodes or members that are visible from here. */
 function nodesOrigin(call: Call): Origin | undefined {
-  const visible = libraryFunctionOf(call)?.visible;
+  const { visible, selfWith = [] } = libraryFunctionOf(call) ?? {};
   if (!visible) return undefined;
-  const [filter] = call.args;
-  const states = filter?.kind === 'list' ? filter.items : [filter];
-  const self = visible === 'with this node' || states.some((state) => state?.kind === 'atom' && /^(?:this|known)$/.test(state.value));
+  const states = call.args.flatMap((arg) => (arg.kind === 'list' ? arg.items : arg));
+  const self = visible === 'with this node' || states.some((state) => state.kind === 'atom' && selfWith.includes(state.value));
   return { kind: 'nodes', at: call, self, counted: false, part: false };
 }
 

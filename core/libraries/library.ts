@@ -171,6 +171,8 @@ export interface LibraryFunction {
   readonly absent?: 'undefined' | 'nil' | 'empty';
   /** It answers the nodes or members that can be seen from here. */
   readonly visible?: 'with this node' | 'others';
+  /** Atoms that add this node to `others`, as an argument or in a list. */
+  readonly selfWith?: readonly string[];
 
   /** The node, where it runs on one. */
   readonly node?: number;

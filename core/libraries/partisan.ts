@@ -67,7 +67,7 @@ export function partisanManagerFor(name: string): string | undefined {
 }
 
 export const functions: Functions = [
-  [':partisan', 'lists nodes', 'nodes', { visible: 'others' }],
+  [':partisan', 'lists nodes', 'nodes', { visible: 'others', selfWith: ['this', 'known'] }],
   [':partisan_peer_service', 'lists nodes', 'members', { visible: 'with this node' }],
 ];
 

@@ -152,3 +152,8 @@ end
   write(cwd, { 'lib/page.ex': 'defmodule Page do\n  def show(conn, key), do: text(conn, Hits.add(key))\nend\n' });
   assert.match(await why(), /^ets-read-modify-write \(info\)/);
 });
+
+test('`--why` says when it sees no project around the file', async (t) => {
+  const { stderr } = await netsplit(['check', '--why', 'a.ex:1'], { cwd: directory(t, { 'a.ex': 'Node.list()' }) });
+  assert.match(stderr, /looked at alone/);
+});

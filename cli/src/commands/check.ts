@@ -141,7 +141,7 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
     if (paths.length > 0) throw new Failure('`--why` names the file itself: remove the other paths.');
     const { file, line } = readLine(parsed.value('why') ?? '');
     const { targets } = await findTargets([file], workspace, asked, host.cwd);
-    host.stdout.write(`${printableLines(await explainLine({ ...request, past: undefined, fixing: 'none', targets }, line))}\n`);
+    host.stdout.write(`${printableLines(await explainLine({ ...request, past: undefined, fixing: 'none', targets }, line, host.note))}\n`);
     return 0;
   }
   const input = await readInput(parsed, host, disk);
