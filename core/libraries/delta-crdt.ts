@@ -22,6 +22,7 @@ export const deltaCrdt: Library = {
 export const functions: Functions = [
   ['DeltaCrdt', 'reads store', 'get take to_map read'],
   ['DeltaCrdt', 'writes store', 'put merge mutate mutate_async', { value: 1, leaves: 'is replicated to other nodes' }],
+  ['DeltaCrdt', 'deletes from store', 'delete'],
 ];
 
 export const packages: Packages = { delta_crdt: { cluster: true, version: '0.6.4', requirement: '~> 0.6.4' } };

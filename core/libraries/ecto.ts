@@ -10,11 +10,10 @@ export const functions: Functions = [
   ['Ecto.Repo', 'changes rows', 'update insert_or_update update_all', { leaves: 'is written to the database' }],
   ['Ecto.Repo', 'changes rows', 'delete delete_all'],
   ['Ecto.Repo', 'transaction', 'transaction transact'],
-  ['UUID', 'draws at random', 'uuid4'],
   ['Ecto.UUID', 'draws at random', 'generate'],
-  ['Ecto.Multi', 'inserts rows', 'insert insert_all'],
-  ['Ecto.Multi', 'changes rows', 'update delete insert_or_update update_all delete_all'],
-  ['Ecto.Multi', 'transaction', 'run merge'],
+  ['Ecto.Multi', 'inserts rows', 'insert insert_all', { deferred: true }],
+  ['Ecto.Multi', 'changes rows', 'update delete insert_or_update update_all delete_all', { deferred: true }],
+  ['Ecto.Multi', 'transaction', 'run merge', { deferred: true }],
   ['Ecto.Schema', 'declares rows', 'schema embedded_schema typed_schema typed_embedded_schema'],
   ['Ecto.Migrator', 'prepares a command', 'with_repo'],
 ];
@@ -36,3 +35,5 @@ export const parts: readonly PartKind[] = [
 ];
 
 export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: { version: '3.13', requirement: '~> 3.10' } };
+
+export const ectoFunctions = /(?:^|\.)Repo\.|^Ecto\./;

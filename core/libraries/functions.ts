@@ -95,6 +95,8 @@ export const singletons = modulesThat('starts singleton');
 /** Whether the processes of this registry or supervisor are started again elsewhere when their node goes away. */
 export const takesOver = (module: string): boolean => rows.some(([of, , , how]) => of === module && how?.takesOver);
 
+export const isGuarded = (registry: string): boolean => rows.some(([of, , , how]) => of === registry && how?.guarded);
+
 const packages = [...libraries.filter((file) => file !== others), others as LibraryFile].flatMap((file) =>
   Object.entries(file.packages ?? {}).flatMap(([names, known]) => names.split(' ').map((name) => ({ ...known, name, file }))),
 );

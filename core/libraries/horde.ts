@@ -117,3 +117,8 @@ export const ignoredOptions: Readonly<Record<string, string>> = {
 };
 
 export const instead = { 'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_members/2`' };
+
+export const hordeRegistry = 'Horde.Registry';
+
+/** What sets the members after the start. */
+export const joining = ['set_members', 'join_hordes', 'NodeListener'];

@@ -12,6 +12,7 @@ import * as exAws from './ex-aws';
 import * as flyRpc from './fly-rpc';
 import * as genRpc from './gen-rpc';
 import * as global from './global';
+import * as hashRings from './hash-rings';
 import * as highlander from './highlander';
 import * as horde from './horde';
 import * as httpClients from './http-clients';
@@ -44,6 +45,7 @@ import * as stripe from './stripe';
 import * as swarm from './swarm';
 import * as syn from './syn';
 import * as timex from './timex';
+import * as uuid from './uuid';
 import * as yjs from './yjs';
 
 export const libraries: readonly LibraryFile[] = [
@@ -60,6 +62,7 @@ export const libraries: readonly LibraryFile[] = [
   flyRpc,
   genRpc,
   global,
+  hashRings,
   highlander,
   horde,
   httpClients,
@@ -91,5 +94,6 @@ export const libraries: readonly LibraryFile[] = [
   swarm,
   syn,
   timex,
+  uuid,
   yjs,
 ];

@@ -2,7 +2,11 @@
 
 import type { Functions, Packages } from './library';
 
-export const functions: Functions = [['Jason', 'encodes', 'encode']];
+export const functions: Functions = [
+  ['Jason', 'encodes', 'encode'],
+  ['Jason', 'decodes', 'decode'],
+  ['Poison', 'decodes', 'decode'],
+];
 
 export const pureModules = ['Jason'];
 

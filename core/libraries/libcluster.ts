@@ -207,3 +207,6 @@ export const namespace = 'Cluster';
 export const supervisor = 'Cluster.Supervisor';
 export const topologyWords = /topolog|strategy|Cluster/;
 export const byHosts = /\.Epmd$/;
+
+export const strategyBehaviour = 'Cluster.Strategy';
+export const gossip = 'Cluster.Strategy.Gossip';

@@ -85,14 +85,15 @@ export type Doing =
   | 'takes lock'
   /** A cache holds copies that each node keeps for itself; a store holds the data itself. */
   | `${'starts' | 'reads' | 'fills' | 'clears'} cache`
-  | `${'reads' | 'writes'} store`
+  | `${'reads' | 'writes' | 'deletes from' | 'empties' | 'creates'} store`
   | `tells ${'all nodes' | 'one node'}`
   | 'listens'
   | 'stops listening'
   | 'runs on other nodes'
   /** Anything else that only makes sense with other nodes. */
   | 'needs a cluster'
-  | 'lists nodes'
+  | `${'lists' | 'monitors' | 'spreads work over'} nodes`
+  | 'reads request'
   /** In the whole cluster. Its module counts as a registry in `{:via, module, name}`. */
   | 'registers name'
   /** Its answer may hold processes of any node. */
@@ -111,6 +112,7 @@ export type Doing =
   | 'sets field'
   /** Answers its argument as text or bytes. */
   | 'encodes'
+  | 'decodes'
   /** Only needed where no application runs: `bin/shop eval Shop.Release.migrate`. */
   | 'prepares a command'
   | 'sends'
@@ -150,6 +152,13 @@ export interface LibraryFunction {
   /** Its `value` is a command, `[verb, key, …]`: the verbs that read the key, and of those that overwrite it the index of the new value. */
   readonly commands?: { readonly reads: readonly string[]; readonly writes: Readonly<Record<string, number>> };
 
+  /** It only describes work that runs later. */
+  readonly deferred?: true;
+  /** Doing it twice is mostly as good as once. */
+  readonly idempotent?: true;
+  /** The unit of its answer where none is given, unless that is `second`. */
+  readonly unit?: string;
+
   /** It answers one row; without `!`, `nil` where there is none. */
   readonly oneRow?: true;
 
@@ -167,6 +176,8 @@ export interface LibraryFunction {
   readonly taken?: string;
   /** The library starts the process again on another node when its node goes away. */
   readonly takesOver?: true;
+  /** Its users look a name up first, and resolve conflicts themselves. */
+  readonly guarded?: true;
   /** It looks up one name, its last argument, and answers this where nobody has it: `:undefined`, `nil`, `[]`. */
   readonly absent?: 'undefined' | 'nil' | 'empty';
   /** It answers the nodes or members that can be seen from here. */

@@ -43,6 +43,8 @@ export const functions: Functions = [
   ['Memento', 'isolates', 'transaction'],
   [':mnesia', 'writes store', 'write dirty_write dirty_update_counter', { leaves: 'is written to Mnesia' }],
   ['Memento.Query', 'writes store', 'write', { leaves: 'is written to Mnesia' }],
+  [':mnesia', 'creates store', 'create_schema'],
+  [':mnesia', 'empties store', 'clear_table'],
 ];
 
 export const tableCreations = [':mnesia.create_table/2', 'Memento.Table.create/2', 'Memento.Table.create!/2'];
@@ -126,3 +128,6 @@ export const parts: readonly PartKind[] = [
     ],
   },
 ];
+
+/** Libraries that mend the tables after a partition. */
+export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];

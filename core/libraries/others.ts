@@ -8,3 +8,6 @@ export const packages: Packages = {
   broadway_kafka: { requirement: '~> 0.4', service: 'kafka' },
   fun_with_flags: { requirement: '~> 1.11' },
 };
+
+/** Names that several packages use, or that an application may well have itself: only the dependencies tell which one is meant. */
+export const ambiguous = /^(?:HashRing|Cluster)(?:\.|$)/;

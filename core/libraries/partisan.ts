@@ -69,6 +69,7 @@ export function partisanManagerFor(name: string): string | undefined {
 export const functions: Functions = [
   [':partisan', 'lists nodes', 'nodes', { visible: 'others', selfWith: ['this', 'known'] }],
   [':partisan_peer_service', 'lists nodes', 'members', { visible: 'with this node' }],
+  [':partisan', 'monitors nodes', 'monitor_node monitor_nodes'],
 ];
 
 export const packages: Packages = { partisan: { cluster: true, transport: 'Partisan', requirement: '~> 5.0' } };

@@ -12,6 +12,7 @@ export const functions: Functions = [
   ['Phoenix.Component', 'sets field', 'assign'],
   ['Phoenix.LiveView', 'sets field', 'assign'],
   ['Phoenix.Socket', 'sets field', 'assign'],
+  ['Plug.Conn', 'reads request', 'read_body read_part_body get_req_header'],
 ];
 
 export const usualNames = { 'Phoenix.Endpoint': /\bEndpoint$|^endpoint$/, 'Phoenix.Presence': /\bPresence$/ };
@@ -44,3 +45,8 @@ export const inputs = {
   'Phoenix.LiveView.handle_event/3': { index: 1, from: 'request' },
   'Phoenix.LiveComponent.handle_event/3': { index: 1, from: 'request' },
 } as const;
+
+export const cookieReads = ['Plug.Conn.fetch_cookies/2', '?.fetch_cookies/2'];
+
+/** Like `binary_to_term`, but it refuses functions. */
+export const decoder = 'Plug.Crypto.non_executable_binary_to_term';

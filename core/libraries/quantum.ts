@@ -22,3 +22,6 @@ export const parts: readonly PartKind[] = [
     cases: [{ when: { underSingleton: true }, note: 'Runs under a singleton: on one node per side of a partition.' }],
   },
 ];
+
+/** With `:cluster` it chooses among all connected nodes, hidden ones too. */
+export const randomStrategy = 'Quantum.RunStrategy.Random';

@@ -115,3 +115,13 @@ export const instead = {
   ':ra.query': 'Call `:ra.consistent_query/2`',
   ':ra.stop': 'Stop the application: `Application.stop(:ra)`',
 };
+
+/** Each of these starts a system, like everything of `:ra_system`; Khepri starts one of its own. */
+export const systems = [':ra.start', ':ra.start_in', ':khepri.start', ':khepri_cluster.start'];
+
+/** They send a function to the leader. */
+export const queries = [':ra.consistent_query', ':ra.leader_query'];
+
+export const raftFunctions = /^:(?:ra|khepri)(?:_\w+)?\./;
+
+export const clusterStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster'];

@@ -35,3 +35,5 @@ export const hovers = modules.map((module) => hoverOf(swarm, module, naming, 'sw
 export const parts: readonly PartKind[] = [
   { ...swarm, ...namePerSide, id: 'swarm', heading: 'Swarm names', rules: /^swarm-/, found: modules.map((registry) => ({ registry })) },
 ];
+
+export const quorumRing = 'Swarm.Distribution.StaticQuorumRing';

@@ -25,7 +25,7 @@ export const functions: Functions = [
   [':syn', 'finds processes', 'lookup whereis_name whereis', { absent: 'undefined' }],
   [':syn', 'finds processes', 'members', { visible: 'with this node' }],
   [':syn', 'lists nodes', 'subcluster_nodes', { visible: 'others' }],
-  [':syn', 'registers name', 'register/3 register/4', { name: 1, process: 2, value: 3, taken, leaves }],
+  [':syn', 'registers name', 'register/3 register/4', { name: 1, process: 2, value: 3, taken, leaves, guarded: true }],
   [':syn', 'listens', 'join/3 join/4', { value: 3, leaves }],
   // Before version 3 there were no scopes.
   [':syn', 'registers name', 'register/2 register/3', { before: ['syn', '3'], name: 0, process: 1, value: 2, taken, leaves }],

@@ -111,42 +111,14 @@ const about: Readonly<Record<string, string>> = {
   'partisan-': ':partisan',
   'libcluster-|cluster-looks-': 'Cluster',
   'scheduler-': 'Quantum',
+  'known-mistakes': ':ra DeltaCrdt',
   redis: 'Redix',
+  // A word for a lease here, not the library.
+  'clock-wall-lease': 'Mutex',
   mnesia: ':mnesia Memento',
   'crdt-|neighbours': 'DeltaCrdt',
   'repo|row-|migration-|commits|schemas': 'Ecto',
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',
-};
-
-/** What still has to move to `core/libraries`. Add nothing. */
-const notYetMoved: Readonly<Record<string, string>> = {
-  'clock/clock-wall-lease.ts': 'Ecto Mutex',
-  'clock/shared/monotonic-fix.ts': 'Timex',
-  'configuration/dns-cluster-not-started.ts': 'Cluster',
-  'consensus/ra-machine-nondeterministic.ts': 'Ecto UUID',
-  'consensus/ra-machine-side-effect.ts': 'Ecto Redix',
-  'consensus/ra-start-without-system.ts': ':khepri',
-  'consensus/ra-timeout-as-failure.ts': 'UUID',
-  'library/shared/exports.ts': 'HashRing',
-  'library/shared/known-mistakes.ts': ':ra DeltaCrdt',
-  'mnesia/mnesia-no-partition-strategy.ts': 'Pow',
-  'partition/node-disconnect-overlap.ts': 'Cluster',
-  'partition/nodedown-not-handled.ts': ':ra',
-  'partition/shared/node-events.ts': ':partisan',
-  'pubsub/channel-end-removes-user.ts': 'DeltaCrdt',
-  'quorum/quorum-even-or-two-node.ts': ':ra Horde Swarm',
-  'quorum/shared/cluster-bootstrap.ts': ':mnesia :ra',
-  'race/repo-check-then-update.ts': 'ExAws',
-  'race/rows-wiped-at-start.ts': ':mnesia',
-  'registry/global-name-already-started.ts': ':syn',
-  'registry/register-result-ignored.ts': 'UUID',
-  'rpc/hidden-node-given-work.ts': 'HashRing Quantum',
-  'rpc/remote-anonymous-function.ts': ':ra',
-  'rpc/remote-process-alive.ts': 'Horde',
-  'security/cluster-secrets.ts': 'Cluster',
-  'security/shared/untrusted.ts': 'Jason Plug',
-  'security/unsafe-binary-to-term.ts': 'Plug',
-  'topology/hash-ring-by-modulo.ts': ':partisan',
 };
 
 /** Without comments, and of a rule without its documentation, Elixir code and sentences. */
@@ -180,7 +152,7 @@ test('only its file and the rules about it name a module of a library', () => {
     const found = [...new Set(logicOf(file).replaceAll('\\b', ' ').match(naming))].filter((name) => !own.includes(name.replace(/_.*/, '')));
     return found.length > 0 ? [[file.replace('core/rules/', ''), found.sort().join(' ')]] : [];
   });
-  assert.deepEqual(Object.fromEntries(named), notYetMoved);
+  assert.deepEqual(Object.fromEntries(named), {});
 });
 
 test('the design knows no tree, no analysis and no rules', () => {

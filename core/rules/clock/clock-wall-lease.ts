@@ -2,6 +2,7 @@ import { clockReads } from '../../analysis/known-functions';
 import { dependenciesOf } from '../../analysis/values';
 import { type FileFacts, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
 import { comparisonsIn, differencesIn, isReading } from './shared/clocks';
 import { leaseWordsAround, namesOf, outsideWords } from './shared/lease-words';
@@ -139,6 +140,5 @@ function namesTime(file: FileFacts, e: Expr): boolean {
 
 /** A lease kept in a database is compared with the clock of the database's clients: another matter, and often the only clock there is. */
 function inDatabase(file: FileFacts): boolean {
-  for (const name of file.calls.keys()) if (/(?:^|\.)Repo\.|^Ecto\./.test(name)) return true;
-  return false;
+  return [...file.calls.keys()].some((name) => ectoFunctions.test(name));
 }

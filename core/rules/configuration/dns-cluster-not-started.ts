@@ -1,3 +1,4 @@
+import { supervisor } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 
 const mix = `defmodule Shop.MixProject do
@@ -93,7 +94,7 @@ export default {
       ({ path, keys, environment }) =>
         path === file.path && keys.at(-1) === 'dns_cluster_query' && (environment === undefined || environment === 'prod'),
     );
-    if (!query || project.code.names('DNSCluster') || project.code.names('Cluster.Supervisor')) return;
+    if (!query || project.code.names('DNSCluster') || project.code.names(supervisor)) return;
     // A module of the project's own may read the query.
     const calls = project.code.filesWith(['dns_cluster_query']).flatMap(({ functions }) => functions.flatMap(({ steps }) => steps));
     if (calls.some(({ calls, args }) => calls.startsWith('Application.') && args[1]?.constant === ':dns_cluster_query')) return;

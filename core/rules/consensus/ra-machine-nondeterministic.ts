@@ -5,6 +5,7 @@ import { callSitesOf, resultsOf } from '../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
+import { idFunctions } from '../../libraries/uuid';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './shared/ra';
@@ -14,10 +15,8 @@ const changing = 'can answer differently on every node, and again on replay';
 /** Calls whose result differs from node to node, or from one replay to the next; and what to say of them. */
 const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
   { call: /^:rand\.|^Enum\.(?:random|shuffle|take_random)$|^:crypto\.strong_rand_bytes$|^:random\./, why: 'is random' },
-  {
-    call: /^Kernel\.make_ref$|^:erlang\.(?:make_ref|unique_integer)$|^System\.unique_integer$|^(?:Ecto\.)?UUID\.\w+$|^Uniq\.|^:uuid\./,
-    why: 'is different on every node',
-  },
+  { call: /^Kernel\.make_ref$|^:erlang\.(?:make_ref|unique_integer)$|^System\.unique_integer$/, why: 'is different on every node' },
+  { call: idFunctions, why: 'is different on every node' },
   { call: /^Kernel\.self$|^:erlang\.self$/, why: 'is a different process on every node' },
   { call: /^Kernel\.node$|^Node\.\w+$|^:erlang\.nodes?$|^:net_kernel\./, why: 'is different on every node' },
   { call: /^Process\.get$|^:erlang\.get$/, why: 'is state of this process only' },

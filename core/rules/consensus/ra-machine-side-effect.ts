@@ -1,5 +1,5 @@
 import type { Call } from '../../elixir/ir';
-import { clients, doesAny, modulesThat, servers } from '../../libraries/functions';
+import { clients, doesAny, functionsWhere, libraryFunctionOf, modulesThat, servers, splitName } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './shared/ra';
 
@@ -15,6 +15,8 @@ const ofLibrary: Effect = { instead: modCall };
 /** What libraries do outside of the machine. */
 const outside = ['inserts rows', 'changes rows', 'transaction', 'tells all nodes', 'another process', 'runs on other nodes'] as const;
 
+const services = [...clients, ...functionsWhere(({ commands }) => commands).map((name) => splitName(name).module)];
+
 /** Calls that change something outside of the machine, and what to return instead. */
 const effects: readonly (Effect & { readonly call: RegExp })[] = [
   { call: /^(?:Kernel|:erlang)\.send$|^Process\.send$/, instead: 'Return `{:send_msg, pid, message}`' },
@@ -22,7 +24,7 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
   { call: /^Process\.monitor$|^:erlang\.monitor$|^Node\.monitor$/, instead: 'Return `{:monitor, :process, pid}`' },
   { call: new RegExp(`^(?:${servers.join('|')}|:gen_statem)\\.(?:cast|call|reply|abcast|multi_call)$`), instead: modCall },
   { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCall },
-  { call: new RegExp(`^(?:${clients.join('|')}|Redix)\\.`), instead: modCall },
+  { call: new RegExp(`^(?:${services.join('|')})\\.`), instead: modCall },
   { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCall },
   { call: new RegExp(`^(?:${modulesThat('starts child').join('|')})\\.(?:start|terminate)_child$`), instead: modCall },
   { call: /^:ra\.(?:process_command|pipeline_command)$/, instead: 'Return `{:append, command}`' },
@@ -144,5 +146,5 @@ export default {
 
 function effectOf(call: Call): Effect | undefined {
   const known = effects.find((effect) => effect.call.test(`${call.module}.${call.name}`));
-  return known ?? (doesAny(call, ...outside) && call.module !== 'Ecto.Multi' ? ofLibrary : undefined);
+  return known ?? (doesAny(call, ...outside) && !libraryFunctionOf(call)?.deferred ? ofLibrary : undefined);
 }

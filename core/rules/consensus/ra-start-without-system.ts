@@ -1,13 +1,11 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
 import { isScript } from './shared/ra';
 
 const servers = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'] as const;
-
-/** Each of these starts a system, like everything of `:ra_system`; Khepri starts one of its own. */
-const systems = [':ra.start', ':ra.start_in', ':khepri.start', ':khepri_cluster.start'] as const;
 
 export default {
   id: 'ra-start-without-system',

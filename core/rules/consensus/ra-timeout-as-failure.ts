@@ -3,6 +3,7 @@ import { originsOf } from '../../analysis/origins';
 import { resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -129,8 +130,7 @@ function literalCommands(file: FileFacts, call: Call): readonly Expr[] {
 }
 
 const idName = /(?:^|_)(?:id|uuid|ref|key|token)$|^request/;
-const idMakers =
-  /^(?:Kernel\.make_ref|:erlang\.make_ref|.*(?:UUID|Ulid|ULID|Snowflake|KSUID|Nanoid)\.\w+|:uuid\.\w+|System\.unique_integer)$/i;
+const idMakers = new RegExp(String.raw`\.(?:make_ref|unique_integer)$|${idFunctions.source}`, 'i');
 
 function carriesId(command: Expr): boolean {
   for (const e of descendants(command)) {

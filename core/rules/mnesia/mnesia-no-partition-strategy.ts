@@ -1,4 +1,5 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { healers } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
@@ -6,15 +7,7 @@ import type { Range } from '../../text/positions';
 import { isOn, tablesIn } from './shared/mnesia';
 
 /** Atoms, keys and modules of which one shows that somebody thought of partitions. */
-const strategies = [
-  'inconsistent_database',
-  'change_table_majority',
-  'Unsplit',
-  'unsplit',
-  'Reunion',
-  'reunion',
-  'Pow.Store.Backend.MnesiaCache.Unsplit',
-];
+const strategies = ['inconsistent_database', 'change_table_majority', ...healers];
 
 export default {
   id: 'mnesia-no-partition-strategy',

@@ -1,4 +1,5 @@
 import { callsTo, type FileFacts, moduleOf, onceFor } from '../../elixir/facts';
+import { strategyBehaviour } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 
@@ -109,5 +110,5 @@ const modulesThatConnect = onceFor((file: FileFacts) => new Set(callsTo(file, co
 /** A strategy of libcluster disconnects nodes that discovery no longer names. */
 function isStrategy(file: FileFacts, call: Parameters<typeof moduleOf>[1]): boolean {
   const module = moduleOf(file, call);
-  return module !== undefined && [...module.behaviours, ...module.uses.map((use) => use.module)].includes('Cluster.Strategy');
+  return module !== undefined && [...module.behaviours, ...module.uses.map((use) => use.module)].includes(strategyBehaviour);
 }

@@ -2,6 +2,7 @@ import { mayHaveHiddenClauses } from '../../analysis/messages';
 import { resultsOf } from '../../analysis/values';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { unhandledEventsOf } from './shared/event-clauses';
 import { type EventPattern, eventPatternsOf, subscriptionsOf } from './shared/node-events';
@@ -149,7 +150,7 @@ export default {
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
   *check(file) {
-    if ([...file.calls.keys()].some((name) => /^:(?:ra|khepri)(?:_\w+)?\./.test(name))) return;
+    if ([...file.calls.keys()].some((name) => raftFunctions.test(name))) return;
     for (const module of file.modules) {
       const [subscription] = subscriptionsOf(file, module);
       const up = eventPatternsOf(file, module).filter((p) => p.event === 'nodeup' && !keepsNothing(file, p));

@@ -6,6 +6,7 @@ import { namesProcess } from '../../analysis/words';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, tagOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
+import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -204,8 +205,7 @@ const leadsIn = (file: FileFacts) =>
 
 function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
   if (isCounted(file, call)) return [];
-  if (/^(?::ets|DeltaCrdt)$/.test(call.module ?? '') && call.name === 'delete' && call.args.length > 1)
-    return [{ path: file.path, range: call.range }];
+  if (deletesKey(call) && call.args.length > 1) return [{ path: file.path, range: call.range }];
   if (call.module !== 'GenServer') return [calleeOf(call)];
   // The server that is named, or whose client function this is.
   const named = call.args[0] && definitionOf(file, call.args[0]);
@@ -225,13 +225,16 @@ const serverRemovalsIn = (file: FileFacts) =>
     }),
   );
 
-const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject|:ets\.delete|DeltaCrdt\.delete)$/;
+const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|Map)\.reject)$/;
+
+const deletesKey = (call: Call): boolean => (call.module === ':ets' && call.name === 'delete') || doesAny(call, 'deletes from store');
 
 /** Where a server removes what it is told to, itself or in a function of its file. */
 function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefined {
   const isOther = (e: Expr) => e.kind === 'call' && (isCounted(file, e) || !isTold(file, e));
   const calls = exprsRunBy(file, [clause], isOther).filter((e) => e.kind === 'call');
-  const call = calls.find(({ module, name, args }) => removing.test(`${module}.${name}`) && args.slice(1).some((arg) => isTold(file, arg)));
+  const removals = calls.filter((call) => deletesKey(call) || removing.test(`${call.module}.${call.name}`));
+  const call = removals.find(({ args }) => args.slice(1).some((arg) => isTold(file, arg)));
   return call && { path: file.path, range: call.range };
 }
 

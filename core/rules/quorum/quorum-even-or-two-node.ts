@@ -3,7 +3,10 @@ import { allOrigins, originsOf } from '../../analysis/origins';
 import { definitionOf } from '../../analysis/values';
 import { countOf } from '../../analysis/visible-nodes';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { quorumStrategy } from '../../libraries/horde';
 import { copyTypes, tableCreations } from '../../libraries/mnesia';
+import { clusterStarts } from '../../libraries/ra';
+import { quorumRing } from '../../libraries/swarm';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isManifest } from '../../project/manifests';
 import type { Place, Range } from '../../text/positions';
@@ -125,7 +128,7 @@ export default {
     },
   ],
   triggers: {
-    calls: [':ra.start_cluster', ':ra.start_or_restart_cluster'],
+    calls: clusterStarts,
     words: ['majority', 'UniformQuorumDistribution', 'StaticQuorumRing'],
     manifestWords: ['replicas'],
   },
@@ -161,7 +164,7 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
   if (/(?:^|\/)config\/(?:dev|test)\.exs$/.test(file.path)) return [];
   const found: Electorate[] = [];
   const add = (range: Range, voters: number | undefined): void => void found.push({ path: file.path, range, voters });
-  for (const call of callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster'])) {
+  for (const call of callsTo(file, clusterStarts)) {
     const members = call.args[call.args.length >= 4 ? 3 : 1];
     if (members && definitionOf(file, members).kind !== 'tuple') add(members.range, countOf(file, members));
   }
@@ -181,7 +184,7 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
   return found;
 }
 
-const quorumStrategies: ReadonlySet<string> = new Set(['Horde.UniformQuorumDistribution', 'Swarm.Distribution.StaticQuorumRing']);
+const quorumStrategies: ReadonlySet<string> = new Set([quorumStrategy, quorumRing]);
 
 function* findings(voters: number, range: Range, related?: Related): Iterable<Finding> {
   if (voters < 2 || voters % 2 !== 0) return;

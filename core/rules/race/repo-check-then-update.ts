@@ -208,12 +208,8 @@ const seenByOthers = searchFor(clientOr(...senders, 'update_all'), (code, step) 
   const { calls, args } = step;
   if (isJob(step)) return !args.some(({ from }) => from.some((source) => typeof source === 'string' && isUnique(code, source)));
   if (/Repo\.update_all$/.test(calls)) return args.some(({ options }) => options !== undefined && 'inc' in options);
-  return (
-    isMail(step) ||
-    (libraryOf(code, step)?.does === 'asks another system' &&
-      /\.(?:post|request|create|capture)!?$/.test(calls) &&
-      !calls.startsWith('ExAws'))
-  );
+  const { does, idempotent } = libraryOf(code, step) ?? {};
+  return isMail(step) || (does === 'asks another system' && !idempotent && /\.(?:post|request|create|capture)!?$/.test(calls));
 });
 
 const isJob = ({ calls }: Step): boolean => doesAny(splitName(calls), 'inserts job');

@@ -4,6 +4,7 @@ import { findIn, libraryOf, placeOf, searchFor } from '../../analysis/linking';
 import { roleOf } from '../../analysis/role';
 import type { Step } from '../../analysis/summary';
 import { functionClauseOf } from '../../elixir/facts';
+import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -109,7 +110,7 @@ const wipes = searchFor(/delete_all|clear_table|truncate|delete\s+from/i, isWipe
 
 /** Whether a call deletes every row of a table that is not its own. */
 function isWipe(code: Code, { calls, args }: Step): boolean {
-  if (calls === ':mnesia.clear_table') return true;
+  if (libraryFunctions.get(calls)?.does === 'empties store') return true;
   const [source] = args;
   if (calls.endsWith('.delete_all') && libraryOf(code, { calls })?.does === 'changes rows') return /^[A-Z]/.test(source?.constant ?? '');
   return /query!?$/.test(calls) && args.some(({ constant = '' }) => everyRow.test(constant));

@@ -5,7 +5,7 @@ import { roleOf } from '../../analysis/role';
 import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
-import { registries, singletons, wordsFor } from '../../libraries/functions';
+import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { runsSeveral } from '../../project/evidence';
@@ -408,8 +408,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   ];
   if (everywhere) related.push({ message: 'Every node starts it here.', range: everywhere.range, path: everywhere.path });
   else {
-    // Whoever uses `:syn` looks a name up before, and its conflicts are resolved by the project itself.
-    if (start.name.registry === ':syn') return undefined;
+    if (isGuarded(start.name.registry)) return undefined;
     const started = onDemand(file, module, start.name.registry, shared, project);
     if (started) {
       related.push({ message: 'A supervisor starts it here.', range: started.range, path: started.path });
@@ -520,7 +519,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     if (!shared || !described(file, project.code, module.name, serversIn)?.passesName) continue;
     const isChild = staticChildren(project, module.name).some((p) => p.path === file.path && p.range.start === e.range.start);
     const started = isChild ? undefined : onDemand(file, module.name, name.registry, shared, project);
-    if (started?.path === file.path && started.argument?.start === options.range.start && name.registry !== ':syn') {
+    if (started?.path === file.path && started.argument?.start === options.range.start && !isGuarded(name.registry)) {
       yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry) };
     }
     if (!isChild || shared !== 'same') continue;

@@ -3,6 +3,7 @@ import { definitionOf, resultsOf } from '../../analysis/values';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
+import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 import { registrars, registrationsIn } from '../../project/usage/cluster-names';
 
@@ -122,8 +123,7 @@ function isFresh(file: FileFacts, name: Expr): boolean {
   return [...descendants(definitionOf(file, name))].some(
     (e) =>
       e.kind === 'call' &&
-      (/(?:^|\.)(?:UUID|ULID|Uniq|Nanoid)(?:\.|$)/.test(e.module ?? '') ||
-        /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
+      (idFunctions.test(`${e.module}.${e.name}`) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
   );
 }
 

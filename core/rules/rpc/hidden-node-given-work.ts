@@ -3,7 +3,8 @@ import { originsOf } from '../../analysis/origins';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { argumentOf, functionsWhere } from '../../libraries/functions';
+import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
+import { randomStrategy } from '../../libraries/quantum';
 import { replace } from '../../lint/fix';
 import type { Fix, Related, Rule } from '../../lint/rule';
 
@@ -14,9 +15,7 @@ const choosing = [
   'Enum.at/2',
   'List.first/1',
   'Kernel.hd/1',
-  'HashRing.add_nodes/2',
-  'HashRing.Managed.add_nodes/2',
-  'ExHashRing.Ring.add_nodes/2',
+  ...functionsThat('spreads work over nodes').map((name) => `${name}/2`),
 ];
 /** Functions that start something on the node that they are given, as such or as `{name, node}`. */
 const starting = [
@@ -115,7 +114,7 @@ export default {
         end`,
     },
   ],
-  triggers: { words: ['connected', 'hidden', 'Random'], pattern: /\bNode\b|\bnodes\b|Quantum/ },
+  triggers: { words: ['connected', 'hidden', 'Random'], pattern: /\bNode\b|\bnodes\b|:cluster\b/ },
 
   *check(file) {
     const found = new Map<Call, Related>();
@@ -173,7 +172,5 @@ function visibleOnly(asked: Call): Fix | undefined {
 
 function isOnAnyNode(e: Expr): boolean {
   const [strategy, nodes] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
-  return (
-    strategy?.kind === 'alias' && strategy.name === 'Quantum.RunStrategy.Random' && nodes?.kind === 'atom' && nodes.value === 'cluster'
-  );
+  return strategy?.kind === 'alias' && strategy.name === randomStrategy && nodes?.kind === 'atom' && nodes.value === 'cluster';
 }

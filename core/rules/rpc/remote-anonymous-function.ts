@@ -3,6 +3,7 @@ import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Call, Capture, Expr, Fn } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { queries } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { isLocal } from '../../project/usage/remote';
@@ -11,7 +12,6 @@ import { isLocal } from '../../project/usage/remote';
 const running = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];
 /** Tasks, which run on another node when their supervisor is `{name, node}`. */
 const tasks = ['Task.Supervisor.async', 'Task.Supervisor.async_nolink', 'Task.Supervisor.start_child'];
-const queries = [':ra.consistent_query', ':ra.leader_query'];
 
 export default {
   id: 'remote-anonymous-function',

@@ -5,6 +5,7 @@ import { definitionOf, sameValue } from '../../analysis/values';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
+import { hordeRegistry, joining } from '../../libraries/horde';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
@@ -263,7 +264,7 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const isLocal = (source: Call | undefined) => project && source?.module === 'Horde.Registry' && areRegistriesAlone(project);
+    const isLocal = (source: Call | undefined) => project && source?.module === hordeRegistry && areRegistriesAlone(project);
     for (const call of callsTo(file, [...raising, terminating])) {
       const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
       if (!pid || runnersOf(file, call).includes('rescue') || tellsNodesApart(file, call)) continue;
@@ -322,7 +323,7 @@ function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefin
 
 /** A server that has a name on its own node is called by that name: what it puts into a registry of Horde is data. */
 function keepsData(file: FileFacts, registration: Expr): boolean {
-  if (registration.kind !== 'call' || registration.module !== 'Horde.Registry') return false;
+  if (registration.kind !== 'call' || registration.module !== hordeRegistry) return false;
   return callsTo(file, ['GenServer.start_link']).some(
     (start) => moduleOf(file, start) === moduleOf(file, registration) && isLocalName(file, keywordValue(start.args[2], 'name')),
   );
@@ -365,6 +366,6 @@ function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
 
 /** Whether the project starts registries of Horde and gives none of them members: then each node has its own, with only its own processes. */
 function areRegistriesAlone(project: ProjectFacts): boolean {
-  const alone = startsOf('Horde.Registry', { project }).map(({ callback, isComplete, given }) => !callback && isComplete && !given.members);
-  return alone.length > 0 && alone.every(Boolean) && !['set_members', 'join_hordes', 'NodeListener'].some(project.code.mentions);
+  const alone = startsOf(hordeRegistry, { project }).map(({ callback, isComplete, given }) => !callback && isComplete && !given.members);
+  return alone.length > 0 && alone.every(Boolean) && !joining.some(project.code.mentions);
 }

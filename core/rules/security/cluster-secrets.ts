@@ -3,6 +3,7 @@ import { entriesOf, isNil, lookUp, textOf } from '../../analysis/evaluation/valu
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { application, gossip, supervisor } from '../../libraries/libcluster';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { environmentsAt, environmentsOfPath } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
@@ -379,13 +380,13 @@ function showsDistribution({ project }: Context): boolean {
 
 function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
   const { strategy, strategyName, environment, config } = topology;
-  if (!strategy || strategyName !== 'Cluster.Strategy.Gossip' || environment === 'dev' || environment === 'test') return;
+  if (!strategy || strategyName !== gossip || environment === 'dev' || environment === 'test') return;
   const value = config && evaluate(file, config.value);
   if (value ? value.kind !== 'list' || value.open || !entriesOf(value) : topology.open) return;
   const secret = lookUp(value, 'secret');
   const isLocal = /^127\./.test(textOf(lookUp(value, 'if_addr')) ?? '');
   if ((secret && !isNil(secret)) || isLocal || isCompleted(context, topology.name) || isReplaced(context, file, topology.name)) return;
-  if (context.project && !context.project.code.names('Cluster.Supervisor')) return;
+  if (context.project && !context.project.code.names(supervisor)) return;
   if (hasAlternative(file, topology)) return;
   yield {
     range: strategy.value.range,
@@ -412,7 +413,7 @@ function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
   return topologiesIn(file).some(
     ({ options: other, strategyName, environment }) =>
       strategyName !== undefined &&
-      strategyName !== 'Cluster.Strategy.Gossip' &&
+      strategyName !== gossip &&
       environment !== 'dev' &&
       environment !== 'test' &&
       listOf(other) !== listOf(options),
@@ -423,7 +424,7 @@ function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
 function isCompleted({ project }: Context, name: string): boolean {
   const path = ['topologies', name, 'config', 'secret'];
   return (project?.config ?? []).some(
-    ({ app, keys }) => app === 'libcluster' && keys.length === 4 && keys.every((key, i) => key === path[i]),
+    ({ app, keys }) => app === application && keys.length === 4 && keys.every((key, i) => key === path[i]),
   );
 }
 

@@ -1,11 +1,10 @@
 import { originsOf } from '../../analysis/origins';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { decoder } from '../../libraries/phoenix';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
 import { signedSource, type Untrusted, untrustedSource } from './shared/untrusted';
-
-const decoder = 'Plug.Crypto.non_executable_binary_to_term';
 
 export default {
   id: 'unsafe-binary-to-term',

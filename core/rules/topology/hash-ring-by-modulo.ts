@@ -2,6 +2,7 @@ import { type Origin, originsOf } from '../../analysis/origins';
 import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
 const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
@@ -121,8 +122,7 @@ type Nodes = { readonly kind: 'visible'; readonly self: boolean } | { readonly k
 
 function nodesIn(file: FileFacts, list: Expr): Nodes | undefined {
   const visible = originsOf(file, list).filter(
-    (origin): origin is Extract<Origin, { kind: 'nodes' }> =>
-      origin.kind === 'nodes' && /^(?:Node|:erlang|:partisan)$/.test(origin.at.module ?? ''),
+    (origin): origin is Extract<Origin, { kind: 'nodes' }> => origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes'),
   );
   if (visible.length > 0) return { kind: 'visible', self: visible.some(({ self, part }) => self || part) };
   return list.kind === 'variable' && /(?:^|_)nodes$/.test(list.name) ? { kind: 'named' } : undefined;

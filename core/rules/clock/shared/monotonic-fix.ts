@@ -3,6 +3,7 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/fix';
 import type { Fix } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
@@ -89,12 +90,9 @@ function unitOf({ expr }: Difference): string | undefined {
   const name = `${expr.module}.${expr.name}`;
   if (name === ':timer.now_diff') return 'microsecond';
   const unit = expr.args[2];
-  if (name === 'Timex.diff') {
-    const singular = unit?.kind === 'atom' ? unit.value.replace(/s$/, '') : 'microsecond';
-    return units.has(singular) ? singular : undefined;
-  }
-  if (!unit) return 'second';
-  return unit.kind === 'atom' && units.has(unit.value) ? unit.value : undefined;
+  if (!unit) return libraryFunctionOf(expr)?.unit ?? 'second';
+  const singular = unit.kind === 'atom' ? unit.value.replace(/s$/, '') : '';
+  return units.has(singular) ? singular : undefined;
 }
 
 function sideText(file: FileFacts, side: Expr, unit: string, inline: Set<Call>): string | undefined {

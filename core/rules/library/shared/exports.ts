@@ -5,6 +5,7 @@ import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../.
 import type { Call, Capture } from '../../../elixir/ir';
 import table from '../../../libraries/exports.tsv';
 import { splitName } from '../../../libraries/functions';
+import { ambiguous } from '../../../libraries/others';
 import type { Context } from '../../../lint/rule';
 import { compareVersions, type ProjectFacts } from '../../../project/project';
 import { nearest } from '../../../text/nearest';
@@ -31,9 +32,6 @@ export interface UnknownFunction {
   /** What these versions have. */
   readonly exports: Exports;
 }
-
-/** Names that several packages use, or that an application may well have itself: only the dependencies tell which one is meant. */
-const ambiguous = /^(?:HashRing|Cluster)(?:\.|$)/;
 
 export const knownModules = [...new Set(table.match(/\t[:A-Z][\w.]*/g))].map((column) => column.trim());
 

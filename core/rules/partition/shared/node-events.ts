@@ -3,6 +3,7 @@
 import { callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import type { Call, Clause, Expr } from '../../../elixir/ir';
 import { children } from '../../../elixir/ir';
+import { functionsThat } from '../../../libraries/functions';
 
 export interface Subscription {
   readonly call: Call;
@@ -41,13 +42,7 @@ export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (S
 
 /** Whether the module also asks for node events in another way, which arrive as 2-tuples. */
 export function monitorsNodesOtherwise(file: FileFacts, module: ModuleDef): boolean {
-  const others = [
-    'Node.monitor',
-    ':erlang.monitor_node',
-    ':global_group.monitor_nodes',
-    ':partisan.monitor_nodes',
-    ':partisan.monitor_node',
-  ];
+  const others = ['Node.monitor', ':erlang.monitor_node', ':global_group.monitor_nodes', ...functionsThat('monitors nodes')];
   return callsTo(file, others, module).some((c) => moduleOf(file, c) === module);
 }
 

@@ -4,6 +4,8 @@ import { originsOf } from '../../../analysis/origins';
 import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { clusterStarts } from '../../../libraries/ra';
 
 /** A decision to form a cluster because no one else is seen. */
 export interface Bootstrap {
@@ -31,7 +33,7 @@ export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
 
 function formsCluster(call: Call): boolean {
   const name = `${call.module}.${call.name}`;
-  if (/^:ra\.start_(?:or_restart_)?cluster$|^:mnesia\.create_schema$/.test(name)) return true;
+  if (clusterStarts.includes(name) || doesAny(call, 'creates store')) return true;
   const tags = call.args.map((arg) => (arg.kind === 'tuple' ? arg.items[0] : arg));
   // As `RaftedValue.start_link/2` is told to.
   return tags.some((tag) => tag?.kind === 'atom' && tag.value === 'create_new_consensus_group');

@@ -5,7 +5,9 @@ import { behaviourTaking } from '../../../analysis/summary';
 import { calledFunction, callSitesOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Clause, type Expr, keywordValue } from '../../../elixir/ir';
+import { functionsThat, libraryFunctions } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
+import { cookieReads } from '../../../libraries/phoenix';
 
 /** Where untrusted data comes in. */
 export interface Untrusted {
@@ -43,14 +45,12 @@ const reads: Readonly<Record<string, Untrusted['from']>> = {
   ':ssl.recv': 'socket',
   ':socket.recv': 'socket',
   ':socket.recvfrom': 'socket',
-  'Plug.Conn.read_body': 'request',
-  'Plug.Conn.read_part_body': 'request',
-  'Plug.Conn.get_req_header': 'request',
+  ...Object.fromEntries(functionsThat('reads request').map((name) => [name, 'request'])),
 };
 
 /** Functions whose value holds what is in their first argument. */
 const transparent =
-  /^(?:Base\.(?:url_)?decode\d+!?|:base64\.\w+|String\.(?:to_atom|to_existing_atom|trim\w*|slice|downcase|upcase|replace\w*|split|to_charlist)|Module\.concat|Module\.safe_concat|:zlib\.(?:uncompress|unzip|gunzip)|:erlang\.(?:iolist_to_binary|binary_to_atom|binary_to_existing_atom|list_to_atom|list_to_existing_atom)|:binary\.part|IO\.iodata_to_binary|URI\.decode\w*|Map\.(?:get|fetch!?|take|values)|Keyword\.(?:get|fetch!?)|Kernel\.(?:binary_part|elem|hd|get_in|to_string|to_charlist)|List\.(?:first|last|to_atom)|Enum\.(?:at|map|join)|Jason\.decode!?|Poison\.decode!?)$/;
+  /^(?:Base\.(?:url_)?decode\d+!?|:base64\.\w+|String\.(?:to_atom|to_existing_atom|trim\w*|slice|downcase|upcase|replace\w*|split|to_charlist)|Module\.concat|Module\.safe_concat|:zlib\.(?:uncompress|unzip|gunzip)|:erlang\.(?:iolist_to_binary|binary_to_atom|binary_to_existing_atom|list_to_atom|list_to_existing_atom)|:binary\.part|IO\.iodata_to_binary|URI\.decode\w*|Map\.(?:get|fetch!?|take|values)|Keyword\.(?:get|fetch!?)|Kernel\.(?:binary_part|elem|hd|get_in|to_string|to_charlist)|List\.(?:first|last|to_atom)|Enum\.(?:at|map|join))$/;
 
 /** Fields of a connection that hold what the client sent. */
 const requestFields = /^(?:params|body_params|query_params|path_params|cookies|req_cookies|query_string|req_headers|path_info)$/;
@@ -95,9 +95,7 @@ function sourceOf(search: Search, e: Expr, path: Path, hops: number): Untrusted 
 
 /** Whether the file reads cookies that are verified: `fetch_cookies(conn, signed: ["name"])`. */
 const hasSignedCookies = onceFor((file: FileFacts) =>
-  callsTo(file, ['Plug.Conn.fetch_cookies/2', '?.fetch_cookies/2']).some(
-    ({ args }) => keywordValue(args[1], 'signed') ?? keywordValue(args[1], 'encrypted'),
-  ),
+  callsTo(file, cookieReads).some(({ args }) => keywordValue(args[1], 'signed') ?? keywordValue(args[1], 'encrypted')),
 );
 
 /** Like `resultsOf`, and with what a `with` without `else` passes on: the value of a step that does not match. */
@@ -124,7 +122,7 @@ function fromCall(search: Search, call: Call, path: Path, hops: number): Untrust
   if (from) return { from, at: call };
   if (search.signed && verifying.test(name)) return { from: 'signed', at: call };
   const [first] = call.args;
-  if (first && transparent.test(name)) return sourceOf(search, first, [], hops);
+  if (first && (transparent.test(name) || libraryFunctions.get(name)?.does === 'decodes')) return sourceOf(search, first, [], hops);
   const def = hops > 0 ? calledFunction(search.file, call) : undefined;
   if (!def || def.clauses.length > 4) return undefined;
   return firstOf(

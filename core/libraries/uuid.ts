@@ -1,0 +1,7 @@
+/** Libraries that make unique ids. */
+import type { Functions } from './library';
+
+export const functions: Functions = [['UUID', 'draws at random', 'uuid4']];
+
+/** Matches `Module.function` of any of them. */
+export const idFunctions = /(?:UUID|ULID|Snowflake|KSUID|Nanoid)\.\w+$|^Uniq\./i;
