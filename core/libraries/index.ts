@@ -32,6 +32,7 @@ import * as peerage from './peerage';
 import * as pg from './pg';
 import * as phoenix from './phoenix';
 import * as phoenixPubsub from './phoenix-pubsub';
+import * as pogo from './pogo';
 import * as postgres from './postgres';
 import * as pow from './pow';
 import * as quantum from './quantum';
@@ -81,6 +82,7 @@ export const libraries: readonly LibraryFile[] = [
   pg,
   phoenix,
   phoenixPubsub,
+  pogo,
   postgres,
   pow,
   quantum,

@@ -1,0 +1,29 @@
+/** Pogo: a supervisor that spreads its children over a hash ring of the nodes in a `:pg` scope. */
+import { hoverOf } from './hover';
+import type { Functions, Library, Packages } from './library';
+import { copyPerSide, type PartKind } from './part';
+
+export const packages: Packages = { pogo: { cluster: true, version: '0.3.1' } };
+
+// `start_child` answers no pid. `which_children/2` is left out: only with `:global` does it answer pids of other nodes.
+export const functions: Functions = [['Pogo.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true }]];
+
+const pogo: Library = {
+  name: 'Pogo',
+  partition: {
+    majority: 'Starts the children of the lost nodes at its next synchronisation, every 5 seconds by default.',
+    minority: 'Does the same: there is no quorum, so each child runs on both sides.',
+    heal: 'The copy on the node that the hash ring chooses stays; the other is stopped and its state is lost. A child terminated on one side only comes back.',
+  },
+  needs: [
+    'Work that may run twice, also while a child moves to a new node.',
+    'The same `scope` on every node, and a unique `id` for each child.',
+  ],
+  references: ['https://hexdocs.pm/pogo/Pogo.DynamicSupervisor.html'],
+};
+
+export const parts: readonly PartKind[] = [
+  { ...pogo, ...copyPerSide, id: 'pogo', heading: 'Pogo supervisors', found: [{ child: 'Pogo.DynamicSupervisor' }] },
+];
+
+export const hovers = [hoverOf(pogo, 'Pogo.DynamicSupervisor', 'child_spec start_link start_child terminate_child which_children')];
