@@ -199,6 +199,8 @@ export interface LibraryFunction {
   readonly failures?: 'pair' | 'list';
   /** It answers `{:badrpc, reason}` where it fails. */
   readonly badrpc?: true;
+  /** It finds processes of other nodes only where an argument is this atom. */
+  readonly remoteWith?: string;
   /** Beside what it does, it answers like one that finds processes. */
   readonly remotePids?: true;
   /** What runs in the server that is called by the name of its module; the message stands behind that name. */

@@ -5,8 +5,10 @@ import { copyPerSide, type PartKind } from './part';
 
 export const packages: Packages = { pogo: { cluster: true, version: '0.3.1' } };
 
-// `start_child` answers no pid. `which_children/2` is left out: only with `:global` does it answer pids of other nodes.
-export const functions: Functions = [['Pogo.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true }]];
+export const functions: Functions = [
+  ['Pogo.DynamicSupervisor', 'starts child', 'start_child', { takesOver: true, idempotent: true }],
+  ['Pogo.DynamicSupervisor', 'finds processes', 'which_children', { remoteWith: 'global' }],
+];
 
 const pogo: Library = {
   name: 'Pogo',

@@ -160,7 +160,7 @@ function tuple(to: Collector, e: Tuple): void {
   if (module?.kind !== 'alias') return;
   to.add(module.name, e.range);
   if (!argument) return;
-  const inside = pairsOf(argument).filter((p) => p.key.kind === 'atom' && /^child(?:_spec)?$/.test(p.key.value));
+  const inside = pairsOf(argument).filter((p) => p.key.kind === 'atom' && /^child(?:_spec|ren)?$/.test(p.key.value));
   for (const each of inside) to.work.push([each.value, 'child']);
   if (singletons.includes(module.name) && inside.length === 0) to.work.push([argument, 'child']);
 }

@@ -157,3 +157,19 @@ test('`--why` says when it sees no project around the file', async (t) => {
   const { stderr } = await netsplit(['check', '--why', 'a.ex:1'], { cwd: directory(t, { 'a.ex': 'Node.list()' }) });
   assert.match(stderr, /looked at alone/);
 });
+
+test('the file of a library says which argument reaches other nodes, which start may be repeated, and whose children are single', async (t) => {
+  const cwd = directory(t, {
+    'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:pogo, "~> 0.3"}]]\nend\n',
+    'lib/rooms.ex': `defmodule Rooms do
+  alias Pogo.DynamicSupervisor, as: Pool
+  def all, do: for({_, pid, _, _} <- Pool.which_children(Rooms, :global), do: Process.alive?(pid))
+  def here, do: for({_, pid, _, _} <- Pool.which_children(Rooms, :local), do: Process.alive?(pid))
+  def open(id), do: if(:global.whereis_name(id) == :undefined, do: :ok = Pool.start_child(Rooms, {Room, id}))
+  def start, do: Supervisor.start_link([{Pool, name: Rooms, children: [Leader]}], strategy: :one_for_one)
+end`,
+    'lib/leader.ex': 'defmodule Leader do\n  use GenServer\n  def init(state), do: {:ok, state}\nend',
+  });
+  assert.match((await netsplit(['check'], { cwd })).stdout, /^lib\/rooms\.ex:3:.*remote-process-alive.*\n$/);
+  assert.match((await netsplit(['check', '--why', 'lib/leader.ex:3'], { cwd })).stdout, /one node of the cluster starts it/);
+});

@@ -3,7 +3,7 @@ import { protectionOf } from '../../analysis/protection';
 import { definitionsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups } from '../../project/usage/cluster-names';
 
@@ -264,7 +264,7 @@ function startsIn(file: FileFacts, code: Expr): readonly Call[] {
 }
 
 function isStart(call: Expr): boolean {
-  if (call.kind !== 'call') return false;
+  if (call.kind !== 'call' || libraryFunctionOf(call)?.idempotent) return false;
   if (/^(?:start_child|start_link|register_name)$/.test(call.name)) return call.module !== undefined || call.receiver !== undefined;
   return doesAny(call, 'registers name', 'starts child') || (/^(?:GenServer|Agent)$/.test(call.module ?? '') && call.name === 'start');
 }

@@ -63,7 +63,7 @@ function finds(code: Code, first: string): boolean {
   for (const name of names) {
     step();
     const known = libraryFunctions.get(name);
-    if (known?.does === 'finds processes' || known?.remotePids) return true;
+    if ((known?.does === 'finds processes' && !known.remoteWith) || known?.remotePids) return true;
     for (const each of handingsOf(code, name)) {
       if (each.finds) return true;
       for (const next of each.from) names.add(next);
@@ -75,6 +75,7 @@ function finds(code: Code, first: string): boolean {
 /** `Process.get(:"$callers")` is who started a task, also on another node. */
 const isSearch = (file: FileFacts, call: Call): boolean =>
   lookupOf(file, call) !== undefined ||
+  call.args.some((arg) => arg.kind === 'atom' && arg.value === libraryFunctions.get(nameOf(call))?.remoteWith) ||
   (nameOf(call) === 'Process.get' && call.args[0]?.kind === 'atom' && call.args[0].value === '$callers');
 
 /** The call that answers with processes of any node, from which the value is taken. */
