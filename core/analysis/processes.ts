@@ -94,6 +94,12 @@ export function isRunByOneServer(code: Code, call: Spot): Answer {
   return { holds: false };
 }
 
+/** Whether its names say that a person runs the code, once: a task of Mix, a migration of data. */
+export function isOneOff(file: FileFacts, e: Expr): boolean {
+  const by = summaryAround(file, e);
+  return by !== undefined && /^Mix\.|[Mm]igrat/.test(`${by.module}.${by.name}`);
+}
+
 export interface Waiter extends Place {
   /** `process`: a callback runs the call, and all that is in the mailbox waits too. `request`: one of HTTP. */
   readonly kind: 'process' | 'request';

@@ -168,7 +168,7 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
 
 function behaviourOf({ def, clause }: FunctionClause): string | undefined {
   const byArity = def.module.behaviours.find((name) => def.kind === 'def' && knownBehaviours.get(name)?.anyOfArity === def.arity);
-  return clause.patterns.map(behaviourTaking).find(Boolean) ?? byArity ?? (def.callback && splitName(def.callback).module);
+  return byArity ?? (def.callback && splitName(def.callback).module) ?? clause.patterns.map(behaviourTaking).find(Boolean);
 }
 
 /** The behaviour whose callbacks are known by such a parameter: `conn`. */
@@ -347,11 +347,11 @@ function partsOf(e: Expr): readonly Expr[] {
 const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field') && /(?:^|_)u?u?id$/.test(e.name);
 
 /** Of a tuple its first element. */
-function leadingConstant(file: FileFacts, e: Expr): string | undefined {
+function leadingConstant(file: FileFacts, e: Expr, hops = 4): string | undefined {
   const made = definitionOf(file, e, 2);
   if (made.kind === 'binary' ? made.operator === '*' : made.kind === 'call' && made.module === ':timer')
     return numberOf(file, made)?.toString();
-  return made.kind === 'tuple' ? made.items[0] && leadingConstant(file, made.items[0]) : constantOf(file, made);
+  return made.kind === 'tuple' && hops > 0 ? made.items[0] && leadingConstant(file, made.items[0], hops - 1) : constantOf(file, made);
 }
 
 function optionsOf(file: FileFacts, e: Expr | undefined): Options {

@@ -54,8 +54,13 @@ const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: F
   callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
 );
 
-export const clausesCalledBy = (file: FileFacts, e: Expr): readonly Clause[] =>
-  (e.kind === 'call' && calledFunction(file, e)?.clauses.map(({ clause }) => clause)) || [];
+/** Without the clauses that ask for another atom than the call gives. */
+export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
+  if (e.kind !== 'call') return [];
+  const differs = (pattern: Expr, given?: Expr) => pattern.kind === 'atom' && given?.kind === 'atom' && pattern.value !== given.value;
+  const clauses = calledFunction(file, e)?.clauses.map(({ clause }) => clause) ?? [];
+  return clauses.filter(({ patterns }) => patterns.length !== e.args.length || !patterns.some((each, at) => differs(each, e.args[at])));
+}
 
 /** Whether every call of the function is seen: it is private, and no one holds a reference to it. */
 export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {

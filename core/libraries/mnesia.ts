@@ -120,7 +120,7 @@ export const parts: readonly PartKind[] = [
         when: [
           ...copyTypes.map((given) => ({ given, is: 'several nodes' })),
           { calls: ':mnesia.add_table_copy' },
-          { mentions: 'extra_db_nodes' },
+          { calls: ':mnesia.change_config' },
         ],
         partition: { ...mnesia.partition, heal: unhandled },
         cases: [{ when: { mentions: 'inconsistent_database' }, heal: [mnesia.partition.heal, 'The handler decides'] }],

@@ -87,8 +87,9 @@ function sitesOf({ child, use, registry, calls = [], toOtherNode }: Trace, aroun
 }
 
 function childrenOf(module: string, around: Around): readonly Site[] {
-  const starts = startsOf(module, around);
   const children = around.project?.children.get(module) ?? [];
+  const isChild = (start: Site) => children.some(({ path, range }) => start.path === path && contains(range, start.range));
+  const starts = startsOf(module, around).filter((start) => !start.mayBeData || isChild(start));
   const bare = children.filter(({ path, range }) => !starts.some((start) => start.path === path && contains(range, start.range)));
   return [...starts, ...bare.map((place) => ({ ...place, what: module, within: module, given: {} }))];
 }

@@ -106,12 +106,20 @@ export interface StartSite extends Site {
   readonly callback: string | undefined;
   /** It has no options but those in `given`. */
   readonly isComplete: boolean;
+  /** `{Module, :atom}` and `{Module, variable}` are a start only among children. */
+  readonly mayBeData?: boolean;
 }
 
-export function startSiteOf(file: FileFacts, { module, at, args, options, callback }: Start): StartSite {
+export function startSiteOf(file: FileFacts, { module, whole, at, args, options, callback }: Start): StartSite {
   const list = definitionOf(file, options);
   const isWritten = list.kind === 'list' && !list.tail && list.items.every((item) => item.kind === 'pair' && item.key.kind === 'atom');
-  return { ...siteOf(file, module, at, args, options), callback, isComplete: isWritten && list.items.length > 0 };
+  const mayBeData = whole.kind === 'tuple' && whole.items.length === 2 && /^(?:atom|variable)$/.test(list.kind);
+  return {
+    ...siteOf(file, module, at, args, options),
+    callback,
+    mayBeData,
+    isComplete: isWritten && args.length === 1 && list.items.length > 0,
+  };
 }
 
 const startSitesIn = (file: FileFacts): readonly StartSite[] => startsIn(file).map((start) => startSiteOf(file, start));

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { rules } from '../../core/rules/index';
-import { netsplit } from './netsplit';
+import { fixture, netsplit } from './netsplit';
 
 /** Applications with mistakes that are like those of real ones; of each the findings stand in a file of its own. */
 const applications = ['inventory', 'presence', 'ledger', 'tickets', 'board'];
@@ -33,4 +33,11 @@ test('examples/inventory-fixed: silence', async () => {
   const { status, stdout, stderr } = await netsplit(['check', '--fail-on', 'info'], { cwd: path.resolve('examples/inventory-fixed') });
   assert.equal(status, 0, stderr);
   assert.match(stdout + stderr, /No findings in 35 files/);
+});
+
+test('code that only looks like a mistake is not reported', async (t) => {
+  const cwd = fixture(t, '../lookalikes');
+  // Horde does not enforce any quorum: that finding is true.
+  const { stdout, stderr } = await netsplit(['check', '--rule', 'horde-quorum-not-enforced=off'], { cwd });
+  assert.equal(stdout + stderr, 'netsplit: No findings in 13 files.\n');
 });

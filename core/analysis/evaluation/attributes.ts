@@ -2,8 +2,9 @@
 
 import { type FileFacts, firstFrom, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import type { Attribute, Expr } from '../../elixir/ir';
+import { contains } from '../../text/positions';
 
-/** The value last written to an attribute before it is read; undefined for attributes that collect. */
+/** The value last written to an attribute before it is read; undefined for attributes that collect, and where a branch decides. */
 export function writtenTo(file: FileFacts, e: Attribute): Expr | undefined {
   const module = moduleOf(file, e);
   if (!module || accumulatingIn(module).has(e.name)) return undefined;
@@ -11,7 +12,10 @@ export function writtenTo(file: FileFacts, e: Attribute): Expr | undefined {
   let index = firstFrom(writes, e.range.start, (w) => w.range.start) - 1;
   // `@a @a ++ [1]` reads what was written before.
   while (index >= 0 && (writes[index] as Expr).range.end >= e.range.end) index--;
-  return writes[index];
+  const last = writes[index];
+  const around = last && index > 0 ? module.body[firstFrom(module.body, last.range.start, ({ range }) => range.end)] : undefined;
+  const isChosen = last && around && /^(?:if|case|cond)$/.test(around.kind) && contains(around.range, last.range);
+  return isChosen && !contains(around.range, e.range) ? undefined : last;
 }
 
 /** Attributes that collect all values written to them. */

@@ -9,8 +9,9 @@ import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
 import type { Access, Binary, Expr, For, Pair, Variable } from '../../elixir/ir';
 import { children } from '../../elixir/ir';
 import { directoryOf } from '../../text/paths';
+import { contains } from '../../text/positions';
 import { bindingOf } from '../bindings';
-import { definitionsOf } from '../values';
+import { branchesAround, definitionsOf } from '../values';
 import { callValue, operationOf } from './functions';
 import {
   concat,
@@ -66,7 +67,10 @@ export function numberOf(file: FileFacts, e: Expr | undefined): number | undefin
 
 /** What is written for each option, however the list or struct is put together: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
 export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyMap<string, Expr> {
-  const entries = (options ? listOf(evaluate(file, options)).items : []).flatMap((item) => entryOf(item) ?? []);
+  if (!options) return new Map();
+  // Options of two branches never hold together.
+  const isCertain = ({ expr }: Value) => [...branchesAround(file, expr)].every(({ within }) => contains(within.range, options.range));
+  const entries = listOf(evaluate(file, options)).items.flatMap((item) => (isCertain(item) && entryOf(item)) || []);
   return new Map(
     [...groupBy(entries, ({ name }) => name)].map(([name, [first]]) => [name, children((first as Entry).expr).at(-1) as Expr]),
   );

@@ -87,6 +87,7 @@ define('Keyword.get Keyword.fetch! Map.get Map.fetch!', (e, argument) => {
 define('Keyword.new Map.new Enum.to_list Map.to_list Enum.uniq Enum.reverse Enum.sort List.wrap', (e, argument) => {
   if (e.args.length !== 1) return list(e, [], true);
   const given = argument(0);
+  if (e.name === 'uniq' && listOf(given).items.some(({ kind }) => kind === 'unknown')) return list(e, listOf(given).items, true);
   return given.kind === 'unknown' ? given : listOf(given);
 });
 

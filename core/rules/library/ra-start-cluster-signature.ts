@@ -1,9 +1,10 @@
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
 import type { Finding, Rule } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { usesOfValue } from '../../project/usage/remote';
+import { contains } from '../../text/positions';
 import { callsWithoutSystem, isMachineConfig } from './shared/known-mistakes';
 
 export default {
@@ -125,7 +126,10 @@ function withoutSystem(call: Call, since: number): Finding {
 }
 
 function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {
-  for (const pattern of usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' ? use.patterns : []))) {
+  // Further away a pattern may be for the value of another branch.
+  const parent = parentOf(file, call);
+  const patterns = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
+  for (const pattern of patterns.filter(({ range }) => parent && contains(parent.range, range))) {
     const [tag, started] = pattern.kind === 'tuple' ? pattern.items : [];
     if (pattern.kind !== 'tuple' || pattern.items.length !== 2 || tag?.kind !== 'atom' || tag.value !== 'ok' || !started) continue;
     yield {

@@ -65,7 +65,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, connects)) {
-      if (isTruthTest(file, call)) yield truthy(call);
+      if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthy(call);
       else if (isUnread(file, call)) yield dropped(call);
     }
     for (const name of ['Node.connect', ':net_kernel.connect_node']) {

@@ -155,7 +155,7 @@ export default {
       const [supervisor, members] = call.args;
       const name = constantOf(file, supervisor);
       const nodes = members && visibleNodesBehind(file, members);
-      if (nodes && names.some((other) => !name || !other || name === other)) {
+      if (nodes && names.some((other) => !other || (name ? name === other : supervisor?.kind === 'variable'))) {
         yield finding(call.callee, [{ message: 'The node that went down is no longer among these.', range: nodes.range }]);
       }
     }

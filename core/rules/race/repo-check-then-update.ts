@@ -1,7 +1,7 @@
 import { type Code, codeAround } from '../../analysis/code';
 import { clientOr } from '../../analysis/effects';
 import { libraryOf, placeOf, searchFor, spotsIn, stepAt } from '../../analysis/linking';
-import { isInOwnProcess } from '../../analysis/processes';
+import { isInOwnProcess, isOneOff } from '../../analysis/processes';
 import type { Step } from '../../analysis/summary';
 import { dependenciesOf, precedes } from '../../analysis/values';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
@@ -143,7 +143,7 @@ export default {
     for (const transition of transitionsIn(file, project)) {
       const { update, field, test, read } = transition;
       const clause = functionClauseOf(file, update);
-      if (!clause || isInOwnProcess(file, update) || isLocked(file, update, project)) continue;
+      if (!clause || isInOwnProcess(file, update) || isOneOff(file, update) || isLocked(file, update, project)) continue;
       const all = noticed.get(clause) ?? noticedIn(file, clause, project);
       noticed.set(clause, all);
       const twice = doneTwice(file, transition, all, project);

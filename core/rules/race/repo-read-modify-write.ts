@@ -1,5 +1,5 @@
 import { codeAround } from '../../analysis/code';
-import { isInOwnProcess } from '../../analysis/processes';
+import { isInOwnProcess, isOneOff } from '../../analysis/processes';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { handedSums } from './shared/handed-sums';
@@ -155,7 +155,7 @@ export default {
     for (const [first, ...others] of groupBy(updates, ({ update }) => update).values()) {
       if (!first) continue;
       const { update, field, value, read } = first;
-      if (isLocked(file, update, project)) continue;
+      if (isOneOff(file, update) || isLocked(file, update, project)) continue;
       yield {
         range: value?.range ?? update.callee,
         about: field,

@@ -99,9 +99,9 @@ function isPruning({ environment, strategyName, disconnect }: TopologyExpr): boo
   return pruning.test(strategyName ?? '');
 }
 
-const single = declaredKinds.filter(
-  ({ consistency, found }) => consistency === 'one-per-side' && found?.some((by) => by.child ?? by.registry),
-);
+const single = declaredKinds
+  .filter(({ consistency }) => consistency === 'one-per-side')
+  .map((kind) => ({ ...kind, found: kind.found?.filter((by) => by.child ?? by.registry) ?? [] }));
 
 /** A place where the project starts or names something that is to be there once. */
 function singletonOf(project: ProjectFacts): Place | undefined {

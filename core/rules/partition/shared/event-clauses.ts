@@ -3,9 +3,9 @@
 import { constantOf } from '../../../analysis/evaluation/evaluate';
 import { mayHaveHiddenClauses } from '../../../analysis/messages';
 import { mayMatch } from '../../../analysis/patterns';
-import { isInOwnProcess, isInTask } from '../../../analysis/processes';
+import { isInOwnProcess } from '../../../analysis/processes';
 import { definitionOf } from '../../../analysis/values';
-import { callsTo, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import type { Call, Clause, Expr } from '../../../elixir/ir';
 import { descendants } from '../../../elixir/ir';
 import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from './node-events';
@@ -51,7 +51,8 @@ function mayHaveOtherClauses(module: ModuleDef): boolean {
 }
 
 /** Whether the call is made by the process of the module, and not by one that calls its functions or that it starts. */
-const isOfProcess = (file: FileFacts, call: Call): boolean => isInOwnProcess(file, call) && !isInTask(file, call);
+const isOfProcess = (file: FileFacts, call: Call): boolean =>
+  isInOwnProcess(file, call) && ![...ancestorsOf(file, call)].some((e) => e.kind === 'fn');
 
 /** A process that ends its subscription may have it for a while only, and wait for the events itself. */
 const unsubscribes = (file: FileFacts, module: ModuleDef): boolean =>

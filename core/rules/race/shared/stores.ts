@@ -3,7 +3,7 @@
 import { constantOf, evaluate } from '../../../analysis/evaluation/evaluate';
 import { listOf } from '../../../analysis/evaluation/value';
 import type { Api } from '../../../analysis/stores';
-import { definitionOf } from '../../../analysis/values';
+import { definitionOf, resultsOf } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, stringValue } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../../libraries/functions';
@@ -29,7 +29,7 @@ const tablesCreated = onceFor((file: FileFacts) =>
 
 /** Whether `:ets.new` is given the option: `public`, or `heir` of `{:heir, pid, data}`. */
 export const hasTableOption = (file: FileFacts, { args: [, options] }: Call, name: string): boolean =>
-  options !== undefined && listOf(evaluate(file, options)).items.some(({ expr }) => atomOrTagOf(expr) === name);
+  options !== undefined && listOf(evaluate(file, options)).items.some(({ expr }) => resultsOf(expr).map(atomOrTagOf).includes(name));
 
 /** Whether any process may write to the table: a public one, or one with a name that somebody else creates. Undefined where neither is known. */
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
