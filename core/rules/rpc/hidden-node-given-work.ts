@@ -5,8 +5,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
-import { replace } from '../../lint/fix';
-import type { Fix, Related, Rule } from '../../lint/rule';
+import type { Related, Rule } from '../../lint/rule';
 
 /** Functions that choose some of the nodes that they are given. */
 const choosing = [
@@ -31,7 +30,6 @@ export default {
   summary: 'Work can be given to a remote console or another node that is no member of the cluster.',
   category: 'availability',
   severity: 'info',
-  fixable: 'unsafe',
   rationale: `
     \`Node.list(:connected)\` also names hidden nodes: a remote console that somebody left open, a monitoring tool, a node of another system. They do not
     run your application, so the job that is given to them fails or waits for ever, once in a while, and only while somebody is looking.
@@ -41,7 +39,7 @@ export default {
     Also reported: \`{Quantum.RunStrategy.Random, :cluster}\`, which chooses any visible node. That leaves out consoles that are hidden, as \`bin/my_app remote\`
     makes them, but not \`iex --sname\` with the cookie of the cluster.
 
-    The fix asks for the visible nodes only, \`Node.list/0\`. It is unsafe: see whether hidden nodes are meant.
+    There is no fix: hidden nodes may be meant, such as the runtimes of Livebook.
 
     Seen in [Quantum](https://github.com/quantum-elixir/quantum-core/issues/312) and
     [Teiserver](https://github.com/beyond-all-reason/teiserver/commit/a86d2093).`,
@@ -126,12 +124,10 @@ export default {
     for (const call of callsTo(file, starting))
       add(collectionFor(file, argumentOf(call, 'node') ?? call.args[0]), call, 'It is told to run something here.');
     for (const [asked, related] of found) {
-      const fix = visibleOnly(asked);
       yield {
         range: asked.range,
         message: 'A remote console is among these nodes, and may be given work that it cannot do. Use `Node.list/0`, without hidden nodes.',
         related: [related],
-        ...(fix && { fix }),
       };
     }
     const job = file.exprs.find(isOnAnyNode);
@@ -162,12 +158,6 @@ function isHidden({ module, name, args: [kinds] }: Call): boolean {
   if (!/^(?:Node\.list|:erlang\.nodes)$/.test(`${module}.${name}`) || !kinds) return false;
   const named = kinds.kind === 'list' ? kinds.items : [kinds];
   return named.some((kind) => kind.kind === 'atom' && /^(?:connected|hidden|known)$/.test(kind.value));
-}
-
-function visibleOnly(asked: Call): Fix | undefined {
-  const [kind] = asked.args;
-  if (asked.module !== 'Node' || asked.piped || kind?.kind !== 'atom' || kind.value !== 'connected') return undefined;
-  return { title: 'Leave out hidden nodes', edits: [replace(kind.range, '')] };
 }
 
 function isOnAnyNode(e: Expr): boolean {
