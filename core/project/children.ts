@@ -4,7 +4,7 @@ import { branchEndsOf, definitionsOf } from '../analysis/values';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
 import { keywordValue, pairsOf } from '../elixir/ir';
-import { singletons } from '../libraries/functions';
+import { singletons, takesOver } from '../libraries/functions';
 import type { Range } from '../text/positions';
 
 export interface Child {
@@ -160,7 +160,9 @@ function tuple(to: Collector, e: Tuple): void {
   if (module?.kind !== 'alias') return;
   to.add(module.name, e.range);
   if (!argument) return;
-  const inside = pairsOf(argument).filter((p) => p.key.kind === 'atom' && /^child(?:_spec|ren)?$/.test(p.key.value));
+  // Where an unknown module runs its `children` is not known either.
+  const keys = singletons.includes(module.name) || takesOver(module.name) ? /^child(?:_spec|ren)?$/ : /^child(?:_spec)?$/;
+  const inside = pairsOf(argument).filter((p) => p.key.kind === 'atom' && keys.test(p.key.value));
   for (const each of inside) to.work.push([each.value, 'child']);
   if (singletons.includes(module.name) && inside.length === 0) to.work.push([argument, 'child']);
 }

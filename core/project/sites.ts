@@ -35,6 +35,8 @@ export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
       return start(whole.module, whole.callee, whole.args, callback?.name);
     }
     const [module, second, third] = whole.kind === 'tuple' ? whole.items : [];
+    if (module?.kind === 'atom' && isAtom(second, 'start_link') && third?.kind === 'list')
+      return start(`:${module.value}`, module.range, third.items);
     if (module?.kind !== 'alias' || !second) return [];
     return start(module.name, module.range, !third ? [second] : isAtom(second, 'start_link') && third.kind === 'list' ? third.items : []);
   }),
@@ -85,10 +87,11 @@ function shown(file: FileFacts, e: Expr, within: string): string {
   return /@|__MODULE__|^[a-z_]\w*[?!]?$/.test(text) ? `${short} in ${code(within)}` : short;
 }
 
-/** An atom, a module or a captured function as Elixir writes it; the module of a struct, the first item of a tuple, each item of a list. */
+/** An atom, an integer, a module or a captured function as Elixir writes it; the module of a struct, the first item of a tuple, each item of a list. */
 export function constantsOf(e: Expr | undefined): readonly string[] {
   if (e?.kind === 'atom') return [/^(?:true|false|nil)$/.test(e.value) ? e.value : `:${e.value}`];
   if (e?.kind === 'alias') return [e.name];
+  if (e?.kind === 'integer') return [String(e.value)];
   if (e?.kind === 'capture') return [`&${e.module}.${e.name}/${e.arity}`];
   if (e?.kind === 'map') return constantsOf(e.struct);
   if (e?.kind === 'tuple') return constantsOf(e.items[0]);
