@@ -153,7 +153,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
 
 /** Anything that may set it: configuration, an argument, a library that brings `:ra` with it. */
 function namesDirectory(project: ProjectFacts): boolean {
-  if (['data_dir', 'start_in', 'khepri'].some((word) => project.code.names(word))) return true;
+  if (['data_dir', 'start_in', 'khepri'].some(project.code.names) || project.code.mayCall(':ra.start_in')) return true;
   return project.dependencies.has('khepri') || project.release.some(({ name, value }) => /\bra\b|data_dir/.test(`${name} ${value}`));
 }
 

@@ -44,7 +44,7 @@ function topicOf(code: Code, term: Term): string | undefined {
   // What a function of several arguments makes may be any number of topics: `Topics.of(:user, id)`.
   const { constant, template } = (maker && !other && maker.arity < 2 && maker.answer) || term;
   const topic = template?.replace(/\{\w+\}/g, '*');
-  return constant ?? (topic === '*' ? undefined : topic);
+  return constant ?? (/^\*+$/.test(topic ?? '') ? undefined : topic);
 }
 
 /** What the function is given for its parameters, put into a value of it. */
