@@ -38,6 +38,7 @@ import * as pow from './pow';
 import * as quantum from './quantum';
 import * as ra from './ra';
 import * as redis from './redis';
+import * as redlock from './redlock';
 import * as rpc from './rpc';
 import * as samly from './samly';
 import * as servers from './servers';
@@ -88,6 +89,7 @@ export const libraries: readonly LibraryFile[] = [
   quantum,
   ra,
   redis,
+  redlock,
   rpc,
   samly,
   servers,

@@ -1,0 +1,36 @@
+/** Redlock: locks that a majority of Redis servers grant for a time. */
+import { hoverOf } from './hover';
+import type { Functions, Library, Packages } from './library';
+import { needsDatabase, type PartKind } from './part';
+
+export const packages: Packages = { redlock: { service: 'redis', version: '1.0.21' } };
+
+export const functions: Functions = [
+  ['Redlock', 'isolates', 'transaction/3'],
+  ['Redlock', 'takes lock', 'lock/2'],
+];
+
+const locks = 'Takes locks if it reaches a majority of the Redis servers. A holder is not told when its lock expires.';
+const brief = 'Locks if most Redis servers are reachable';
+
+const redlock: Library = {
+  name: 'Redlock',
+  partition: { majority: locks, minority: locks, heal: 'Locks that could not be released expire.' },
+  needs: ['An odd number of independent Redis servers.', 'Work that ends within the `ttl`, in seconds: there is no fencing token.'],
+  references: ['https://hexdocs.pm/redlock'],
+};
+
+export const parts: readonly PartKind[] = [
+  {
+    ...redlock,
+    ...needsDatabase,
+    id: 'redlock',
+    heading: 'Redlock locks',
+    purpose: 'one holder',
+    glance: [brief, brief, 'Stale locks expire'],
+    found: [{ child: 'Redlock' }, { calls: ['Redlock.lock/2', 'Redlock.transaction/3'] }],
+    cases: [{ when: { given: 'cluster' }, note: 'Each key needs the majority of its own group of servers.' }],
+  },
+];
+
+export const hovers = [hoverOf(redlock, 'Redlock', 'child_spec lock transaction extend unlock')];
