@@ -34,7 +34,8 @@ function guardOf(spot: Spot): Protection | undefined {
 
 /** Whether a lock is held on every way to the call. */
 export function isLockedByCallers(code: Code, call: Spot): Answer {
-  const at = onEveryWayTo(code, call, (spot) => (runsElsewhere(stepAt(spot)) ? false : guardOf(spot)?.kind === 'lock' || undefined));
+  const isAlone = (spot: Spot) => guardOf(spot)?.kind === 'lock' || stepAt(spot).under.some((by) => doesAny(splitName(by), 'isolates'));
+  const at = onEveryWayTo(code, call, (spot) => (runsElsewhere(stepAt(spot)) ? false : isAlone(spot) || undefined));
   return at ? { holds: true, because: 'Every caller holds a lock.', at } : { holds: false };
 }
 

@@ -39,5 +39,5 @@ test('code that only looks like a mistake is not reported', async (t) => {
   const cwd = fixture(t, '../lookalikes');
   // Horde does not enforce any quorum: that finding is true.
   const { stdout, stderr } = await netsplit(['check', '--rule', 'horde-quorum-not-enforced=off'], { cwd });
-  assert.equal(stdout + stderr, 'netsplit: No findings in 15 files.\n');
+  assert.equal(stdout + stderr, 'netsplit: No findings in 16 files.\n');
 });

@@ -1,3 +1,4 @@
+import { spotOf } from '../../analysis/linking';
 import { allOrigins, originsOf } from '../../analysis/origins';
 import { mayBeCallback } from '../../analysis/processes';
 import { type LostUpdate, lostUpdates } from '../../analysis/stores';
@@ -5,7 +6,7 @@ import { dependsOn } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
-import type { Finding, Rule } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { agentApi, libraryStores, overwriting, ownStores } from './shared/stores';
 
 /** A write to something that is named like a store, or may be renamed by an alias. */
@@ -146,26 +147,30 @@ export default {
   *check(file, context) {
     for (const update of libraryStores(file).flatMap((api) => lostUpdates(file, api))) {
       const { atomic, settled } = libraryFunctionOf(update.write.call) ?? {};
-      if (atomic && !(settled && mayBeCallback(file, update.write.call))) yield* findings([update], atomic);
+      if (atomic && !(settled && mayBeCallback(file, update.write.call))) yield* findings(file, context, [update], atomic);
     }
     yield* findings(
+      file,
+      context,
       lostUpdates(file, agentApi(file)).filter((update) => !isOwnAgent(file, update)),
       '`Agent.update/2` with a function of the current value',
     );
     for (const [module, api] of ownStores(file)) {
       if (context.project?.code.defines(module) && context.project.code.gatherAt(module, onlyComputes).includes(true)) continue;
       const updates = lostUpdates(file, api).filter((update) => !isConditional(file, update) && !isOfOneProcess(file, update));
-      yield* findings(updates, 'one atomic update, or a write that fails when the version has changed');
+      yield* findings(file, context, updates, 'one atomic update, or a write that fails when the version has changed');
     }
   },
 } satisfies Rule;
 
-function* findings(updates: readonly LostUpdate[], instead: string): Iterable<Finding> {
+function* findings(file: FileFacts, { project }: Context, updates: readonly LostUpdate[], instead: string): Iterable<Finding> {
   const reported = new Set<number>();
   for (const { read, write } of updates) {
     if (reported.has(write.call.id)) continue;
     reported.add(write.call.id);
+    const call = project && spotOf(file, write.call);
     yield {
+      ...(call && { unless: [{ unless: 'its callers hold a lock', call }] }),
       range: write.call.range,
       message: `What another process writes between \`${read.call.name}\` and \`${write.call.name}\` is lost. Use ${instead}.`,
       related: [{ message: 'The value is read here.', range: read.call.range }],

@@ -91,7 +91,7 @@ export default {
       yield {
         range: fn.range,
         message:
-          'The other node can only run this when it has the same build of this module, as it has not during a deployment. Send module, function and arguments.',
+          'The other node needs the same build of this module to run this. During a deployment it has another. Send module, function and arguments.',
         related: [{ message: 'Sent here.', range: call.callee }],
       };
     }
