@@ -71,7 +71,7 @@ interface Cache {
 /** What a cache has of the database. To tell, the callers of all who fill it are read. */
 interface Contents extends Cache {
   /** Those whose rows are read where it is filled. */
-  readonly schemas: ReadonlySet<string>;
+  schemas(): ReadonlySet<string>;
   /** The functions that look into it, themselves or through another one. */
   readonly readers: ReadonlySet<Summary>;
   /** Those of any module that look into it, and read the rows that are put there. */
@@ -124,7 +124,7 @@ function findContents(code: Code, { touches, expiring }: Cache): Contents {
   const loading = new Set(rows.map(({ by }) => by));
   const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ by }) => (loading.has(by) ? by : [])) : []);
   const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((by) => readers.has(by)));
-  const schemas = new Set([...fills, ...rows].flatMap(({ by }) => [...schemasIn(code, by, rowsRead)]));
+  const schemas = () => new Set([...fills, ...rows].flatMap(({ by }) => [...schemasIn(code, by, rowsRead)]));
   return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, schemas };
 }
 
@@ -306,6 +306,7 @@ function writesIn(code: Code, by: Summary): readonly Write[] {
 /** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
 export function changesAlone(code: Code, name: string, change: Spot): Answer {
   const { touches, readers, loaders, refills, schemas } = contentsOf(code, name);
+  const cached = schemas();
   const fills = touches.some((touch) => touch.by === change.by && touch.at === change.at && touch.does === 'fills cache');
   const seen = new Set<Summary>();
   let spots: readonly Spot[] = [change];
@@ -317,7 +318,7 @@ export function changesAlone(code: Code, name: string, change: Spot): Answer {
         // An entry that is new is on no other node; where they search in vain they look into the database.
         if (write.at === spot.at || (fills && refills && write.onlyInserts)) return false;
         if (stepAt(write).clause !== stepAt(spot).clause) return false;
-        return write.schemas.some((schema) => schemas.has(schema));
+        return write.schemas.some((schema) => cached.has(schema));
       });
       if (at) return { holds: false, shows: 'The row is written here.', at };
     }

@@ -1,4 +1,5 @@
 /** What one request leaves in the memory of its node, and the next one looks for. */
+import { functionsThat, namesOf } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import type { Code } from './code';
 import { type Answer, callersOf, does, libraryOf, type Spot, stepAt } from './linking';
@@ -7,6 +8,7 @@ import { lifetimeOf, takesRequest } from './processes';
 
 const elsewhere: ReadonlySet<Doing> = new Set(['reads rows', 'reads store', 'runs on other nodes', 'asks another system']);
 const random: ReadonlySet<Doing> = new Set(['draws at random']);
+const randomWords = new RegExp(namesOf(functionsThat('draws at random')).join('|'));
 
 const stem = (template = '') => template.replace(/[{*].*/, '');
 
@@ -40,4 +42,8 @@ export function isAskedByNoRequest(code: Code, name: string, fill: Spot): Answer
 
 /** Whether what is put there was drawn at random, as a code or a token is: no other node can know it. */
 export const isDrawn = (code: Code, fill: Spot): boolean =>
-  stepAt(fill).args.some((term) => sourcesOf(code, fill, term).some(({ calls }) => does(code, { calls }, random, 2)));
+  stepAt(fill).args.some((term) =>
+    sourcesOf(code, fill, term).some(
+      ({ calls }) => (libraryOf(code, { calls }) || code.mayReach(calls, randomWords, 1)) && does(code, { calls }, random, 2),
+    ),
+  );

@@ -1,7 +1,7 @@
 /** Ecto: what an update sets in which row, also where functions of the project make the changeset or do the update. */
 
 import { bindingOf } from '../../../analysis/bindings';
-import { type Callee, calleeOf, described, perFunction } from '../../../analysis/descriptions';
+import { type Callee, described, perFunction } from '../../../analysis/descriptions';
 import { does } from '../../../analysis/linking';
 import { rowsRead } from '../../../analysis/local-caches';
 import { allOrigins, originsOf } from '../../../analysis/origins';
@@ -16,7 +16,7 @@ import { isRepo, readsOneRow } from './commits';
 /** Which value is meant: a parameter of its function, or by its id an expression of the file that is looked at. */
 export interface Reference {
   readonly parameter?: number | undefined;
-  readonly id?: number;
+  readonly id?: number | undefined;
 }
 
 /** A value on its way into a changeset. */
@@ -166,7 +166,11 @@ function passingOf(file: FileFacts, call: Call): readonly Passing[] {
   const changeset = changesetOf(call);
   if (!changeset && (isRepo(call) || call.args.length === 0 || call.module === undefined || plain.has(call.module))) return [];
   const args = (changeset ? [changeset] : call.args).map((arg) => operandOf(file, arg));
-  return [{ ...calleeOf(call), isUpdate: changeset !== undefined, args }];
+  return [passing(call, changeset !== undefined, args)];
+}
+
+function passing({ module, name, args: { length: arity } }: Call, isUpdate: boolean, args: readonly Operand[]): Passing {
+  return { module, name, arity, isUpdate, args };
 }
 
 const longestChain = 20;
@@ -177,13 +181,25 @@ function operandOf(file: FileFacts, written: Expr, hops = longestChain): Operand
   // `Ecto.Multi.update(multi, :order, fn changes -> … end)`
   const [made] = e.kind === 'fn' && e.clauses[0] && hops === longestChain ? resultsOf(e.clauses[0].body) : [];
   if (made) return operandOf(file, made, hops - 1);
-  const own = { ...referenceTo(file, e), text: textOf(e), addends: addendsOf(file, e) };
-  if (e.kind !== 'call') return hops > 0 ? { ...own, fields: pairsOf(e).flatMap(({ key, value }) => changeOf(file, key, value)) } : own;
+  // Many of these are kept, and an object that is spread together takes several times the memory.
+  const { id, parameter } = referenceTo(file, e);
+  const fields = hops > 0 ? pairsOf(e).flatMap(({ key, value }) => changeOf(file, key, value)) : [];
+  return {
+    id,
+    parameter,
+    text: textOf(e),
+    addends: addendsOf(file, e),
+    fields: fields.length > 0 ? fields : undefined,
+    call: e.kind === 'call' ? chainOf(file, e, hops) : undefined,
+  };
+}
+
+function chainOf(file: FileFacts, e: Call, hops: number): Passing | undefined {
   const [base, ...rest] = e.args;
-  if (hops < 2 || !base || findsRow(e)) return own;
+  if (hops < 2 || !base || findsRow(e)) return undefined;
   const [key, value] = /^(?:put|force)_change$/.test(e.name) ? rest : [];
   const others = key && value ? [{ fields: changeOf(file, key, value) }] : rest.map((arg) => operandOf(file, arg, 1));
-  return { ...own, call: { ...calleeOf(e), isUpdate: false, args: [operandOf(file, base, hops - 1), ...others] } };
+  return passing(e, false, [operandOf(file, base, hops - 1)].concat(others));
 }
 
 function changeOf(file: FileFacts, key: Expr, value: Expr): readonly Change[] {
