@@ -1,7 +1,7 @@
 /** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
 
 import { branchEndsOf, definitionsOf } from '../analysis/values';
-import { type FileFacts, onceFor } from '../elixir/facts';
+import { type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
 import { keywordValue, pairsOf } from '../elixir/ir';
 import { singletons, takesOver } from '../libraries/functions';
@@ -81,7 +81,9 @@ function startedBy(spec: MapExpr): Expr | undefined {
 
 /** What an expression comes to, by its branches and names: the same in both readings. */
 function passed({ file, work }: Collector, e: Expr, as: Work[1]): boolean {
-  const parts = branchEndsOf(e) ?? definitionsOf(file, e);
+  // Each value of an attribute counts: it may be set in branches, or collect.
+  const written = e.kind === 'attribute' ? moduleOf(file, e)?.attributes.get(e.name) : undefined;
+  const parts = written ?? branchEndsOf(e) ?? definitionsOf(file, e);
   for (const part of parts) work.push([part, as]);
   return parts.length > 0;
 }

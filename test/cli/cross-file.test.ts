@@ -173,3 +173,19 @@ end`,
   assert.match((await netsplit(['check'], { cwd })).stdout, /^lib\/rooms\.ex:3:.*remote-process-alive.*\n$/);
   assert.match((await netsplit(['check', '--why', 'lib/leader.ex:3'], { cwd })).stdout, /one node of the cluster starts it/);
 });
+
+test('children are found in an attribute that each environment sets for itself', async (t) => {
+  const cwd = directory(t, {
+    'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n',
+    'lib/application.ex': `defmodule Shop.Application do
+  if Mix.env() == :prod do
+    @started [Leader]
+  else
+    @started []
+  end
+  def start(_, _), do: Supervisor.start_link(@started, strategy: :one_for_one)
+end`,
+    'lib/leader.ex': 'defmodule Leader do\n  use GenServer\n  def init(state), do: {:ok, state}\nend',
+  });
+  assert.match((await netsplit(['check', '--why', 'lib/leader.ex:3'], { cwd })).stdout, /each node that runs this supervisor starts it/);
+});
