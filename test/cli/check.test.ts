@@ -5,6 +5,7 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { clean, directory, elapsed, late, mix, netsplit, start, write } from './netsplit';
+import { nobody } from './unprivileged';
 
 const place = 'a.ex:5:5: warning[clock-wall-elapsed]';
 
@@ -152,8 +153,6 @@ test('a broken file is linted as far as it can be read', async (t) => {
   assert.equal(outcome.status, 1);
   assert.ok(outcome.stdout.startsWith(place), outcome.stdout);
 });
-
-const nobody = process.getuid?.() === 0 ? { uid: 65534 } : {};
 
 test('a directory that cannot be read is named, the rest is reported, and the status is 2', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, 'locked/b.ex': elapsed, 'closed.ex': elapsed });

@@ -12,6 +12,7 @@ import { sectionsOf, storedAnswers } from '../../design/investigate/learnings';
 import { symptoms } from '../../design/investigate/symptoms';
 import { ways } from '../../design/simulate/ways';
 import { bundle, directory, elapsed, netsplit, outcomeOf, read, start, write } from './netsplit';
+import { nobody } from './unprivileged';
 
 const inventory = path.resolve('examples/answers/inventory.yaml');
 const cart = path.resolve('examples/answers/shopping-cart.yaml');
@@ -200,19 +201,16 @@ test('what cannot be written stays as it is', async (t) => {
   assert.deepEqual(filesIn(cwd), ['binary.md', 'dangling.md', 'folder.md', 'lib', 'link', 'link.md']);
 });
 
-/** Somebody who may not do everything, as the superuser may. */
-const user = process.getuid?.() === 0 ? { uid: 65534 } : {};
-
 test('a read-only knowledge base stays as it is, and nothing is left beside it', { skip: process.platform === 'win32' }, async (t) => {
   const cwd = directory(t, { 'project-learnings.md': '# Ours\n', 'answers.yaml': readFileSync(inventory) });
   chmodSync(cwd, 0o777);
   chmodSync(path.join(cwd, 'project-learnings.md'), 0o444);
-  const refused = await netsplit(['decide', '--answers', 'answers.yaml', '--write'], { cwd, ...user });
+  const refused = await netsplit(['decide', '--answers', 'answers.yaml', '--write'], { cwd, ...nobody });
   assert.deepEqual([refused.status, refused.stdout], [2, '']);
   assert.match(refused.stderr, /`project-learnings\.md` cannot be written: /);
   chmodSync(path.join(cwd, 'project-learnings.md'), 0o666);
   chmodSync(cwd, 0o555);
-  const noRoom = await netsplit(['decide', '--answers', 'answers.yaml', '--write'], { cwd, ...user });
+  const noRoom = await netsplit(['decide', '--answers', 'answers.yaml', '--write'], { cwd, ...nobody });
   assert.deepEqual([noRoom.status, noRoom.stdout], [2, '']);
   assert.match(noRoom.stderr, /cannot be written: /);
   chmodSync(cwd, 0o755);

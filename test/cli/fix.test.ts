@@ -5,6 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { writeFixed } from '../../cli/src/fix';
 import { clean, directory, elapsed, elapsedFixed, fixture, netsplit, read, write } from './netsplit';
+import { nobody } from './unprivileged';
 
 /** A finding whose fix is unsafe, and one whose fix is safe. */
 const both = `# netsplit:disable-next-line clock-wall-elapsed -- mistyped
@@ -63,7 +64,6 @@ test('a file that cannot be written is named, and the status is 2', async (t) =>
   chmodSync(cwd, 0o777);
   chmodSync(path.join(cwd, 'a.ex'), 0o444);
   chmodSync(path.join(cwd, 'b.ex'), 0o666);
-  const nobody = process.getuid?.() === 0 ? { uid: 65534 } : {};
   const { status, stdout, stderr } = await netsplit(['check', '--fix'], { cwd, ...nobody });
   assert.equal(status, 2);
   assert.match(stdout, /^a\.ex:5:5: warning\[clock-wall-elapsed\][^\n]*\n$/);

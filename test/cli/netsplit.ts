@@ -5,6 +5,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
+import { readableCommand } from './unprivileged';
 
 export const bundle = path.resolve('dist/cli.js');
 export const fixtures = path.resolve('test/fixtures/cli');
@@ -32,7 +33,8 @@ export interface Run {
 /** Starts `netsplit ARGS` without the colours that the environment of the tests may ask for. */
 export function start(args: readonly string[], { cwd, env = {}, uid, bundle: program = bundle }: Run): ChildProcess {
   const { NO_COLOR: _, FORCE_COLOR: __, ...inherited } = process.env;
-  return spawn(process.execPath, [program, ...args], {
+  const { node, script } = uid === undefined ? { node: process.execPath, script: program } : readableCommand(program);
+  return spawn(node, [script, ...args], {
     cwd,
     env: { ...inherited, XDG_CACHE_HOME: cache, ...env },
     ...(uid !== undefined && { uid, gid: uid }),
