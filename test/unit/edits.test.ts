@@ -12,6 +12,7 @@ import { lint } from '../../core/lint/linter';
 import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
 import { buildProject } from '../../core/project/build';
 import { rules } from '../../core/rules/index';
+import { isLinear } from '../support/linear';
 
 const extract = await createExtractor();
 const prefilter = createPrefilter(rules);
@@ -190,11 +191,20 @@ test('a macro is found though the documentation of another one shows its module'
   assert.deepEqual(clearedAt(fresh({ ...changing('forget(item.id)'), 'lib/base.ex': base })), ['lib/prices.ex Cachex.del']);
 });
 
-test('a module of any name is looked for, among any number of empty lines', () => {
-  const code = codeOf(fresh({ 'lib/a.ex': `${'\n'.repeat(150_000)}# Stock` }));
-  const start = performance.now();
-  assert.equal(code.isNamedElsewhere('Stock'), false);
-  assert.ok(performance.now() - start < 3000);
+test('a module of any name is looked for, among any number of empty lines', (t) => {
+  const text = `${'\n'.repeat(1000)}# Stock`;
+  const code = codeOf(fresh({ 'lib/a.ex': text }));
+  const { mock } = t.mock.method(RegExp.prototype, 'exec');
+  const isNamed = code.isNamedElsewhere('Stock');
+  const searches = mock.calls.filter((call) => call.arguments[0] === text).map((call) => call.this as RegExp);
+  mock.restore();
+  assert.equal(isNamed, false);
+  // These patterns are built at run time, so regular-expressions.test.ts does not see them.
+  assert.ok(searches.some(({ source }) => source.includes('Stock')));
+  assert.deepEqual(
+    searches.filter((pattern) => !isLinear(pattern)),
+    [],
+  );
   assert.equal(code.isNamedElsewhere(':a(b'), false);
 });
 

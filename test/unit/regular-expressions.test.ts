@@ -1,15 +1,10 @@
 /** A project's text may be long and strange: no regular expression that reads it takes longer than the text grows by. */
 import assert from 'node:assert/strict';
-import { createRequire } from 'node:module';
 import path from 'node:path';
 import test from 'node:test';
 import { type Node, SyntaxKind } from 'typescript/unstable/ast';
 import { API } from 'typescript/unstable/sync';
-
-/** What is used of the package. */
-const { analyse }: { analyse(literal: { source: string; flags: string }): { reports: readonly unknown[] } } = createRequire(
-  import.meta.url,
-)('scslre');
+import { isLinear as isLinearPattern } from '../support/linear';
 
 /** Every regular expression of the sources below a folder, as it is written, with its file. */
 function expressionsIn(api: API, folder: string): readonly { readonly file: string; readonly text: string }[] {
@@ -28,7 +23,7 @@ function expressionsIn(api: API, folder: string): readonly { readonly file: stri
 
 const isLinear = (text: string): boolean => {
   const end = text.lastIndexOf('/');
-  return analyse({ source: text.slice(1, end), flags: text.slice(end + 1) }).reports.length === 0;
+  return isLinearPattern({ source: text.slice(1, end), flags: text.slice(end + 1) });
 };
 
 test('every regular expression that reads a project is linear', () => {
