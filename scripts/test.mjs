@@ -15,11 +15,15 @@ const filters = process.argv.slice(2).filter((argument) => !argument.startsWith(
 
 const editor = await importTypeScript('test/e2e/host/machine.ts');
 
-/** By folder below test/: whether it drives the built product, or the packaged extension. `missing` says why it cannot run here, where it cannot. */
+/**
+ * By folder below test/: whether it drives the built product, or the packaged extension. `missing` says why it cannot run here, where it cannot;
+ * `npm test` runs only the suites without it. `install` needs npm's registry.
+ */
 const suites = [
   { name: 'unit', needsProduct: false },
   { name: 'lsp', needsProduct: true },
   { name: 'cli', needsProduct: true },
+  { name: 'install', needsProduct: false, missing: () => undefined },
   { name: 'editors', needsProduct: true, missing: neovimMissing },
   { name: 'elixir', needsProduct: true, missing: elixirMissing },
   { name: 'page', needsProduct: true, missing: editor.chromiumMissing },

@@ -1,5 +1,5 @@
 # Seats on five nodes where no database is: what is sold twice cannot be sat on.
-#   npx netsplit decide --answers examples/answers/inventory.yaml
+#   netsplit decide --answers examples/answers/inventory.yaml
 kind: inventory
 name: seat reservations
 runs: none

@@ -1,18 +1,10 @@
 /** The package as npm gives it to its users. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { directory, elapsed, type Outcome, outcomeOf } from './netsplit';
-
-/** Runs npm or npx, with nothing of the npm that runs the tests. */
-function run(command: 'npm' | 'npx', args: readonly string[], cwd: string): Promise<Outcome> {
-  const own = Object.entries(process.env).filter(([name]) => !/^(?:npm_|NO_COLOR$|FORCE_COLOR$)/i.test(name));
-  const child = spawn(command, args, { cwd, env: Object.fromEntries(own), shell: process.platform === 'win32' });
-  child.stdin.end();
-  return outcomeOf(child);
-}
+import { directory, elapsed } from './netsplit';
+import { run } from './npm';
 
 test('what npm packs can be installed without a network, and lints with npx', async (t) => {
   const root = directory(t, { 'lib/elapsed.ex': elapsed });

@@ -67,7 +67,7 @@ const instructions: Section = {
 - \`review_cluster\`: before you change how nodes find each other or share state.
 - \`decide\`: before you choose where shared state is kept, or which node does a job.
 
-Without the server: \`npx netsplit check\`, \`explain RULE\`, \`review\`.`,
+Without the server: \`netsplit check\`, \`explain RULE\`, \`review\`.`,
 };
 
 function instructAssistants(host: Host): void {

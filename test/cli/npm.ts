@@ -1,0 +1,13 @@
+/** npm as a user runs it. */
+import { spawn } from 'node:child_process';
+import { type Outcome, outcomeOf } from './netsplit';
+
+/** Runs npm, npx or an installed command, with nothing of the npm that runs the tests but its registry and cache. */
+export function run(command: string, args: readonly string[], cwd: string): Promise<Outcome> {
+  const own = Object.entries(process.env).filter(
+    ([name]) => !/^(?:npm_(?!config_(?:registry|cache|userconfig)$)|NO_COLOR$|FORCE_COLOR$)/i.test(name),
+  );
+  const child = spawn(command, args, { cwd, env: Object.fromEntries(own), shell: process.platform === 'win32' });
+  child.stdin.end();
+  return outcomeOf(child);
+}
