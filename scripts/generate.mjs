@@ -13,7 +13,7 @@ if (!isChecking) writeFileSync(path.join(root, libraries[0]), libraries[1]);
 
 const { snippets } = await import('./snippets.mjs');
 const { rules } = await importTypeScript('core/rules/index.ts');
-const { explain } = await importTypeScript('core/lint/explain.ts');
+const { editsOf, explain } = await importTypeScript('core/lint/explain.ts');
 const { levels, profiles } = await importTypeScript('core/lint/configuration.ts');
 
 /** Content by path; undefined: the file must not be there. */
@@ -85,7 +85,7 @@ function libraryIndex() {
 function table() {
   const rows = rules.map((rule) => {
     const severity = `${rule.severity}${rule.onlyInCluster ? ', info without a cluster' : ''}${rule.strict ? ', strict profile' : ''}`;
-    return `| [${rule.id}](${rule.id}.md) | ${rule.summary} | ${rule.category} | ${severity} | ${rule.fixable ?? ''} |`;
+    return `| [${rule.id}](${rule.id}.md) | ${rule.summary} | ${rule.category} | ${severity} | ${editsOf(rule).join(', ')} |`;
   });
   return ['| Rule | Finds | Category | Severity | Fix |', '| --- | --- | --- | --- | --- |', ...rows].join('\n');
 }
@@ -137,6 +137,10 @@ function schema() {
         description:
           '`default` reports what a team on call would act on. `strict` adds findings that are correct but rarely worth a change.',
         enum: profiles,
+      },
+      cluster: {
+        description: 'Whether this project runs on more than one node. Without it, dependencies, code and release files decide.',
+        type: 'boolean',
       },
       rules: severities,
       overrides: {

@@ -9,6 +9,7 @@ import { isTooLongYaml } from '../../core/project/deploy';
 import type { Source, SourceText } from '../../core/workspace/files';
 import { type Fixed, fixAll, safetyOf } from '../../core/workspace/fixing';
 import { createLinter, type Linted } from '../../core/workspace/linting';
+import { offersOf } from '../../core/workspace/suggestions';
 import type { Workspace } from '../../core/workspace/workspace';
 import { type Old, oldFindings } from './baseline';
 import type { RunDisk } from './disk';
@@ -162,8 +163,9 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       for (const failure of one?.result.failures ?? []) notes.push(failureNote(target.shown, failure));
       if (one) watch?.(target, one);
     }
-    before.add(linted, group);
-    after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
+    const offered = await withOffers(linted, workspace);
+    before.add(offered, group);
+    after.add(fixing === 'none' ? offered : await withOffers(await fixGroup(root, group, linted), workspace), group);
     if (root !== undefined) {
       projects.drop(root);
       request.summaries?.save(root);
@@ -176,6 +178,17 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const speaking = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
   const old = past ? await findOld(speaking, request, past) : new Map();
   return { before: first, after: last, fixes, notes: notes.sort(byPath), files, skipped: skipped.size, old };
+}
+
+/** The same results, with each suggestion as it is offered. */
+async function withOffers(linted: ReadonlyMap<string, Linted>, workspace: Workspace): Promise<ReadonlyMap<string, Linted>> {
+  const all = new Map<string, Linted>();
+  for (const [file, one] of linted) {
+    const findings: LintFinding[] = [];
+    for (const finding of one.result.findings) findings.push({ ...finding, suggestions: await offersOf(finding, one, workspace) });
+    all.set(file, { ...one, result: { ...one.result, findings } });
+  }
+  return all;
 }
 
 /** What was found in these files in the past. */
@@ -227,7 +240,7 @@ function collect(cwd: string, disk: RunDisk) {
   };
 }
 
-/** The finding with the paths of its related places relative to the working directory; places in files that cannot be read are left out. */
+/** The finding with the paths of its related places and suggested edits relative to the working directory; places in files that cannot be read are left out. */
 function withShownPlaces<T extends LintFinding>(
   finding: T,
   target: Target,
@@ -235,16 +248,25 @@ function withShownPlaces<T extends LintFinding>(
   disk: RunDisk,
   documents: Map<string, Document>,
 ): T {
-  if (!finding.related) return finding;
-  const related = finding.related.flatMap((one): readonly Related[] => {
-    const file = placeOfRelated(one, target);
+  const shownPath = (place: Pick<Related, 'path'>): string | undefined => {
+    const file = placeOfRelated(place, target);
     const source = disk.read(file);
-    if (source.kind !== 'text') return [];
+    if (source.kind !== 'text') return undefined;
     const shown = relativePath(cwd, file);
     if (!documents.has(shown)) documents.set(shown, documentOf(source.text));
-    return [{ ...one, path: shown }];
-  });
-  return { ...finding, related };
+    return shown;
+  };
+  const shown = <Place extends Pick<Related, 'path'>>(places: readonly Place[]): readonly Place[] =>
+    places.flatMap((place) => {
+      const path = shownPath(place);
+      return path === undefined ? [] : [{ ...place, path }];
+    });
+  const { related, suggestions } = finding;
+  return {
+    ...finding,
+    ...(related && { related: shown(related) }),
+    ...(suggestions && { suggestions: suggestions.map((one) => ({ ...one, edits: shown(one.edits) })) }),
+  };
 }
 
 /** Where something related to a finding stands: its path is relative to the project. */

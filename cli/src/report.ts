@@ -1,6 +1,7 @@
 /** What a run of `check` has to say: plain data that the formats read. */
 import type { LintFinding } from '../../core/lint/linter';
 import type { Rule, Severity } from '../../core/lint/rule';
+import type { Offer } from '../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../core/text/positions';
 import { safetyOf } from '../../core/workspace/fixing';
 
@@ -90,6 +91,9 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
   return report.results.flatMap(({ path, findings }) => findings.map((finding) => ({ path, finding })));
 }
 
+/** The suggestions of a finding in a report: laid out, and each edit with its path. */
+export const suggestionsOf = ({ suggestions = [] }: LintFinding): readonly Offer[] => suggestions;
+
 /** `3 files`, `1 file`. */
 export function count(amount: number, noun: string): string {
   return `${amount} ${noun}${amount === 1 ? '' : 's'}`;
@@ -117,5 +121,10 @@ export function describeFixes(report: Report): string | undefined {
     ...(safe > 0 ? [`\`--fix\` fixes ${safe}`] : []),
     ...(unsafe > 0 ? [`\`--fix --unsafe-fixes\` ${safe > 0 ? `${unsafe} more` : `fixes ${unsafe}`}, which need review`] : []),
   ];
-  return parts.length > 0 ? `${parts.join('; ')}.` : undefined;
+  const suggested = findingsOf(report).filter(({ finding }) => !finding.fix && suggestionsOf(finding).length > 0).length;
+  const sentences = [
+    ...(parts.length > 0 ? [`${parts.join('; ')}.`] : []),
+    ...(suggested > 0 ? [`${suggested} ${suggested === 1 ? 'has' : 'have'} a suggestion to apply in an editor.`] : []),
+  ];
+  return sentences.length > 0 ? sentences.join(' ') : undefined;
 }

@@ -1,32 +1,12 @@
-/** Whether anything runs a piece of code: a defect in code that nobody calls can wait. */
+/** Whether anything runs a piece of code. */
 
-import { type FileFacts, onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
 import { libraryFunctions } from '../libraries/functions';
-import type { Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { callersOfFunction, keyOf, maxFunctions } from './linking';
-import { type Summary, summaryOf } from './summary';
-
-/** The function in which something stands, as `Module.name/arity`, if nothing in the project leads there. */
-export function unusedFunctionAt(code: Code, file: FileFacts, { start, end }: Range): string | undefined {
-  const by = clausesOf(file).find(({ range }) => range.start <= start && end <= range.end)?.by;
-  if (!by || isRun(code, by)) return undefined;
-  return `${by.module}.${by.name}/${by.arity}`;
-}
+import type { Summary } from './summary';
 
 const known = onceInCode<string, boolean>();
-
-/** The clauses of a file's functions, inner modules first. */
-const clausesOf = onceFor((file: FileFacts) => {
-  const functions = new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by]));
-  return [...file.modules].reverse().flatMap((module) =>
-    module.functions.flatMap(({ nameRange, clauses }) => {
-      const by = functions.get(nameRange.start);
-      return by ? clauses.map(({ clause }) => ({ range: clause.range, by })) : [];
-    }),
-  );
-});
 
 /** Whether a call, a callback or a name in the project leads to the function. */
 export const isRun = (code: Code, by: Summary): boolean => known(code, keyOf(by), () => apart(() => findsWay(code, by)));

@@ -1,7 +1,6 @@
 /** `.netsplit.json`: parsing, and the severity of a rule for a file. */
 import { expand } from 'brace-expansion';
 import { createScanner, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
-import { roleOf } from '../analysis/role';
 import { onceFor } from '../elixir/facts';
 import { createMatcher, globstarsIn, maxGlobstars } from '../text/globs';
 import { didYouMean } from '../text/nearest';
@@ -16,6 +15,8 @@ export type Profile = (typeof profiles)[number];
 export interface Configuration {
   /** Absent: the default one. */
   readonly profile?: Profile;
+  /** Whether the project runs as a cluster. Absent: its files decide. */
+  readonly cluster?: boolean;
   /** Rule id → severity or `off`. */
   readonly rules: ReadonlyMap<string, Level>;
   /** Later ones win. `files` are globs relative to the configuration file. */
@@ -55,30 +56,13 @@ export function withDefaults(configuration: Configuration, { levels: rules, prof
   return { ...(profile && { profile }), ...configuration, rules: new Map([...rules, ...configuration.rules]) };
 }
 
-/**
- * The severity of a rule for a file; `path` is relative to the configuration file's directory, with `/`. The last override that matches the
- * file and names the rule decides, then `rules`, then the rule itself. Unless an override asks for more, no rule runs in tests and benchmarks, and
- * in `priv`, scripts, lone `.exs` files and Mix tasks only those whose own severity is `error`: such code runs on one node, by hand.
- */
-export function levelOf(configuration: Configuration, rule: Rule, path: string): Level {
-  const override = overrideOf(configuration, rule, path);
-  if (override) return override;
-  const role = roleOf(path);
-  if (role === 'test' || (role === 'script' && rule.severity !== 'error')) return 'off';
-  return configuration.rules.get(rule.id) ?? (rule.strict && configuration.profile !== 'strict' ? 'off' : rule.severity);
-}
-
-/** Whether the severity of a rule for a file is the user's, not the rule's own. */
-export function isConfigured(configuration: Configuration, rule: Rule, path: string): boolean {
-  return configuration.rules.has(rule.id) || overrideOf(configuration, rule, path) !== undefined;
-}
-
 /** Whether the configuration leaves the file out. */
 export function isExcluded(configuration: Configuration, path: string): boolean {
   return matches(configuration.exclude, path);
 }
 
-function overrideOf(configuration: Configuration, rule: Rule, path: string): Level | undefined {
+/** The severity that the last override gives which matches the file and names the rule. */
+export function overrideOf(configuration: Configuration, rule: Rule, path: string): Level | undefined {
   for (let i = configuration.overrides.length - 1; i >= 0; i--) {
     const override = configuration.overrides[i];
     const level = override?.rules.get(rule.id);
@@ -133,6 +117,7 @@ export function parseConfiguration(
 
   const configuration = {
     profile: undefined as Profile | undefined,
+    cluster: undefined as boolean | undefined,
     rules: new Map<string, Level>(),
     overrides: [] as Configuration['overrides'][number][],
     rpcWrappers: [] as readonly string[],
@@ -147,6 +132,10 @@ export function parseConfiguration(
       if (!configuration.profile)
         report(node, `\`profile\` must be one of ${listed(profiles)}.${didYouMean(String(node.value), profiles)}`);
     },
+    cluster(node) {
+      if (node.type === 'boolean') configuration.cluster = node.value;
+      else report(node, `\`cluster\` must be \`true\` or \`false\`, not ${typeName(node)}.`);
+    },
     rules(node) {
       configuration.rules = readLevels(node);
     },
@@ -160,8 +149,11 @@ export function parseConfiguration(
       configuration.exclude = readStrings(node, '`exclude`', globError);
     },
   });
-  const { profile, ...rest } = configuration;
-  return { configuration: { ...rest, ...(profile && { profile }) }, errors: errors.sort((a, b) => a.range.start - b.range.start) };
+  const { profile, cluster, ...rest } = configuration;
+  return {
+    configuration: { ...rest, ...(profile && { profile }), ...(cluster !== undefined && { cluster }) },
+    errors: errors.sort((a, b) => a.range.start - b.range.start),
+  };
 
   function report(node: Node, message: string): void {
     errors.push({ message, range: { start: node.offset, end: node.offset + node.length } });

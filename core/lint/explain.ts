@@ -11,10 +11,11 @@ export function explain(rule: Rule): string {
     table(rule),
     ...(rule.onlyInCluster
       ? [
-          `It only matters in a cluster: in a project without a sign of one it speaks as \`info\`. \`netsplit check --explain-project\` shows the signs.`,
+          'In a project with no sign of a cluster this is reported as `info`. `"cluster": true` in `.netsplit.json` declares one, and `netsplit check --explain-project` lists the signs.',
         ]
       : []),
     dedent(rule.rationale),
+    ...(rule.whyNoEdit === undefined ? [] : ['## Why there is no quick fix', dedent(rule.whyNoEdit)]),
     '## Examples',
     ...rule.examples.flatMap((example) => exampleSections(rule, example)),
     ...switching(rule),
@@ -24,7 +25,8 @@ export function explain(rule: Rule): string {
 
 /** The page in short: why, one example, and the comment that turns the rule off. */
 export function explainBriefly(rule: Rule): string {
-  const example = rule.examples.find(({ bad, good }) => bad !== undefined && good !== undefined) ?? rule.examples[0];
+  const example =
+    rule.examples.find(({ bad, good, suggested }) => bad !== undefined && (good ?? suggested) !== undefined) ?? rule.examples[0];
   return `${[
     `${rule.id}: ${rule.summary}`,
     dedent(rule.rationale),
@@ -42,8 +44,14 @@ export function reasonOf({ rationale }: Rule): string {
   return sentence;
 }
 
+/** The tiers of edits that a rule offers. */
+export const editsOf = ({ fixable, hasSuggestions }: Rule): readonly string[] => [
+  ...(fixable ? [fixable] : []),
+  ...(hasSuggestions ? ['suggestion'] : []),
+];
+
 function table(rule: Rule): string {
-  const fix = { safe: 'safe', unsafe: 'unsafe: look at the result', none: 'none' }[rule.fixable ?? 'none'];
+  const fix = editsOf(rule).join(', ').replace('unsafe', 'unsafe: look at the result') || 'none';
   return [
     '| Category | Severity | Fix | On by default |',
     '| --- | --- | --- | --- |',
@@ -51,7 +59,8 @@ function table(rule: Rule): string {
   ].join('\n');
 }
 
-function exampleSections(rule: Rule, { title, bad, good, severity, strict, path = defaultPath, project = {} }: Example): readonly string[] {
+function exampleSections(rule: Rule, example: Example): readonly string[] {
+  const { title, bad, good, suggested = [], severity, strict, path = defaultPath, project = {} } = example;
   const place = path === defaultPath ? '' : `, in \`${path}\``;
   const fixed = bad !== undefined && rule.fixable !== undefined ? 'Fixed' : 'Not reported';
   return [
@@ -60,6 +69,11 @@ function exampleSections(rule: Rule, { title, bad, good, severity, strict, path 
     ...(bad === undefined
       ? []
       : [`Reported${severity ? ` as ${severity}` : ''}${strict ? ' in the strict profile' : ''}${place}:`, fenced(bad, path)]),
+    ...suggested.flatMap((result, index) => {
+      const heading = index === 0 ? 'Suggested' : 'Or';
+      if (typeof result === 'string') return [`${heading}:`, fenced(result, path)];
+      return Object.entries(result).flatMap(([name, text], at) => [`${at === 0 ? heading : 'And'}, in \`${name}\`:`, fenced(text, name)]);
+    }),
     ...(good === undefined ? [] : [`${fixed}${bad === undefined ? place : ''}:`, fenced(good, path)]),
   ];
 }

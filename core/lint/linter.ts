@@ -1,24 +1,21 @@
 /** Facts → findings: runs the rules, honours comments and severities. */
 import { type Settled, settle } from '../analysis/conditions';
-import { roleOf } from '../analysis/role';
-import { unusedFunctionAt } from '../analysis/unused';
 import { callsTo, type FileFacts } from '../elixir/facts';
 import { OutOfSteps, withBudget } from '../elixir/step-budget';
-import { evidenceOf, isApplication } from '../project/evidence';
 import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
 import { makesLineTooLong } from './fix';
 import type { Context, Finding, Rule, Severity, SuppressedRule, Suppression } from './rule';
+import { type Weighed, weigh } from './severity';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
 export type Level = Severity | 'off';
 
 /** A finding with the rule that made it and the severity that it has here. */
-export interface LintFinding extends Finding {
+export interface LintFinding extends Weighed {
   readonly rule: Rule;
-  readonly severity: Severity;
 }
 
 export interface LintResult {
@@ -49,12 +46,12 @@ export interface LintOptions {
   isConfigured?(rule: Rule): boolean;
   /** Whether findings that only the strict profile has are wanted. */
   readonly strict?: boolean;
+  /** Whether the user says that the project runs as a cluster; absent: its files decide. */
+  readonly cluster?: boolean | undefined;
 }
 
 /** Steps that a rule has for one file, and for the files of a project that are not Elixir: real files take up to 50,000. */
 export const ruleBudget = 2_500_000;
-
-const longestMessage = 160;
 
 /** Runs the rules over the facts of one file. Never throws. */
 export function lint(file: FileFacts, options: LintOptions): LintResult {
@@ -72,9 +69,11 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
   });
 }
 
-/** No fix is offered after which `mix format` would break a line. */
+/** A fix after which `mix format` would break a line becomes a suggestion, which is laid out. */
 function withFormattedFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
-  return fix && !makesLineTooLong(file.text, fix.edits) ? { ...finding, fix } : finding;
+  if (!fix) return finding;
+  if (!makesLineTooLong(file.text, fix.edits)) return { ...finding, fix };
+  return { ...finding, suggestions: [{ title: fix.title, edits: fix.edits }, ...(finding.suggestions ?? [])] };
 }
 
 /** What the rules say about the files of a project that are not Elixir. */
@@ -161,9 +160,16 @@ function judged(file: FileFacts, options: LintOptions, ask: (rule: Rule, context
     const answer = ask(rule, context);
     if (answer.failure) failures.push(answer.failure);
     if (answer.decided) decided.add(rule.id);
+    const circumstances = {
+      level,
+      isConfigured: options.isConfigured?.(rule) ?? false,
+      cluster: options.cluster,
+      project: context.project,
+      file,
+    };
     for (const finding of distinct([...standing(answer.findings, rule, context)])) {
       if (rule.yieldsTo?.some((id) => said.get(id)?.some(({ range }) => isBeside(file.text, range, finding.range)))) continue;
-      const weighed = weigh(finding, rule, level);
+      const weighed = { ...weigh(finding, rule, circumstances), rule };
       const covering = directives.flatMap((directive) => namesFor(directive, rule, finding));
       for (const { name } of covering) used.add(name);
       const first = covering[0];
@@ -193,25 +199,6 @@ function judged(file: FileFacts, options: LintOptions, ask: (rule: Rule, context
     }
   }
 
-  /** The finding with its severity: the user's; else its own or the rule's, which needs a cluster where the rule does. */
-  function weigh(finding: Finding, rule: Rule, level: Severity): LintFinding {
-    if (options.isConfigured?.(rule)) return { ...finding, rule, severity: level };
-    const severity = finding.severity ?? level;
-    const { project } = options.context;
-    const isGrave = severity === 'error' || severity === 'warning';
-    if (!isGrave || !project) return { ...finding, rule, severity };
-    const asInfo = (why: string): LintFinding => {
-      const message = `${finding.message} ${why}`;
-      const related = [...(finding.related ?? []), { message: why, range: finding.range }];
-      return { ...finding, rule, severity: 'info', ...(message.length <= longestMessage ? { message } : { related }) };
-    };
-    if (rule.onlyInCluster && evidenceOf(project) === 'none') return asInfo(withoutCluster(severity));
-    // What is wrong whenever it runs is said at once: code is written before it is called.
-    if (severity === 'error' || !isApplication(project) || roleOf(file.path) !== 'production') return { ...finding, rule, severity };
-    const unused = unusedFunctionAt(project.code, file, finding.range);
-    return unused ? asInfo(`No running code leads to \`${unused}\`.`) : { ...finding, rule, severity };
-  }
-
   for (const rule of options.rules) if (!rule.last && !rule.yieldsTo) run(rule, options.context);
   for (const rule of options.rules) if (!rule.last && rule.yieldsTo) run(rule, options.context);
   if (directives.length > 0) {
@@ -219,11 +206,6 @@ function judged(file: FileFacts, options: LintOptions, ask: (rule: Rule, context
     for (const rule of options.rules) if (rule.last) run(rule, { ...options.context, suppressions });
   }
   return { findings: findings.sort(byPlace), suppressed: suppressed.sort(byPlace), failures, settled };
-}
-
-/** What a finding says of itself where there is no sign of a cluster; `severity` is the one that it has with one. */
-function withoutCluster(severity: Severity): string {
-  return `In a cluster this is ${severity === 'error' ? 'an error' : `a ${severity}`}.`;
 }
 
 /** A rule that asked for a project that is not there could not see all: `missed` tells. */

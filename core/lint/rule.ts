@@ -27,6 +27,10 @@ export interface Rule {
   readonly yieldsTo?: readonly string[];
   /** The safety of this rule's fixes unless a fix says otherwise; absent when there is never one. */
   readonly fixable?: Safety;
+  /** Some of its findings have suggestions. */
+  readonly hasSuggestions?: true;
+  /** Markdown for the page of a rule that has neither fixes nor suggestions: why no edit can exist. */
+  readonly whyNoEdit?: string;
   /** Markdown: why it matters, when it does not, what the fix does. Hovers show the first sentence, below the message. */
   readonly rationale: string;
   readonly references: readonly string[];
@@ -104,10 +108,14 @@ export interface Finding {
   readonly message: string;
   /** Where this finding weighs differently than the rule does. */
   readonly severity?: Severity;
+  /** Where this finding differs from its rule in needing a second node. */
+  readonly onlyInCluster?: boolean;
   /** True, but nothing to act on: only in the strict profile. */
   readonly strict?: boolean;
   readonly related?: readonly Related[];
   readonly fix?: Fix;
+  /** The best one first. */
+  readonly suggestions?: readonly Suggestion[];
   /** It is reported unless one of them holds in the project; without a project it is not. */
   readonly unless?: readonly Condition[];
   /** What it is about: of several findings of a rule about one thing only the first in the file is reported. */
@@ -134,6 +142,18 @@ export interface Fix {
   readonly safety?: Safety;
 }
 
+/** An edit that a person chooses, and that `--fix` never applies. Write it with `rewrite.ts`; it is laid out before it is offered. */
+export interface Suggestion {
+  /** A menu entry. It names what the user has to supply, if anything: "Require a quorum (set the cluster size)". */
+  readonly title: string;
+  readonly edits: readonly SuggestedEdit[];
+}
+
+export interface SuggestedEdit extends TextEdit {
+  /** Another file, relative to the project's root. Absent: the file of the finding. */
+  readonly path?: string;
+}
+
 /**
  * An example is a test and a part of the page. `bad` is reported exactly where comments `# ^^^` under a line point; `good` is not reported;
  * where the rule has a fix, `bad` with `good` says that the fix turns the one into the other, character for character.
@@ -142,6 +162,11 @@ export interface Example {
   readonly title: string;
   readonly bad?: string;
   readonly good?: string;
+  /**
+   * What each suggestion for the first finding of `bad` turns it into, character for character. One that edits other files of `project` is
+   * shown as the changed files by their paths.
+   */
+  readonly suggested?: readonly (string | Readonly<Record<string, string>>)[];
   /** Of the gravest finding in `bad`, where it is not the rule's. */
   readonly severity?: Severity;
   /** The findings in `bad` are for the strict profile only. */

@@ -4,11 +4,13 @@ import type { ProjectFacts } from './project';
 export type Evidence = 'signs' | 'package' | 'none';
 
 export function evidenceOf(project: Pick<ProjectFacts, 'signs' | 'package' | 'replicas'>): Evidence {
-  // What `fly.toml` says is the least that runs.
-  const isAlone = project.replicas.length > 0 && project.replicas.every(({ count, kind }) => count === 1 && kind !== 'fly');
-  if (project.signs.length > 0 && !isAlone) return 'signs';
+  if (project.signs.length > 0 && !runsAlone(project)) return 'signs';
   return project.package ? 'package' : 'none';
 }
+
+/** Whether the deployment asks for exactly one instance. What `fly.toml` says is the least that runs. */
+export const runsAlone = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean =>
+  replicas.length > 0 && replicas.every(({ count, kind }) => count === 1 && kind !== 'fly');
 
 /** Whether the deployment asks for more than one instance. */
 export const runsSeveral = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
@@ -22,6 +24,8 @@ export function isApplication({ package: published, code }: Pick<ProjectFacts, '
 export const signsThatCount: readonly string[] = [
   'a dependency that is there to talk to other nodes and is not only for development and tests: libcluster, horde, ra, delta_crdt, …',
   'a call that only makes sense with other nodes, outside of tests and scripts: `Node.connect/1`, `Node.ping/1`, `:net_kernel.monitor_nodes/2`, `:global.trans/2`, `:rpc`, `:erpc`, …',
+  'for the findings of one file: any call of `Node`, `:rpc`, `:erpc`, `:global`, `:pg` or `:ra` in it, or a `{:global, name}`',
   '`DNS_CLUSTER_QUERY` in `env.sh`, an image or a manifest',
   '`-name` in `vm.args`, or `RELEASE_DISTRIBUTION=name` in `env.sh`, an image or a manifest',
+  '`"cluster": true` in `.netsplit.json`',
 ];

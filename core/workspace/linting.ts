@@ -72,12 +72,12 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
     candidates,
     isBroken: (settings, text) => factsOf(settings, text).broken,
     lint(settings, text, project, speaking = candidates(settings, text, project), previous = undefined) {
-      const { subject, rpcWrappers, levelOf, isConfigured, strict } = settings;
+      const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };
       const context = { rpcWrappers, ...(project && { project }), ...(previous && { previous }) };
-      const options: LintOptions = { rules, context, levelOf, isConfigured, strict };
+      const options: LintOptions = { rules, context, levelOf, isConfigured, strict, cluster };
       const result =
         subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: speaking });
       return { ...linted, result };

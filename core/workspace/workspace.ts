@@ -1,6 +1,7 @@
-import { type Configuration, emptyConfiguration, isConfigured, isExcluded, levelOf } from '../lint/configuration';
+import { type Configuration, emptyConfiguration, isExcluded } from '../lint/configuration';
 import type { Level } from '../lint/linter';
 import type { Rule } from '../lint/rule';
+import { isConfigured, levelOf } from '../lint/severity';
 import { isElixir, kindOf, type Subject, subjectOf } from '../project/manifests';
 import { createAround, innermost } from './around';
 import { type ConfigurationFile, type Configurations, createConfigurations } from './configurations';
@@ -47,6 +48,8 @@ export interface FileSettings {
   readonly rpcWrappers: readonly string[];
   /** Findings that only the strict profile has are wanted. */
   readonly strict: boolean;
+  /** Whether the configuration says that the project runs as a cluster. */
+  readonly cluster: boolean | undefined;
   levelOf(rule: Rule): Level;
   isConfigured(rule: Rule): boolean;
 }
@@ -85,6 +88,7 @@ export function createWorkspace(options: WorkspaceOptions): Workspace {
         isExcluded: isExcluded(configuration, seen),
         rpcWrappers: configuration.rpcWrappers,
         strict: configuration.profile === 'strict',
+        cluster: configuration.cluster,
         levelOf: (rule) => levelOf(configuration, rule, seen),
         isConfigured: (rule) => isConfigured(configuration, rule, seen),
         ...(root !== undefined && { root }),

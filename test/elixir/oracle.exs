@@ -40,6 +40,18 @@ defmodule Oracle do
     end
   end
 
+  # check SOURCE -> as compile
+  defp answer("check", [source]) do
+    path = Path.join(System.tmp_dir!(), "netsplit-oracle-#{System.pid()}.ex")
+    File.write!(path, source)
+
+    try do
+      answer("compile", [path])
+    after
+      File.rm(path)
+    end
+  end
+
   # compile PATH… -> (ok | error) MESSAGE…, the messages are warnings and errors
   defp answer("compile", paths) do
     case Kernel.ParallelCompiler.compile(paths) do

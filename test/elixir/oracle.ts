@@ -28,6 +28,8 @@ export interface Oracle {
   quotedModules(source: string): Promise<readonly Definition[]>;
   /** Compiles the files together, in memory. */
   compile(files: readonly string[]): Promise<{ readonly ok: boolean; readonly messages: readonly string[] }>;
+  /** Compiles one source, and returns the errors and warnings. */
+  check(source: string): Promise<readonly string[]>;
   stop(): void;
 }
 
@@ -87,6 +89,7 @@ export async function startOracle(): Promise<Oracle> {
       const [status, ...messages] = await ask('compile', files);
       return { ok: status === 'ok', messages };
     },
+    check: async (source) => (await ask('check', [source])).slice(1),
     stop() {
       child.removeAllListeners('exit');
       child.stdin.end();

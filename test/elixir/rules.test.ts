@@ -3,12 +3,14 @@ import test, { after } from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
 import { createPrefilter } from '../../core/lint/prefilter';
-import type { Example, Fix, Rule } from '../../core/lint/rule';
+import type { Example, Rule } from '../../core/lint/rule';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
 import { parsedProject } from '../support/project';
+import { resultsOfSuggestions } from '../support/suggestions';
+import { newCompilerErrors } from './compiler-errors';
 import { startOracle } from './oracle';
 
 const oracle = await startOracle();
@@ -16,7 +18,7 @@ const extract = await createExtractor();
 after(() => oracle.stop());
 
 for (const rule of rules) {
-  test(`The examples of ${rule.id} are Elixir, and stay formatted when they are fixed`, async () => {
+  test(`The examples of ${rule.id} are Elixir, and stay formatted and compile when they are fixed`, async () => {
     for (const example of rule.examples) {
       for (const [name, text] of textsOf(example)) {
         const fault = await oracle.parse(text);
@@ -26,11 +28,12 @@ for (const rule of rules) {
 
       const bad = withoutCarets(dedent(example.bad));
       const formatted = await isFormatted(bad);
-      for (const fix of fixesOf(rule, example, bad)) {
-        const fixed = applyEdits(bad, fix.edits);
+      for (const { title, fixed } of editedTexts(rule, example, bad)) {
         const fault = await oracle.parse(fixed);
-        assert.equal(fault, undefined, `“${example.title}” after “${fix.title}”: ${fault?.message}\n${fixed}`);
-        if (formatted) assert.equal(fixed.trimEnd(), (await oracle.format(fixed)).trimEnd(), `“${example.title}” after “${fix.title}”`);
+        assert.equal(fault, undefined, `“${example.title}” after “${title}”: ${fault?.message}\n${fixed}`);
+        if (formatted) assert.equal(fixed.trimEnd(), (await oracle.format(fixed)).trimEnd(), `“${example.title}” after “${title}”`);
+        const brought = await newCompilerErrors(oracle, bad, fixed);
+        assert.deepEqual(brought, [], `“${example.title}” after “${title}”:\n${fixed}`);
       }
     }
   });
@@ -49,15 +52,18 @@ async function isFormatted(text: string): Promise<boolean> {
   return (await oracle.format(text)).trimEnd() === text.trimEnd();
 }
 
-/** What the rule offers for `text` in the place of the example. */
-function fixesOf(rule: Rule, example: Example, text: string): readonly Fix[] {
+/** The text in the place of the example after each fix and each suggestion that the rule offers for it. */
+function editedTexts(rule: Rule, example: Example, text: string): readonly { readonly title: string; readonly fixed: string }[] {
   const path = example.path ?? 'lib/example.ex';
   const file = extract(path, text);
   const project = example.project && projectWith({ ...example.project, [path]: text });
   const candidates = createPrefilter([rule])(text);
   const context = { rpcWrappers: [], ...(project && { project }) };
-  const { findings } = lint(file, { rules: [rule], candidates, context, levelOf: () => rule.severity });
-  return findings.flatMap((finding) => finding.fix ?? []);
+  const { findings } = lint(file, { rules: [rule], candidates, context, levelOf: () => rule.severity, strict: true });
+  return findings.flatMap((finding) => [
+    ...(finding.fix ? [{ title: finding.fix.title, fixed: applyEdits(text, finding.fix.edits) }] : []),
+    ...resultsOfSuggestions(finding, example, text).map(({ title, files }) => ({ title, fixed: files?.[path] ?? text })),
+  ]);
 }
 
 function projectWith(files: Readonly<Record<string, string>>) {

@@ -21,6 +21,7 @@ import {
   type TextEdit,
 } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
+import { resultsOfSuggestions } from './suggestions';
 
 /** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
 export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract): readonly string[] {
@@ -38,8 +39,9 @@ export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract):
         isCandidate: (text) => speakers[isElixir(example) ? 'elixir' : 'manifest'](text).length > 0,
         lint: linter(example, alone, rule, extract),
         lintWithAll: linter(example, all, rule, extract),
+        lintAmong: (others) => linter({ ...example, project: { ...example.project, ...others } }, all, rule, extract),
       };
-      const checks = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfPrefixes];
+      const checks = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions, defectsOfPrefixes];
       const defects = new Set(checks.flatMap((check) => [...check(subject)]));
       return [...defects].map((defect) => `Example “${example.title}”: ${defect}`);
     }),
@@ -56,6 +58,8 @@ interface Subject {
   /** Lints a text in the place of the example, as `linter` says. */
   readonly lint: Lint;
   readonly lintWithAll: Lint;
+  /** With all rules, after other files of the project have changed. */
+  lintAmong(others: Readonly<Record<string, string>>): Lint;
 }
 
 interface Linted extends LintResult {
@@ -115,6 +119,10 @@ function* defectsOfWords(rule: Rule): Iterable<string> {
   if (!rule.examples.some((example) => example.good !== undefined)) yield 'No example is not reported.';
   if (new Set(rule.examples.map((example) => example.title)).size < rule.examples.length) yield 'Two examples have the same title.';
   if (rule.fixable && !rule.examples.some(({ bad, good }) => bad !== undefined && good !== undefined)) yield 'No example shows the fix.';
+  if ((rule.hasSuggestions ?? false) !== rule.examples.some(({ suggested }) => suggested?.length)) {
+    yield '`hasSuggestions` and an example with `suggested` go together.';
+  }
+  if (rule.whyNoEdit !== undefined && (rule.fixable || rule.hasSuggestions)) yield 'It has edits, but says why it has none.';
 
   const { calls = [], words = [], parts = [], manifestWords = [] } = rule.triggers;
   if ((rule.checkProject !== undefined) !== manifestWords.length > 0) yield '`checkProject` and `manifestWords` go together.';
@@ -157,14 +165,16 @@ function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<strin
   const gravest = ['error', 'warning', 'info', 'hint'].find((severity) => own.some((finding) => finding.severity === severity));
   const stated = example.severity ?? rule.severity;
   if (gravest && gravest !== stated) yield `its gravest finding is of severity ${gravest}, not ${stated}.`;
-  for (const { message, strict = false, related = [], fix } of own) {
+  for (const { message, strict = false, related = [], fix, suggestions = [] } of own) {
     if (strict !== (example.strict ?? false)) yield `the finding “${message}” is ${strict ? '' : 'not '}for the strict profile only.`;
     for (const sentence of [message, ...related.map((one) => one.message)]) {
       if (!/[.?]$/.test(sentence)) yield `the message “${sentence}” does not end with a full stop.`;
       if (sentence.length > 160) yield `the message “${sentence}” has ${sentence.length} characters: say it in 160.`;
       if (/you should/i.test(sentence)) yield `the message “${sentence}” lectures: say what happens, then what to do.`;
     }
-    if (fix && !/^[A-Z`].*[^.]$/.test(fix.title)) yield `the title of the fix “${fix.title}” is not a menu entry: a capital, no full stop.`;
+    for (const { title } of [...(fix ? [fix] : []), ...suggestions]) {
+      if (!/^[A-Z`].*[^.]$/.test(title)) yield `the title of the fix “${title}” is not a menu entry: a capital, no full stop.`;
+    }
   }
 }
 
@@ -246,6 +256,51 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
   }
 }
 
+/** Each suggestion can be offered, clears its finding and brings no other, and those of the first finding give `suggested`. */
+function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: Subject): Iterable<string> {
+  if (example.bad === undefined) return;
+  const path = pathOf(example);
+  for (const lineBreaks of [(text: string) => text, crlf]) {
+    const bad = lineBreaks(withoutCarets(dedent(example.bad)));
+    const before = lint(bad).own;
+    for (const [index, finding] of before.entries()) {
+      const results = resultsOfSuggestions(finding, example, bad);
+      if (results.length > 0 && !rule.hasSuggestions && !rule.fixable)
+        yield 'there is a suggestion, but the rule does not say `hasSuggestions`.';
+      for (const { title, files } of results) {
+        if (!files) {
+          yield `“${title}” cannot be offered: it changes nothing, or leaves a syntax error.`;
+          continue;
+        }
+        const { [path]: text = bad, ...others } = files;
+        const after = (Object.keys(others).length > 0 ? lintAmong(others) : lintWithAll)(text);
+        if (after.own.length >= before.length) yield `“${title}” does not clear its finding:\n${text}`;
+        const brought = more(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
+        if (brought.length > 0) yield `“${title}” brings findings of ${brought.join(', ')}:\n${text}`;
+      }
+      if (index > 0 || example.suggested === undefined) continue;
+      const shown = (all: readonly Readonly<Record<string, string>>[]) =>
+        all
+          .map((files) =>
+            Object.entries(files)
+              .sort()
+              .map(([name, text]) => `# ${name}\n${text}`)
+              .join('\n'),
+          )
+          .join('\n\n');
+      const expected = example.suggested.map((result) => {
+        const files = Object.entries(typeof result === 'string' ? { [path]: result } : result);
+        return Object.fromEntries(files.map(([name, text]) => [name, name === path ? lineBreaks(dedent(text)) : dedent(text)]));
+      });
+      const [got, wanted] = [shown(results.map(({ files }) => files ?? {})), shown(expected)];
+      if (got !== wanted) {
+        yield `the suggestions do not give \`suggested\`.\nSuggested:\n${got}\nExpected:\n${wanted}`;
+        return;
+      }
+    }
+  }
+}
+
 function countsOf(findings: readonly LintFinding[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const { rule } of findings) counts.set(rule.id, (counts.get(rule.id) ?? 0) + 1);
@@ -271,7 +326,11 @@ function* defectsOfPrefixes({ example, isCandidate, lint }: Subject): Iterable<s
       return;
     }
     const everything = { start: 0, end: length };
-    const ranges = findings.flatMap((finding) => [finding.range, ...(finding.fix?.edits ?? []).map((edit) => edit.range)]);
+    const editsOf = ({ fix, suggestions = [] }: LintFinding): readonly TextEdit[] => [
+      ...(fix?.edits ?? []),
+      ...suggestions.flatMap(({ edits }) => edits.filter(({ path }) => path === undefined)),
+    ];
+    const ranges = findings.flatMap((finding) => [finding.range, ...editsOf(finding).map((edit) => edit.range)]);
     if (!ranges.every((range) => range.start <= range.end && contains(everything, range))) {
       yield `a range points out of the text:\n${prefix}`;
       return;

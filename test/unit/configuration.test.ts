@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import Ajv from 'ajv';
-import { emptyConfiguration, isConfigured, isExcluded, levelOf, parseConfiguration, withAsked } from '../../core/lint/configuration';
+import { emptyConfiguration, isExcluded, parseConfiguration, withAsked } from '../../core/lint/configuration';
 import type { Rule, Severity } from '../../core/lint/rule';
+import { isConfigured, levelOf } from '../../core/lint/severity';
 import { rules as allRules } from '../../core/rules';
 import { rule } from '../support/rules';
 

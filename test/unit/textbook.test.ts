@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { emptyConfiguration, levelOf } from '../../core/lint/configuration';
+import { emptyConfiguration } from '../../core/lint/configuration';
 import { lint } from '../../core/lint/linter';
+import { levelOf } from '../../core/lint/severity';
 import { rules } from '../../core/rules';
 
 const extract = await createExtractor();

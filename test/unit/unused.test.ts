@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { unusedFunctionAt } from '../../core/analysis/unused';
+import { summaryOf } from '../../core/analysis/summary';
+import { isRun } from '../../core/analysis/unused';
 import { createExtractor } from '../../core/elixir/extract';
 import { parsedProject } from '../support/project';
 
@@ -67,14 +68,13 @@ end`,
 const files = new Map(Object.entries(texts).map(([path, text]) => [path, extract(path, text)]));
 const code = parsedProject({ facts: [...files.values()] }).code;
 
+const unusedIn = (among: typeof code, file: ReturnType<typeof extract>) =>
+  summaryOf(file)
+    .functions.filter((by) => !isRun(among, by))
+    .map(({ module, name, arity }) => `${module}.${name}/${arity}`);
+
 test('functions that nothing calls, names or starts', () => {
-  const unused = [...files.values()]
-    .filter(({ path }) => path.startsWith('lib/'))
-    .flatMap((file) =>
-      file.modules.flatMap(({ functions }) =>
-        functions.flatMap(({ clauses }) => clauses.flatMap(({ clause }) => unusedFunctionAt(code, file, clause.body.range) ?? [])),
-      ),
-    );
+  const unused = [...files.values()].filter(({ path }) => path.startsWith('lib/')).flatMap((file) => unusedIn(code, file));
   assert.deepEqual(unused, [
     'Shop.Counter.reset/0',
     'Shop.Retired.start_link/1',
@@ -89,12 +89,6 @@ test('functions that nothing calls, names or starts', () => {
 test('a plug without a behaviour runs where a router names it', () => {
   const plug = extract('lib/limit.ex', 'defmodule Limit do\n  def call(conn, _), do: conn\nend');
   const router = extract('lib/router.ex', 'defmodule Router do\n  plug Limit\nend');
-  const start = plug.text.indexOf('call');
-  const unusedWith = (...files: (typeof plug)[]) =>
-    unusedFunctionAt(parsedProject({ facts: files }).code, plug, {
-      start,
-      end: start + 1,
-    });
-  assert.equal(unusedWith(plug), 'Limit.call/2');
-  assert.equal(unusedWith(plug, router), undefined);
+  assert.deepEqual(unusedIn(parsedProject({ facts: [plug] }).code, plug), ['Limit.call/2']);
+  assert.deepEqual(unusedIn(parsedProject({ facts: [plug, router] }).code, plug), []);
 });

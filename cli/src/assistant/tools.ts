@@ -11,8 +11,9 @@ import { withoutKnown } from '../baseline';
 import { projectAt, reviewOf } from '../commands/review';
 import { Failure } from '../failure';
 import { lintPaths } from '../findings';
+import { suggestionDiff } from '../format/suggestion-diff';
 import { readPast } from '../past';
-import { count, findingsOf, severities } from '../report';
+import { count, findingsOf, severities, suggestionsOf } from '../report';
 import { unknownRule } from '../settings';
 import { oneLine, printableLines } from '../terminal';
 import { openProject } from './project';
@@ -28,9 +29,14 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const { before, files, old } = await lintPaths(paths, {}, { cwd, note: (message) => notes.push(message) }, project);
   const { findings: left } = withoutKnown(before, old, undefined, [], cwd);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
-  const lines = findings.map(({ path, finding: { rule, severity, message, range } }) => {
+  const lines = findings.map(({ path, finding }) => {
+    const { rule, severity, message, range } = finding;
     const { line } = positionAt(before.documents.get(path)?.starts ?? [0], range.start);
-    return oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`);
+    const suggestions = suggestionsOf(finding).flatMap((suggestion) => [
+      `  Suggestion: ${oneLine(suggestion.title)}`,
+      ...suggestionDiff(suggestion, path, before.documents).map((changed) => `    ${changed}`),
+    ]);
+    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...suggestions].join('\n');
   });
   const none = `No ${since === undefined ? '' : 'new '}findings in ${count(files, 'file')}.`;
   return [...(lines.length === 0 ? [none] : capped(lines, 'findings')), ...capped(notes, 'files')].join('\n');

@@ -1,4 +1,5 @@
 /** `netsplit rules`: what there is. */
+import { editsOf } from '../../../core/lint/explain';
 import { rules as all } from '../../../core/rules/index';
 import { choiceOf, describeFlags, type Flags, helpFlag, parseArguments } from '../arguments';
 import { Failure } from '../failure';
@@ -44,6 +45,7 @@ function asJson(tool: Tool): string {
     enabled: rule.strict !== true,
     ...(rule.onlyInCluster && { onlyInCluster: true }),
     ...(rule.fixable && { fix: rule.fixable }),
+    ...(rule.hasSuggestions && { suggestions: true }),
     references: rule.references,
     help: tool.pageOf(rule),
   }));
@@ -55,7 +57,8 @@ function asText(colours: Colours): string {
   return all
     .map((rule) => {
       const level = rule.strict ? colours.dim('strict ') : severityColour(colours, rule.severity)(rule.severity.padEnd('warning'.length));
-      const fix = rule.fixable ? colours.dim(` (fix: ${rule.fixable})`) : '';
+      const edits = editsOf(rule).join(', ');
+      const fix = edits ? colours.dim(` (fix: ${edits})`) : '';
       return `${colours.bold(rule.id.padEnd(width))}  ${level}  ${rule.category.padEnd('partition-tolerance'.length)}  ${rule.summary}${fix}\n`;
     })
     .join('');

@@ -2,7 +2,7 @@
 
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
-import { findingsOf, type Report, regionOf } from '../report';
+import { findingsOf, type Report, regionOf, suggestionsOf } from '../report';
 
 export function formatJson(report: Report): string {
   const { files, error, warning, info, hint, suppressed, inBaseline, skipped, durationMs } = report.summary;
@@ -23,6 +23,7 @@ export function formatJson(report: Report): string {
 /** One finding as the JSON formats show it. */
 export function jsonFinding(report: Report, path: string, finding: LintFinding): object {
   const { rule, severity, message, range, related = [], fix } = finding;
+  const suggestions = suggestionsOf(finding);
   return {
     rule: rule.id,
     severity,
@@ -41,6 +42,17 @@ export function jsonFinding(report: Report, path: string, finding: LintFinding):
         safety: safetyOf(finding),
         edits: fix.edits.map((edit) => ({ path, range: regionOf(report, path, edit.range), newText: edit.newText })),
       },
+    }),
+    ...(suggestions.length > 0 && {
+      suggestions: suggestions.map(({ title, edits }) => ({
+        title,
+        edits: edits.map(({ path: file = path, range: place, newText, tabStops }) => ({
+          path: file,
+          range: regionOf(report, file, place),
+          newText,
+          ...(tabStops && { tabStops }),
+        })),
+      })),
     }),
     help: report.tool.pageOf(rule),
   };

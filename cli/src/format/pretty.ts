@@ -2,10 +2,11 @@
 
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
-import { describeFixes, describeSummary, findingsOf, type Report, regionOf } from '../report';
+import { describeFixes, describeSummary, findingsOf, type Report, regionOf, suggestionsOf } from '../report';
 import { type Colours, oneLine } from '../terminal';
 import { frame } from './frame';
 import { severityColour } from './severityColour';
+import { suggestionDiff } from './suggestion-diff';
 
 export function formatPretty(report: Report, colours: Colours): string {
   const findings = findingsOf(report).map(({ path, finding }) => `${findingText(report, path, finding, colours)}\n\n`);
@@ -42,6 +43,12 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   if (fix) {
     const how = safetyOf(finding) === 'safe' ? '--fix' : '--fix --unsafe-fixes';
     lines.push(`${indent} ${colours.dim('=')} ${colours.bold('fix')}: ${oneLine(fix.title)} ${colours.dim(`(${how})`)}`);
+  }
+  for (const suggestion of suggestionsOf(finding)) {
+    lines.push(`${indent} ${colours.dim('=')} ${colours.bold('suggestion')}: ${oneLine(suggestion.title)}`);
+    const paint = { '+': colours.green, '-': colours.red } as Partial<Record<string, Colours['dim']>>;
+    for (const line of suggestionDiff(suggestion, path, report.documents))
+      lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);
   }
   return lines.join('\n');
 }

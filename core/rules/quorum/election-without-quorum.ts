@@ -7,7 +7,6 @@ export default {
   summary: 'Node that makes itself the leader because the leader seems to be gone.',
   category: 'partition-tolerance',
   severity: 'warning',
-  onlyInCluster: true,
   rationale: `
     A node that is down and a node behind a cut cable look the same from here. If every node that misses the leader may take its place,
     a netsplit leaves two: the old one, which never noticed anything, and the new one on the other side. Both write, and one side's

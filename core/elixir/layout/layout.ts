@@ -1,0 +1,61 @@
+/**
+ * Lays out edited code as `mix format` would, without running Elixir. It only breaks lines and separates blocks, and only where an edit changed
+ * something. `test/elixir/layout.test.ts` compares it with the real formatter.
+ */
+
+import { applyEdits, type Range, type TextEdit } from '../../text/positions';
+import { loadParser } from '../parser';
+import { nextBlockStep } from './blocks';
+import { nextBreak } from './long-lines';
+import { lineEnd, lineStart, type Page } from './page';
+
+/** The `line_length` of `mix format` unless a project sets one. */
+export const defaultWidth = 98;
+
+export interface Draft {
+  readonly text: string;
+  /** What an edit changed. */
+  readonly changed: readonly Range[];
+  /** Places to keep track of, such as tab stops. */
+  readonly marks: readonly Range[];
+}
+
+export interface Layout {
+  /** The draft as the formatter would write it; as it is if it has a syntax error. */
+  layOut(draft: Draft, width: number): Draft;
+  parses(text: string): boolean;
+}
+
+/** Each step breaks one construct, and real edits need a few. */
+const maxSteps = 60;
+
+export async function loadLayout(): Promise<Layout> {
+  const { read } = await loadParser();
+  return {
+    parses: (text) => !read(text).broken,
+    layOut(first, width) {
+      let draft = first;
+      let tree = read(draft.text);
+      for (let steps = 0; steps < maxSteps && !tree.broken; steps++) {
+        const { text, changed, marks } = draft;
+        const touched = changed.map(({ start, end }) => ({ start: lineStart(text, start), end: lineEnd(text, end) }));
+        const page: Page = { text, tree, width, touched };
+        const step = nextBlockStep(page) ?? nextBreak(page);
+        if (!step) break;
+        const after = applyEdits(text, step);
+        tree = read(after);
+        if (tree.broken || after === text) break;
+        draft = { text: after, changed: touched.map((range) => moved(range, step)), marks: marks.map((range) => moved(range, step)) };
+      }
+      return draft;
+    },
+  };
+}
+
+/** Where a range is after the edits. What is inserted at one of its ends stays outside. */
+function moved({ start, end }: Range, edits: readonly TextEdit[]): Range {
+  const growth = (before: readonly TextEdit[]): number =>
+    before.reduce((sum, { range, newText }) => sum + newText.length - (range.end - range.start), 0);
+  const from = start + growth(edits.filter(({ range }) => range.end <= start));
+  return { start: from, end: Math.max(from, end + growth(edits.filter(({ range }) => range.start < end))) };
+}

@@ -1,0 +1,180 @@
+/** Where `mix format` breaks a line that is too long: at the outermost construct that can break there. */
+
+import { overlaps, type Range } from '../../text/positions';
+import type { SyntaxNode } from '../node';
+import { breakFn } from './blocks';
+import {
+  breakAt,
+  columnOf,
+  indentOf,
+  isHeredoc,
+  lineEnd,
+  lineStart,
+  moveToNewLine,
+  onOneLine,
+  operatorOf,
+  type Page,
+  type Step,
+} from './page';
+
+/** A line that is too long, without its trailing comment. */
+interface Line extends Range {
+  readonly page: Page;
+}
+
+/** The next break in a touched line that is too long; undefined when none is left that can be broken. */
+export function nextBreak(page: Page): Step | undefined {
+  const { text, tree, width } = page;
+  for (const touched of page.touched) {
+    for (let start = touched.start; start < touched.end; start = text.indexOf('\n', start) + 1 || text.length) {
+      const whole = { start, end: lineEnd(text, start) };
+      const code = text.slice(start, tree.comments.find((comment) => overlaps(comment, whole))?.start ?? whole.end).trimEnd();
+      if ([...code].length <= width) continue;
+      const step = breakWithin({ page, start, end: start + code.length }, tree.root, indentOf(page, start));
+      if (step) return step;
+    }
+  }
+  return undefined;
+}
+
+const isOn = ({ start, end }: Line, offset: number): boolean => start <= offset && offset <= end;
+
+const fitsUpTo = ({ page }: Line, offset: number): boolean => columnOf(page, offset) <= page.width;
+
+/** `nesting` is the column that a closing bracket of this node gets. */
+function breakWithin(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+  if (/^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind)) return undefined;
+  const own = breakNode(line, node, nesting);
+  if (own) return own;
+  // The last part that begins within the width is the one that does not fit.
+  const kids = node.kids.filter((kid) => overlaps(kid, line));
+  const fitting = kids.filter(({ start }) => start < line.start || fitsUpTo(line, start + 1));
+  for (const kid of fitting.reverse()) {
+    const step = breakWithin(line, kid, nestingOf(line, node, kid, nesting));
+    if (step) return step;
+  }
+  return undefined;
+}
+
+function nestingOf(line: Line, parent: SyntaxNode, kid: SyntaxNode, nesting: number): number {
+  const { page } = line;
+  if (!isOn(line, kid.start)) return nesting;
+  if (parent.kind === 'tuple') return isOn(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
+  const isBare = parent.kind === 'arguments' && !hasParentheses(page, parent) && kid.kind !== 'keywords';
+  return isBare ? columnOf(page, parent.start) : nesting;
+}
+
+const hasParentheses = ({ text }: Page, args: SyntaxNode): boolean => text[args.start] === '(' && args.kids[0]?.start !== args.start;
+
+function breakNode(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+  const { page } = line;
+  switch (node.kind) {
+    case 'binary_operator':
+      return breakOperator(line, node, nesting);
+    case 'call':
+      return breakBareCall(line, node, nesting);
+    case 'arguments':
+      return hasParentheses(page, node) && isOn(line, node.start) ? breakArguments(line, node, nesting) : undefined;
+    case 'list':
+    case 'map':
+      return isOn(line, node.start) ? breakItems(line, node, nesting) : undefined;
+    case 'tuple':
+      return breakTuple(line, node);
+    case 'pair':
+      return breakBeforeValue(line, node.kids[0], node.kids[1], nesting);
+    case 'anonymous_function':
+      return isOn(line, node.start) && isOn(line, node.end) ? breakFn(page, node, nesting) : undefined;
+    case 'stab_clause': {
+      const first = node.kids.find(({ kind }) => kind === 'body')?.kids[0];
+      return first && isOn(line, node.start) && isOn(line, first.start) ? moveToNewLine(page, first, nesting + 2) : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** Whether a value may stay on the line and break inside, as a list, map or `fn` does where its opening fits. */
+function opensOnLine(line: Line, value: SyntaxNode): boolean {
+  const { page } = line;
+  if (value.kind === 'string' || value.kind === 'sigil') return isHeredoc(page, value);
+  const opening = { list: '[', map: '{', anonymous_function: '->' }[value.kind as string];
+  if (opening === undefined || value.kids.length === 0) return false;
+  return fitsUpTo(line, page.text.indexOf(opening, value.start) + opening.length);
+}
+
+/** `key: value` and `pattern = value`. */
+function breakBeforeValue(line: Line, left: SyntaxNode | undefined, value: SyntaxNode | undefined, nesting: number): Step | undefined {
+  if (!left || !value || !isOn(line, left.end - 1) || !isOn(line, value.start) || opensOnLine(line, value)) return undefined;
+  return moveToNewLine(line.page, value, nesting + 2);
+}
+
+function breakOperator(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+  const { page } = line;
+  const [left, right] = node.kids;
+  const operator = operatorOf(page, node);
+  if (!left || !right || operator === undefined || !isOn(line, left.end) || !isOn(line, right.start)) return undefined;
+  const at = page.text.indexOf(operator, left.end);
+  if (operator === '|>') return pipesOf(page, node).map((pipe) => breakAt(page, pipe, nesting));
+  if (operator === 'when') return [breakAt(page, at, nesting)];
+  if (operator === '=') return fitsUpTo(line, at + 1) ? breakBeforeValue(line, left, right, nesting) : undefined;
+  if (/^(?:in|not in|\.\.|\/\/|\\\\|::|\|)$/.test(operator) || !fitsUpTo(line, at + operator.length)) return undefined;
+  if (/^(?:==|!=|===|!==|=~|<-)$/.test(operator) && opensOnLine(line, right)) return undefined;
+  // A chain that goes on from the line above keeps its indentation.
+  return moveToNewLine(page, right, isOn(line, node.start) ? nesting + 2 : indentOf(page, line.start));
+}
+
+function pipesOf(page: Page, node: SyntaxNode): readonly number[] {
+  const [left] = node.kids;
+  return left && operatorOf(page, node) === '|>' ? [...pipesOf(page, left), page.text.indexOf('|>', left.end)] : [];
+}
+
+const itemsOf = (nodes: readonly SyntaxNode[]): readonly SyntaxNode[] =>
+  nodes.flatMap((node) => (node.kind === 'keywords' ? node.kids : node));
+
+/** `def f(x), do: …`, `config :app, key: value` and `with a <- b, c <- d do`. */
+function breakBareCall(line: Line, { kids: [, args] }: SyntaxNode, nesting: number): Step | undefined {
+  const { page } = line;
+  if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOn(line, args.start)) return undefined;
+  const last = args.kids.at(-1);
+  if (!last || !isOn(line, last.start) || args.kids.length < 2) return undefined;
+  if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, nesting + 2));
+  if (opensOnLine(line, last)) return undefined;
+  return args.kids.slice(1).flatMap((arg) => moveToNewLine(page, arg, columnOf(page, args.start)));
+}
+
+function breakArguments(line: Line, args: SyntaxNode, nesting: number): Step | undefined {
+  const { page } = line;
+  const [last, beforeLast] = [args.kids.at(-1), args.kids.at(-2)];
+  if (!last || !isOn(line, args.kids[0]?.start ?? 0) || !fitsUpTo(line, args.start + 1)) return undefined;
+  if (isOn(line, last.start) && opensOnLine(line, last)) return undefined;
+  const closing = breakAt(page, args.end - 1, nesting);
+  const keepsOthers = last.kind === 'keywords' && beforeLast && isOn(line, beforeLast.end) && fitsUpTo(line, beforeLast.end + 1);
+  return [...itemsOf(keepsOthers ? [last] : args.kids).flatMap((arg) => moveToNewLine(page, arg, nesting + 2)), closing];
+}
+
+function breakItems(line: Line, node: SyntaxNode, nesting: number): Step | undefined {
+  const { page } = line;
+  const content = node.kind === 'map' ? node.kids.find(({ kind }) => kind === 'map_content') : node;
+  const [first, ...others] = itemsOf(content?.kids ?? []);
+  if (!first || !isOn(line, first.start)) return undefined;
+  const closing = breakAt(page, node.end - 1, nesting);
+  const [base, updates] = node.kind === 'map' && operatorOf(page, first) === '|' ? first.kids : [];
+  if (!base || !updates) return [...[first, ...others].flatMap((item) => moveToNewLine(page, item, nesting + 2)), closing];
+  const rest = [...itemsOf([updates]).slice(1), ...others];
+  return [
+    breakAt(page, base.start, nesting + 2),
+    breakAt(page, page.text.indexOf('|', base.end), nesting + 2),
+    ...rest.flatMap((item) => moveToNewLine(page, item, nesting + 4)),
+    closing,
+  ];
+}
+
+/** A tuple fills its lines: it breaks before the first item that does not fit. */
+function breakTuple(line: Line, node: SyntaxNode): Step | undefined {
+  const { page } = line;
+  const items = itemsOf(node.kids);
+  const item = items.find(({ start, end }) => isOn(line, start) && !fitsUpTo(line, Math.min(end + 1, line.end)));
+  const before = item && items[items.indexOf(item) - 1];
+  if (!item || !before || !onOneLine(page, before.end, item.start) || lineStart(page.text, item.start) !== line.start) return undefined;
+  return moveToNewLine(page, item, columnOf(page, node.start) + 1);
+}

@@ -1,0 +1,77 @@
+/** A parsed text as lines and columns, and the whitespace edits that layout is made of. */
+
+import { indentationAt, lineEnding, overlaps, type Range, type TextEdit } from '../../text/positions';
+import type { SyntaxNode, SyntaxTree } from '../node';
+
+export interface Page {
+  readonly text: string;
+  readonly tree: SyntaxTree;
+  /** The `line_length` of the formatter. */
+  readonly width: number;
+  /** Whole lines that an edit has changed. Nothing else is laid out, except to match them. */
+  readonly touched: readonly Range[];
+}
+
+/** Whitespace edits that go together. */
+export type Step = readonly TextEdit[];
+
+export const lineStart = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
+
+export function lineEnd(text: string, offset: number): number {
+  const next = text.indexOf('\n', offset);
+  if (next < 0) return text.length;
+  return text[next - 1] === '\r' ? Math.max(offset, next - 1) : next;
+}
+
+export const columnOf = ({ text }: Page, offset: number): number => [...text.slice(lineStart(text, offset), offset)].length;
+
+export const indentOf = ({ text }: Page, offset: number): number => indentationAt(text, lineEnd(text, offset)).length;
+
+export const onOneLine = ({ text }: Page, start: number, end: number): boolean => lineEnd(text, start) >= end;
+
+export const isMultiline = (page: Page, { start, end }: Range): boolean => !onOneLine(page, start, end);
+
+export const sourceOf = ({ text }: Page, { start, end }: Range): string => text.slice(start, end);
+
+export const isTouched = ({ touched }: Page, range: Range): boolean => touched.some((each) => overlaps(each, range));
+
+/** The operator of a `binary_operator` node. */
+export function operatorOf({ text }: Page, { kind, kids: [left, right] }: SyntaxNode): string | undefined {
+  return kind === 'binary_operator' && left && right ? text.slice(left.end, right.start).trim() : undefined;
+}
+
+/** Replaces the whitespace before `offset` with line breaks and an indentation. */
+export function breakAt({ text }: Page, offset: number, column: number, breaks = 1): TextEdit {
+  let start = offset;
+  while (start > 0 && /\s/.test(text.charAt(start - 1))) start--;
+  return { range: { start, end: offset }, newText: lineEnding(text).repeat(breaks) + ' '.repeat(column) };
+}
+
+/** Moves code to a new line at `column`. Its other lines move with it, except those inside a string that is not a heredoc. */
+export function moveToNewLine(page: Page, range: Range, column: number): Step {
+  const { text } = page;
+  const by = column - indentOf(page, range.start);
+  const edits = [breakAt(page, range.start, column)];
+  for (let at = text.indexOf('\n', range.start) + 1; by !== 0 && at > 0 && at < range.end; at = text.indexOf('\n', at) + 1) {
+    if (lineEnd(text, at) === at || isInsideString(page, at)) continue;
+    const removed = Math.min(Math.max(0, -by), indentOf(page, at));
+    edits.push({ range: { start: at, end: at + removed }, newText: ' '.repeat(Math.max(0, by)) });
+  }
+  return edits;
+}
+
+function isInsideString(page: Page, offset: number): boolean {
+  return nodesAround(page.tree.root, offset).some(
+    (node) => /^(?:string|charlist|sigil|quoted_atom)$/.test(node.kind) && !isHeredoc(page, node),
+  );
+}
+
+export const isHeredoc = ({ text }: Page, { start }: SyntaxNode): boolean =>
+  /^(?:~[a-zA-Z]+)?(?:"""|''')/.test(text.slice(start, start + 12));
+
+/** The nodes that begin before `offset` and end after it, outermost first. */
+function nodesAround(root: SyntaxNode, offset: number): readonly SyntaxNode[] {
+  const around: SyntaxNode[] = [];
+  for (let at: SyntaxNode | undefined = root; at; at = at.kids.find(({ start, end }) => start < offset && offset < end)) around.push(at);
+  return around;
+}

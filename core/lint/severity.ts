@@ -1,0 +1,82 @@
+/**
+ * The severity policy, for the editor and CI alike.
+ *
+ * 1. Whether a rule runs: the last matching override, else `rules`, else the profile. Without an override no rule runs in tests, and only
+ *    errors are reported in scripts, which run by hand on one node.
+ * 2. A severity that the user has set holds for every finding of the rule.
+ * 3. Otherwise a finding has its own severity, or its rule's.
+ * 4. An error or warning that needs a second node (`onlyInCluster`) is lowered to `info` where nothing shows one. `"cluster"` in the
+ *    configuration decides that. Without it a cluster is shown by the project's dependencies, code or release files, or by the file's own calls
+ *    of `Node`, `:rpc`, `:erpc`, `:global`, `:pg` and `:ra`, unless the deployment runs one instance. Packages and files outside of a project
+ *    may run in a cluster. An election is its own sign of a cluster, so its rules are not `onlyInCluster`.
+ *
+ * Nothing else lowers a finding. In particular it does not matter whether anything calls the function: code is written before it is called.
+ */
+
+import { isLocalLock } from '../analysis/otp-locks';
+import { roleOf } from '../analysis/role';
+import { type FileFacts, onceFor } from '../elixir/facts';
+import { tagOf } from '../elixir/ir';
+import { distributionModules } from '../libraries/erlang';
+import { evidenceOf, runsAlone } from '../project/evidence';
+import type { ProjectFacts } from '../project/project';
+import { type Configuration, overrideOf } from './configuration';
+import type { Level } from './linter';
+import type { Finding, Rule, Severity } from './rule';
+
+/** The severity of a rule for a file; `path` is relative to the configuration file's directory, with `/`. */
+export function levelOf(configuration: Configuration, rule: Rule, path: string): Level {
+  const override = overrideOf(configuration, rule, path);
+  if (override) return override;
+  const role = roleOf(path);
+  if (role === 'test' || (role === 'script' && rule.severity !== 'error')) return 'off';
+  return configuration.rules.get(rule.id) ?? (rule.strict && configuration.profile !== 'strict' ? 'off' : rule.severity);
+}
+
+/** Whether the severity of a rule for a file is the user's, not the rule's own. */
+export function isConfigured(configuration: Configuration, rule: Rule, path: string): boolean {
+  return configuration.rules.has(rule.id) || overrideOf(configuration, rule, path) !== undefined;
+}
+
+/** What decides the severity of a rule's findings in one file. */
+export interface Circumstances {
+  readonly level: Severity;
+  readonly isConfigured: boolean;
+  /** `"cluster"` of the configuration. */
+  readonly cluster: boolean | undefined;
+  readonly project: ProjectFacts | undefined;
+  readonly file: FileFacts;
+}
+
+export interface Weighed extends Finding {
+  readonly severity: Severity;
+  /** The severity that it would have in a cluster, where it is lowered because nothing shows one. */
+  readonly loweredFrom?: Severity;
+}
+
+const longestMessage = 160;
+
+/** The finding with its severity. One that is lowered says so. */
+export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances): Weighed {
+  const { level } = circumstances;
+  if (circumstances.isConfigured) return { ...finding, severity: level };
+  const severity = finding.severity ?? level;
+  const needsCluster = (finding.onlyInCluster ?? rule.onlyInCluster) && (severity === 'error' || severity === 'warning');
+  if (!needsCluster || mayRunInCluster(circumstances)) return { ...finding, severity };
+  const why = `In a cluster this is ${severity === 'error' ? 'an error' : 'a warning'}.`;
+  const message = `${finding.message} ${why}`;
+  const related = [...(finding.related ?? []), { message: why, range: finding.range }];
+  return { ...finding, severity: 'info', loweredFrom: severity, ...(message.length <= longestMessage ? { message } : { related }) };
+}
+
+function mayRunInCluster({ cluster, project, file }: Circumstances): boolean {
+  return cluster ?? (!project || evidenceOf(project) !== 'none' || (!runsAlone(project) && usesDistribution(file)));
+}
+
+const usesDistribution = onceFor((file: FileFacts): boolean =>
+  file.exprs.some((e) =>
+    e.kind === 'call'
+      ? (distributionModules.has(e.module ?? '') && !isLocalLock(file, e)) || (e.module === ':erlang' && e.name === 'nodes')
+      : e.kind === 'tuple' && e.items.length === 2 && tagOf(e) === 'global',
+  ),
+);

@@ -1,0 +1,36 @@
+/** The suggestions of a finding, laid out for the project's formatter. */
+import { defaultWidth, loadLayout } from '../elixir/layout/layout';
+import type { Finding } from '../lint/rule';
+import { type Offer, offerOf } from '../lint/suggestion';
+import { isElixir } from '../project/manifests';
+import { textOf } from './files';
+import type { Linted } from './linting';
+import { folderOf, pathWithin, placeIn } from './places';
+import type { FileSettings, Workspace } from './workspace';
+
+/** Layout parses the edited text, so this is asked for when suggestions are shown, not at every keystroke. */
+export async function offersOf({ suggestions = [] }: Finding, { settings, text }: Linted, workspace: Workspace): Promise<readonly Offer[]> {
+  if (suggestions.length === 0) return [];
+  const { root, subject } = settings;
+  const texts = new Map<string | undefined, string | undefined>([[undefined, text]]);
+  for (const { path } of suggestions.flatMap(({ edits }) => edits)) {
+    if (path !== undefined && root !== undefined) texts.set(path, await textOf(workspace.files, placeIn(root, path)));
+  }
+  const context = {
+    layout: await loadLayout(),
+    width: await lineLengthAt(settings, workspace),
+    textOf: (path: string | undefined) => texts.get(path),
+    isElixir: (path: string | undefined) => (path === undefined ? subject === 'elixir' : isElixir(path)),
+  };
+  return suggestions.flatMap((suggestion) => offerOf(suggestion, context) ?? []);
+}
+
+/** The `line_length` of the nearest `.formatter.exs` in the project. */
+async function lineLengthAt({ file, root }: FileSettings, { files }: Workspace): Promise<number> {
+  if (root === undefined) return defaultWidth;
+  for (let folder = folderOf(file); folder !== undefined && pathWithin(root, folder) !== undefined; folder = folderOf(folder)) {
+    const options = await textOf(files, placeIn(folder, '.formatter.exs'));
+    if (options !== undefined) return Number(/^[^#\n]*\bline_length:\s*(\d+)/m.exec(options)?.[1] ?? defaultWidth);
+  }
+  return defaultWidth;
+}
