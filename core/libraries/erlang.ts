@@ -22,9 +22,6 @@ export function meshConnections(n: number): number {
   return isSize(n) ? (n * (n - 1)) / 2 : Number.NaN;
 }
 
-/** Code that calls one of these is written for a cluster. */
-export const distributionModules: ReadonlySet<string> = new Set(['Node', ':rpc', ':erpc', ':global', ':pg', ':pg2', ':ra']);
-
 export const functions: Functions = [
   [':crypto', 'draws at random', 'strong_rand_bytes'],
   [':rand', 'draws at random', 'uniform'],

@@ -122,3 +122,6 @@ export function isLocalCache(module: string, adapter = ''): boolean {
     ({ functions, localAdapters }) => functions?.some(([of]) => of === module) && (localAdapters?.includes(adapter) ?? true),
   );
 }
+
+/** Code that calls one of these is written for a cluster. */
+export const distributionModules: ReadonlySet<string> = new Set(['Node', ':rpc', ':erpc', ':global', ':pg', ':pg2', ':ra']);

@@ -17,7 +17,7 @@ import { isLocalLock } from '../analysis/otp-locks';
 import { roleOf } from '../analysis/role';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
-import { distributionModules } from '../libraries/erlang';
+import { distributionModules } from '../libraries/functions';
 import { evidenceOf, runsAlone } from '../project/evidence';
 import type { ProjectFacts } from '../project/project';
 import { type Configuration, overrideOf } from './configuration';

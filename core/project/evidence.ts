@@ -1,3 +1,4 @@
+import { distributionModules } from '../libraries/functions';
 import type { ProjectFacts } from './project';
 
 /** `signs`: its nodes talk to each other. `package`: others run it, perhaps in clusters. `none`: nothing tells of a second node. */
@@ -24,7 +25,7 @@ export function isApplication({ package: published, code }: Pick<ProjectFacts, '
 export const signsThatCount: readonly string[] = [
   'a dependency that is there to talk to other nodes and is not only for development and tests: libcluster, horde, ra, delta_crdt, …',
   'a call that only makes sense with other nodes, outside of tests and scripts: `Node.connect/1`, `Node.ping/1`, `:net_kernel.monitor_nodes/2`, `:global.trans/2`, `:rpc`, `:erpc`, …',
-  'for the findings of one file: any call of `Node`, `:rpc`, `:erpc`, `:global`, `:pg` or `:ra` in it, or a `{:global, name}`',
+  `for the findings of one file: a \`{:global, name}\` in it, or a call of ${[...distributionModules].map((name) => `\`${name}\``).join(', ')}`,
   '`DNS_CLUSTER_QUERY` in `env.sh`, an image or a manifest',
   '`-name` in `vm.args`, or `RELEASE_DISTRIBUTION=name` in `env.sh`, an image or a manifest',
   '`"cluster": true` in `.netsplit.json`',

@@ -42,6 +42,7 @@ test('imports are seen', () => {
 test('core imports itself and a few libraries that need no host', () => {
   const packages = new Set([
     'brace-expansion',
+    'diff',
     'fastest-levenshtein',
     'fflate/browser',
     'ignore',
@@ -56,11 +57,12 @@ test('core imports itself and a few libraries that need no host', () => {
   );
 });
 
-test('only the parser and the lowering know the tree', () => {
-  const tree = /^core\/elixir\/(?:node|parser|read|lower|lowering\/.+)$/;
+test('only the parser, the lowering and the layout know the tree', () => {
+  const tree = /^core\/elixir\/(?:node|parser|read|lower|lowering\/.+|layout\/.+)$/;
   const rest = sources('core').filter((file) => !tree.test(file.replace('.ts', '')));
   const isLoader = (file: string, imported: string) =>
-    file === 'core/elixir/extract.ts' && /^core\/elixir\/(?:parser|read|lower)$/.test(imported);
+    imported === 'core/elixir/layout/layout' ||
+    (file === 'core/elixir/extract.ts' && /^core\/elixir\/(?:parser|read|lower)$/.test(imported));
   assert.deepEqual(
     forbidden(rest, (imported, file) => imported !== 'web-tree-sitter' && (!tree.test(imported) || isLoader(file, imported))),
     [],

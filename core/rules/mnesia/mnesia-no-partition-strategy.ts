@@ -38,7 +38,6 @@ export default {
   examples: [
     {
       title: 'Copies on all nodes',
-      severity: 'info',
       path: 'lib/bank/tables.ex',
       project: { 'mix.exs': 'defmodule Bank.MixProject do\nend' },
       bad: `
