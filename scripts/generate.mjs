@@ -11,7 +11,8 @@ const isChecking = process.argv.includes('--check');
 const libraries = ['core/libraries/index.ts', libraryIndex()];
 if (!isChecking) writeFileSync(path.join(root, libraries[0]), libraries[1]);
 
-const { snippets } = await import('./snippets.mjs');
+const { readSnippets, snippetsPage } = await importTypeScript('scripts/snippets/index.ts');
+const snippets = readSnippets(root);
 const { rules } = await importTypeScript('core/rules/index.ts');
 const { editsOf, explain } = await importTypeScript('core/lint/explain.ts');
 const { levels, profiles } = await importTypeScript('core/lint/configuration.ts');
@@ -25,14 +26,8 @@ const files = new Map([
   ...rules.map((rule) => [`docs/rules/${rule.id}.md`, explain(rule)]),
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', `# Rules\n\n${table()}\n`],
-  [
-    'docs/snippets.md',
-    `# Snippets\n\nType a prefix in an Elixir file and go through it with Tab. Each line that matters says why.\n\n${snippetTable()}\n`,
-  ],
-  [
-    'snippets/elixir.code-snippets',
-    formatted('snippets.json', JSON.stringify(Object.fromEntries(snippets.map((one) => [one.prefix, one])))),
-  ],
+  ['docs/snippets.md', snippetsPage(snippets)],
+  ['snippets/elixir.code-snippets', formatted('snippets.json', JSON.stringify(snippets))],
   ['package.json', withSetting(read('package.json'))],
   ['client/netsplit.schema.json', formatted('client/netsplit.schema.json', schema())],
 ]);
@@ -88,12 +83,6 @@ function table() {
     return `| [${rule.id}](${rule.id}.md) | ${rule.summary} | ${rule.category} | ${severity} | ${editsOf(rule).join(', ')} |`;
   });
   return ['| Rule | Finds | Category | Severity | Fix |', '| --- | --- | --- | --- | --- |', ...rows].join('\n');
-}
-
-/** What can be typed, as Markdown. */
-function snippetTable() {
-  const rows = snippets.map(({ prefix, description }) => `| \`${prefix}\` | ${description.replaceAll('|', '\\|')} |`);
-  return ['| Prefix | Writes |', '| --- | --- |', ...rows].join('\n');
 }
 
 /** package.json with the setting `netsplit.rules`: an object from rule to severity, so that editors offer both. */

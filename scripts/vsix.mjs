@@ -17,7 +17,7 @@ const shipped = [
   'dist/server.js',
   'dist/webview.js',
   'docs/rules',
-  'snippets',
+  'snippets/elixir.code-snippets',
   'syntaxes',
 ];
 

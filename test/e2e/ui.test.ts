@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync, watch, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { expand, snippet } from '../support/snippets';
 import { packageNeighbour } from './host/neighbour';
 import { serverProcesses } from './host/processes';
 import type { Settings } from './host/profile';
@@ -23,6 +24,7 @@ end
 `;
 
 const votesFile = path.join(folder, 'lib/inventory/votes.ex');
+const raftFile = path.join(folder, 'lib/inventory/raft.ex');
 const fenceFile = path.join(folder, 'lib/inventory/fence.ex');
 
 openWindow({
@@ -31,6 +33,7 @@ openWindow({
   prepare() {
     writeFileSync(votesFile, votes);
     writeFileSync(fenceFile, '');
+    writeFileSync(raftFile, '');
   },
   neighbour: packageNeighbour,
 });
@@ -182,7 +185,7 @@ step('a snippet is inserted under the name of its file, and Tab goes through it'
   await workbench.open('fence.ex');
   await page.keyboard.type('lease-fence');
   await workbench.run('Trigger Suggest');
-  await workbench.completions().filter({ hasText: 'lease-fence' }).waitFor();
+  await workbench.completions().filter({ hasText: 'lease-fence' }).filter({ hasText: 'Reject writes with a stale token' }).waitFor();
   await workbench.picture('snippet-offered');
   await page.keyboard.press('Enter');
   await workbench.line('defmodule Inventory.Fence do').waitFor();
@@ -194,6 +197,24 @@ step('a snippet is inserted under the name of its file, and Tab goes through it'
 
   const template = readFileSync('design/code/lease/fence.ex', 'utf8');
   await written(fenceFile, `${template.replaceAll('MyApp.Thing', 'Inventory.Vault').trimEnd()} # The end.`);
+});
+
+step('ra-cluster mirrors the names that are typed into its tab stops', async () => {
+  const { page } = workbench;
+  await workbench.open('raft.ex');
+  await page.keyboard.type('ra-cluster');
+  await workbench.run('Trigger Suggest');
+  await workbench.completions().filter({ hasText: 'Raft cluster with a state machine' }).waitFor();
+  await workbench.picture('snippet-ra-cluster');
+  await page.keyboard.press('Enter');
+  await workbench.line('defmodule Inventory.Raft do').waitFor();
+  for (const name of ['inventory', 'orders']) {
+    await page.keyboard.press('Tab');
+    await page.keyboard.type(name);
+  }
+  await page.keyboard.press('Escape');
+  await page.keyboard.press('Control+s');
+  await written(raftFile, expand(snippet('ra-cluster'), 'lib/inventory/raft.ex', { my_app: 'inventory', my_cluster: 'orders' }));
 });
 
 step('settings are offered where settings are', async () => {

@@ -1,47 +1,101 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { SnippetParser } from 'vscode-snippet-parser';
+import { createExtractor } from '../../core/elixir/extract';
 import { strategies } from '../../core/libraries/libcluster';
+import { emptyConfiguration, levelOf } from '../../core/lint/configuration';
+import { lint } from '../../core/lint/linter';
+import { isProjectFile } from '../../core/project/manifests';
+import { rules } from '../../core/rules';
+import { parsedProject } from '../support/project';
+import { expand, filesOf, snippet, snippets } from '../support/snippets';
 
-interface Snippet {
-  readonly prefix: string;
-  readonly body: readonly string[];
-  readonly description: string;
-  readonly include?: readonly string[];
-  readonly exclude?: readonly string[];
+const extract = await createExtractor();
+
+/** The findings of files that form one project. */
+function findingsIn(files: readonly { path: string; text: string }[]): readonly string[] {
+  const manifest = 'defmodule MyApp.MixProject do\n  use Mix.Project\n  def project, do: [app: :my_app, version: "1.0.0"]\nend\n';
+  const facts = files.map(({ path, text }) => extract(path, text));
+  const texts = new Map(files.filter(({ path }) => isProjectFile(path)).map(({ path, text }) => [path, text]));
+  const context = { rpcWrappers: [], project: parsedProject({ texts, facts: [...facts, extract('mix.exs', manifest)] }) };
+  return facts.flatMap((file) => {
+    assert.ok(!file.broken, `${file.path} cannot be parsed`);
+    const { findings, failures } = lint(file, { rules, context, levelOf: (rule) => levelOf(emptyConfiguration, rule, file.path) });
+    assert.deepEqual(failures, []);
+    return findings.map(({ rule, message }) => `${rule.id}: ${message}`);
+  });
 }
 
-const snippets = Object.values<Snippet>(JSON.parse(readFileSync('snippets/elixir.code-snippets', 'utf8')));
+test('every prefix that was released is still there', () => {
+  const prefixes = new Set(snippets.map(({ prefix }) => prefix));
+  const released = readFileSync('test/fixtures/snippet-prefixes.txt', 'utf8').trim().split('\n');
+  assert.deepEqual(
+    released.filter((prefix) => !prefixes.has(prefix)),
+    [],
+  );
+});
 
-/** What VS Code inserts into a file when every placeholder is left as it is. */
-function inserted({ body }: Snippet, file: string): string {
-  const text = new SnippetParser().parse(body.join('\n'));
-  return text.resolveVariables({ resolve: ({ name }) => (name === 'RELATIVE_FILEPATH' ? file : undefined) }).toString();
-}
-
-/** `lib/my_app/thing/raft.ex` for `MyApp.Thing.Raft`. */
-function fileOf(module: string): string {
-  return `lib/${module
-    .replace(/([a-z])([A-Z])/g, '$1_$2')
-    .replaceAll('.', '/')
-    .toLowerCase()}.ex`;
-}
-
-const templates = readdirSync('design/code', { recursive: true, encoding: 'utf8' })
-  .filter((file) => /\.exs?$/.test(file))
-  .sort()
-  .map((file) => ({ file, text: readFileSync(`design/code/${file}`, 'utf8').replace(/^import Config\n\n/, '') }));
-
-test('every template is a snippet, which writes it to the letter', () => {
-  assert.equal(snippets.length, templates.length);
-  for (const [index, { file, text }] of templates.entries()) {
-    const snippet = snippets[index]!;
+test('a template is inserted to the letter, unless snippets/source replaces it', () => {
+  const replaced = ['hash-ring/keeper.ex', 'horde/worker.ex', 'ra/config.exs', 'ra/machine.ex'];
+  const files = readdirSync('design/code', { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/'));
+  // Tests get their helper inline; test/elixir compiles them.
+  for (const file of files.filter((one) => /\.exs?$/.test(one) && !one.endsWith('test.exs') && !replaced.includes(one))) {
+    const text = readFileSync(`design/code/${file}`, 'utf8').replace(/^import Config\n\n/, '');
     const [, module = 'Thing'] = /^defmodule (\S+) do$/m.exec(text) ?? [];
-    assert.equal(`${inserted(snippet, fileOf(module))}\n`, text, file);
-    assert.match(snippet.description, /^(?:For config\/\*\.exs: )?\S.{10,}\.$/, file);
-    assert.ok(snippet.description.length <= 240, `${file}: the description is too long for the list of completions`);
+    const path = `lib/${module
+      .replace(/([a-z])([A-Z])/g, '$1_$2')
+      .replaceAll('.', '/')
+      .toLowerCase()}.ex${file.endsWith('s') ? 's' : ''}`;
+    const name = file.replace(/\.exs?$/, '').replace(/[/_]/g, '-');
+    const one = snippet(name.replace(/(^|-)(\w+)-\2$/, '$1$2'));
+    assert.ok(
+      [path, 'lib/my_app/thing.ex'].some((where) => `${expand(one, where)}\n`.startsWith(text)),
+      file,
+    );
   }
+});
+
+test('the completion list describes each snippet', () => {
+  const words = (text: string): readonly string[] => text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  for (const { prefix, title, description } of snippets) {
+    assert.match(title, /^[A-Z].{10,42}[^.]$/, `${prefix} needs a short title`);
+    assert.ok(words(title).filter((word) => !words(prefix).includes(word)).length >= 2, `the title of ${prefix} repeats its prefix`);
+    assert.match(description, /^\S.{10,238}\.$/, prefix);
+    assert.doesNotMatch(description, /MyApp\.Thing|undefined/, prefix);
+    for (const [, others = ''] of description.matchAll(/Use with (.*?)\./g))
+      for (const [, other = ''] of others.matchAll(/`(.*?)`/g)) snippet(other);
+  }
+});
+
+test('every sample name is a tab stop, and every snippet has one final cursor position', () => {
+  for (const { prefix, body } of snippets) {
+    const source = body.join('\n');
+    assert.doesNotMatch(source.replace(/\$\{\d+:[^$}]+\}/g, ''), /MyApp|my_app|my_cluster|my_table/, prefix);
+    assert.equal(source.match(/(?<!\\)\$0/g)?.length, 1, prefix);
+  }
+});
+
+test('a name that is typed once changes everywhere', () => {
+  const text = expand(snippet('ra-cluster'), 'lib/shop/orders.ex', { my_app: 'shop', my_cluster: 'orders', get: 'lookup' });
+  assert.doesNotMatch(text, /my_|MyApp|def get|:get/);
+  assert.match(text, /^defmodule Shop\.Orders\.Machine do$/m);
+  assert.match(text, /\{Machine, :lookup, \[key\]\}[\s\S]*def lookup\(key, state\)/);
+});
+
+test('Netsplit finds nothing in any snippet', () => {
+  const found = snippets.flatMap((one) => filesOf(one).flatMap((file) => findingsIn([file]).map((finding) => `${one.prefix}: ${finding}`)));
+  assert.deepEqual(found, []);
+});
+
+test('Netsplit finds nothing in snippets that are used together', () => {
+  for (const prefixes of [
+    ['ra-cluster', 'ra-config', 'ra-add-member', 'ra-remove-member', 'ra-query-stale'],
+    ['ra-machine', 'ra-config', 'ra-start-cluster', 'ra-restart', 'ra-command', 'ra-query'],
+    ['libcluster-topology', 'libcluster-supervisor', 'horde-supervisor', 'horde-worker', 'crdt-map', 'crdt-counter'],
+    ['quorum-config', 'quorum-health', 'quorum-node-monitor', 'lease-machine', 'lease-holder', 'lease-fence'],
+    ['mnesia-config', 'mnesia-table', 'mnesia-transaction', 'mnesia-partition'],
+  ])
+    assert.deepEqual(findingsIn(prefixes.flatMap((prefix) => filesOf(snippet(prefix)).slice(0, 1))), [], prefixes.join(', '));
 });
 
 test('prefixes are unique, and no snippet is offered in every file', () => {
@@ -54,7 +108,7 @@ test('prefixes are unique, and no snippet is offered in every file', () => {
 });
 
 test('there is a snippet for every strategy of libcluster, with the keys that it needs', () => {
-  const texts = templates.filter(({ file }) => file.startsWith('libcluster')).map(({ text }) => text);
+  const texts = snippets.filter(({ prefix }) => prefix.startsWith('libcluster')).map((one) => expand(one, 'config/runtime.exs'));
   for (const [strategy, { required }] of strategies) {
     const text = texts.find((one) => new RegExp(`strategy: ${strategy.replaceAll('.', '\\.')}(?:,|$)`, 'm').test(one));
     assert.ok(text, `${strategy} has no snippet`);
@@ -63,8 +117,7 @@ test('there is a snippet for every strategy of libcluster, with the keys that it
 });
 
 test('a module is named after its file', () => {
-  const snippet = snippets.find(({ prefix }) => prefix === 'ra-store')!;
-  const nameIn = (file: string) => /^defmodule (.*) do$/m.exec(inserted(snippet, file))?.[1];
+  const nameIn = (file: string) => /^defmodule (.*) do$/m.exec(expand(snippet('ra-store'), file))?.[1];
   assert.equal(nameIn('lib/my_app/inventory/machine.ex'), 'MyApp.Inventory.Machine');
   assert.equal(nameIn('lib\\my_app\\stock_level.ex'), 'MyApp.StockLevel');
   assert.equal(nameIn('apps/shop/lib/shop/lib/cart.ex'), 'Shop.Lib.Cart');
@@ -72,4 +125,10 @@ test('a module is named after its file', () => {
   assert.equal(nameIn('test/support/my_app/peers.ex'), 'MyApp.Peers');
   assert.equal(nameIn('cart.ex'), 'Cart');
   assert.equal(nameIn('Untitled-1'), 'Untitled1');
+});
+
+test('a migration is named after its file, without the timestamp', () => {
+  const nameIn = (file: string) => /^defmodule (.*) do$/m.exec(expand(snippet('oban-migration'), file, { 'MyApp.Repo': 'Shop.Repo' }))?.[1];
+  assert.equal(nameIn('priv/repo/migrations/20300101120000_add_oban.exs'), 'Shop.Repo.Migrations.AddOban');
+  assert.equal(nameIn('apps\\shop\\priv\\repo\\migrations\\20300101120000_add_v2_jobs.exs'), 'Shop.Repo.Migrations.AddV2Jobs');
 });

@@ -43,6 +43,10 @@ defmodule :ra do
   def members(_server, _timeout \\ 5_000), do: unreachable()
   def add_member(_server, {_, _}, _timeout \\ 5_000), do: unreachable()
   def remove_member(_server, {_, _}, _timeout \\ 5_000), do: unreachable()
+
+  def leave_and_delete_server(system, _servers, {_, _}, _timeout \\ 5_000) when is_atom(system),
+    do: unreachable()
+
   def trigger_election({_, _}, _timeout \\ 5_000), do: :ok
 
   defp not_formed, do: {:error, :cluster_not_formed}

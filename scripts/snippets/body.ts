@@ -1,0 +1,24 @@
+/** Turns Elixir with named tab stops into the body of a VS Code snippet. */
+
+/** `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
+const moduleFromPath = `\${RELATIVE_FILEPATH/^(?:.*?[\\/\\\\])?(?:lib|test[\\/\\\\]support|test)[\\/\\\\]|([^_.\\-\\/\\\\]+)(?:[_\\-]|\\.exs?$|$)?([\\/\\\\])?/\${1:/capitalize}\${2:+.}/g}`;
+
+/** `CreateOrders`, from `priv/repo/migrations/20300101120000_create_orders.exs`. */
+const migrationFromPath = `\${RELATIVE_FILEPATH/^(?:.*[\\/\\\\])?\\d*_?|([^_.]+)(?:_|\\.exs$|$)/\${1:/capitalize}/g}`;
+
+const defaults: Readonly<Record<string, string>> = { module: moduleFromPath, migration: migrationFromPath };
+
+/**
+ * `${name:default}` and `${name|one,other|}` are tab stops, numbered in order of appearance. A name that appears again is mirrored.
+ * `${module}` and `${migration}` default to the name that fits the file, and `$0` is the final cursor position. Everything else is literal.
+ */
+export function bodyOf(code: string): readonly string[] {
+  const names: string[] = [];
+  const body = code.trimEnd().replace(/\$\{(\w+)([:|][^}]*)?\}|\$0|[\\$]/g, (found, name?: string, value?: string) => {
+    if (name === undefined) return found === '$0' ? found : `\\${found}`;
+    if (names.includes(name)) return `\${${names.indexOf(name) + 1}}`;
+    if (value === undefined && !defaults[name]) throw new Error(`The first use of ${found} needs a default.`);
+    return `\${${names.push(name)}${value ?? `:${defaults[name]}`}}`;
+  });
+  return (code.includes('$0') ? body : `${body}$0`).split('\n');
+}

@@ -1,0 +1,13 @@
+/** A snippet before it is converted to the format of VS Code. */
+export interface Draft {
+  readonly prefix: string;
+  /** A few words, shown beside the prefix in the completion list. */
+  readonly title: string;
+  readonly description: string;
+  /** Hex packages that the code calls. */
+  readonly needs: readonly string[];
+  /** Elixir with named tab stops: see `bodyOf`. Configuration starts with `import Config`, which is not inserted. */
+  readonly code: string;
+  /** Set for code that belongs only in migrations or in tests. */
+  readonly folder?: 'migrations' | 'test';
+}

@@ -1,0 +1,25 @@
+/** The short snippets of snippets/source: a header of `key: value` lines, an empty line, then the code. */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Draft } from './draft';
+import { templateCode } from './templates';
+
+/** One snippet for each file. Its name is the prefix. */
+export function sourceDrafts(root: string): readonly Draft[] {
+  return readdirSync(path.join(root, 'snippets/source'))
+    .filter((file) => file.endsWith('.snippet'))
+    .map((file) => readDraft(root, path.basename(file, '.snippet')));
+}
+
+function readDraft(root: string, prefix: string): Draft {
+  const file = `snippets/source/${prefix}.snippet`;
+  const [header = '', ...paragraphs] = readFileSync(path.join(root, file), 'utf8').split('\n\n');
+  const field = (key: string) => new RegExp(`^${key}: (.+)$`, 'm').exec(header)?.[1];
+  const [title, description, template] = [field('title'), field('description'), field('template')];
+  if (!title || !description) throw new Error(`${file} needs a title and a description.`);
+
+  let code = template ? templateCode(root, template) : paragraphs.join('\n\n');
+  const [appended, name] = field('append')?.split(' as ') ?? [];
+  if (appended) code += `\n${readDraft(root, appended).code.replace(/\$\{module\}/g, `$&.${name}`)}`;
+  return { prefix, title, description, needs: field('needs')?.split(', ') ?? [], code };
+}

@@ -1,0 +1,108 @@
+/** Expanded snippets in a real Elixir: each one alone, and together as a `:ra` cluster on real nodes. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { after } from 'node:test';
+import { expand, filesOf, indent, snippet, snippets } from '../support/snippets';
+
+/** Filled by scripts/install-for-tests.mjs. */
+const ra = path.resolve('node_modules/.cache/netsplit/ra');
+const hasRa = existsSync(ra);
+const needsRa = hasRa || process.env.CI === 'true' ? {} : { skip: `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it` };
+
+const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-snippets-'));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+const here = (file: string) => path.resolve('test/elixir', file);
+
+function write(file: string, text: string): string {
+  const absolute = path.join(folder, file);
+  mkdirSync(path.dirname(absolute), { recursive: true });
+  writeFileSync(absolute, text);
+  return absolute;
+}
+
+function elixir(...args: readonly string[]): string {
+  const env = { ...process.env, ...(hasRa && { ERL_LIBS: ra }) };
+  const { status, stdout, stderr } = spawnSync('elixir', args, { cwd: folder, env, encoding: 'utf8' });
+  assert.equal(status, 0, `${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Returns the folder of the compiled modules. */
+function compile(stubs: readonly string[], files: readonly string[]): string {
+  const ebin = mkdtempSync(path.join(folder, 'ebin-'));
+  elixir(here('snippets/compile.exs'), ebin, ...[...stubs, ...(hasRa ? [] : ['stubs/ra.ex'])].map(here), '--', ...files);
+  return ebin;
+}
+
+// Every snippet gets module names of its own, so a call into another snippet is an undefined function. Only libraries and `MyApp.Repo` exist.
+test('every snippet is formatted, and compiles alone without a warning', () => {
+  const stubs = ['stubs', 'code/stubs'].flatMap((name) => readdirSync(here(name)).map((file) => `${name}/${file}`));
+  const files = snippets.flatMap((one) =>
+    filesOf(one).map(({ path: file, text }, option) => write(`${one.prefix}/${option}/${file}`, text)),
+  );
+  compile(
+    stubs.filter((stub) => stub !== 'stubs/ra.ex'),
+    files,
+  );
+});
+
+const typed = {
+  my_app: 'shop',
+  'MyApp.Machine': 'Shop.Machine',
+  'my_app@10.0.0.1': 'n2@127.0.0.2',
+  'my_app@10.0.0.2': 'n3@127.0.0.3',
+  'my_app@10.0.0.3': 'n4@127.0.0.4',
+};
+
+function moduleFile(file: string, prefix: string, more = {}): string {
+  return write(file, `${expand(snippet(prefix), file, { ...typed, ...more })}\n`);
+}
+
+function functions(prefixes: readonly string[], more = {}): string {
+  return prefixes.map((prefix) => indent(expand(snippet(prefix), '', { ...typed, ...more }), 2)).join('\n\n');
+}
+
+let application: string | undefined;
+
+/** Compiles, once, an application that consists of snippets and of the `defmodule` lines around those that are functions. */
+function shop(): string {
+  if (application) return application;
+  const membership = ['ra-add-member', 'ra-remove-member', 'ra-query-stale'];
+  const raft = expand(snippet('ra-cluster'), 'lib/shop/raft.ex', { ...typed, my_cluster: 'orders' });
+  const configs = ['Raft', 'Store', 'Leases'].map((name) => expand(snippet('ra-config'), '', { ...typed, 'MyApp.Raft': `Shop.${name}` }));
+  const around = (name: string, code: string) => write(`lib/shop/${name.toLowerCase()}.ex`, `defmodule Shop.${name} do\n${code}\nend\n`);
+  write('config/runtime.exs', `import Config\n\n${configs.join('\n\n')}\n`);
+  application = compile(
+    [],
+    [
+      write('lib/shop/raft.ex', `${raft.replace(/^end$/m, () => `\n${functions(membership, { 'MyApp.Machine': 'Machine' })}\nend`)}\n`),
+      moduleFile('lib/shop/machine.ex', 'ra-machine'),
+      around('Store', functions(['ra-start-cluster', 'ra-restart', 'ra-command', 'ra-query', ...membership])),
+      moduleFile('lib/shop/lease_machine.ex', 'lease-machine', { '10_000': '500' }),
+      around('Leases', functions(['ra-start-cluster'], { 'MyApp.Machine': 'Shop.LeaseMachine' })),
+      moduleFile('lib/shop/lease.ex', 'lease-holder'),
+      around('Rows', functions(['mnesia-transaction'])),
+      moduleFile('lib/shop/stock.ex', 'ra-stock'),
+      moduleFile('test/support/shop/peer_cluster.exs', 'partition-cluster'),
+    ],
+  );
+  return application;
+}
+
+function assertPasses(count: number, ...files: readonly string[]): void {
+  assert.match(elixir('-pa', shop(), here('generated/run.exs'), ...files), new RegExp(`\\b${count} (?:tests?,|passed)`));
+}
+
+test('the snippets alone run a :ra cluster on three real nodes', needsRa, () => assertPasses(3, here('snippets/ra_test.exs')));
+
+test('leases, request ids and transactions behave as described', () => assertPasses(4, here('snippets/local_test.exs')));
+
+test('partition-test passes as it is inserted', () => assertPasses(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
+
+test('ra-stock needs no other snippet to pass ra-stock-test', needsRa, () =>
+  assertPasses(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
+);

@@ -1,0 +1,27 @@
+# elixir compile.exs EBIN STUB… -- FILE…: fails unless every file is formatted, and compiles or is read as configuration without a warning.
+[ebin | rest] = System.argv()
+{stubs, ["--" | files]} = Enum.split_while(rest, &(&1 != "--"))
+
+# As Ecto exports them to the formatter of a project.
+locals = [from: 2, add: 2, add: 3, create: 1, create: 2, execute: 2]
+
+unformatted =
+  for file <- files,
+      text = File.read!(file),
+      formatted = "#{Code.format_string!(text, locals_without_parens: locals)}\n",
+      formatted != text do
+    changes = List.myers_difference(String.split(text, "\n"), String.split(formatted, "\n"))
+
+    IO.puts([
+      "#{file} is not formatted:\n"
+      | for({:ins, lines} <- changes, line <- lines, do: [line, ?\n])
+    ])
+  end
+
+System.put_env("CLUSTER_DNS", "my-app.internal")
+{configs, modules} = Enum.split_with(files, &(&1 =~ "/config/"))
+for file <- configs, env <- [:dev, :prod], do: [_ | _] = Config.Reader.read!(file, env: env)
+
+ExUnit.start(autorun: false)
+{:ok, _modules, warnings} = Kernel.ParallelCompiler.compile_to_path(stubs ++ modules, ebin)
+if unformatted != [] or warnings != [], do: System.halt(1)
