@@ -1,6 +1,6 @@
 /** The suggestions of a finding, laid out for the project's formatter. */
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
-import type { Finding } from '../lint/rule';
+import type { Finding, SuggestedEdit } from '../lint/rule';
 import { type Offer, offerOf } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
 import { textOf } from './files';
@@ -22,7 +22,9 @@ export async function offersOf({ suggestions = [] }: Finding, { settings, text }
     textOf: (path: string | undefined) => texts.get(path),
     isElixir: (path: string | undefined) => (path === undefined ? subject === 'elixir' : isElixir(path)),
   };
-  return suggestions.flatMap((suggestion) => offerOf(suggestion, context) ?? []);
+  const own = ({ path, ...edit }: SuggestedEdit): SuggestedEdit =>
+    path === undefined || path === settings.path ? edit : { ...edit, path };
+  return suggestions.flatMap(({ title, edits }) => offerOf({ title, edits: edits.map(own) }, context) ?? []);
 }
 
 /** The `line_length` of the nearest `.formatter.exs` in the project. */

@@ -1,6 +1,7 @@
-/** What can be done about findings: fixes, comments that turn rules off, explanations. Edits of one text; nothing of LSP. */
+/** What can be done about findings: fixes, comments that turn rules off, explanations. Edits of texts; nothing of LSP. */
 
 import type { LintFinding } from '../../core/lint/linter';
+import type { Offer, OfferedEdit } from '../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../core/lint/suppression';
 import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../core/text/positions';
 import { compatible, fixAll, safetyOf } from '../../core/workspace/fixing';
@@ -15,7 +16,9 @@ export interface Action {
   readonly findings: readonly LintFinding[];
   /** The one to take without asking. */
   readonly preferred?: boolean;
-  readonly edits?: readonly TextEdit[];
+  readonly edits?: readonly OfferedEdit[];
+  /** An edit of a file that may be outside of the project, or not there yet: then it has no text. */
+  readonly elsewhere?: { readonly file: string; readonly text: string | undefined; readonly edits: readonly TextEdit[] };
   /** What the client does instead of an edit. */
   readonly command?: ActionCommand;
 }
@@ -23,22 +26,32 @@ export interface Action {
 /** Something that the client shows: a rule's page, or a scenario. */
 export type ActionCommand = { readonly name: 'explain'; readonly rule: string } | { readonly name: 'simulate'; readonly preset: string };
 
-/** Everything that can be done about these findings, the fixes first, with the commands that the client has. */
+/** What the menu is made of besides the findings. */
+export interface Available {
+  readonly commands: ReadonlySet<ActionCommand['name']>;
+  readonly offers: ReadonlyMap<LintFinding, readonly Offer[]>;
+  /** Declares a cluster, where one of the findings is lowered for want of one. */
+  readonly declaration: Action | undefined;
+}
+
+/** Everything that can be done about these findings, with the commands that the client has: edits first, and turning a rule off last. */
 export function quickActions(
   linted: Linted,
   lintText: LintText,
   findings: readonly LintFinding[],
-  commands: ReadonlySet<ActionCommand['name']>,
+  { commands, offers, declaration }: Available,
 ): readonly Action[] {
   const byRule = [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()];
   const byLine = [...new Map(findings.map((finding) => [`${finding.rule.id} ${lineOf(linted, finding)}`, finding])).values()];
   return [
     ...findings.flatMap(fixOf),
+    ...findings.flatMap((finding) => (offers.get(finding) ?? []).map((offer): Action => ({ ...offer, kind: 'fix', findings: [finding] }))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
-    ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
-    ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
+    ...(declaration ? [declaration] : []),
     ...(commands.has('explain') ? byRule.map(explanation) : []),
     ...(commands.has('simulate') ? simulations(byRule) : []),
+    ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
+    ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
   ];
 }
 

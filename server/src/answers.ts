@@ -14,22 +14,28 @@ import {
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { summaryChanges } from '../../core/analysis/last-good';
+import { groupBy } from '../../core/elixir/facts';
 import type { LintFinding } from '../../core/lint/linter';
 import type { Rule } from '../../core/lint/rule';
+import type { Offer } from '../../core/lint/suggestion';
 import { parseDirectives } from '../../core/lint/suppression';
 import { isElixir as isElixirFile, kindOf } from '../../core/project/manifests';
 import { lessonAt } from '../../core/teach/teach';
+import { textOf } from '../../core/workspace/files';
 import type { Linted } from '../../core/workspace/linting';
 import { placeIn } from '../../core/workspace/places';
 import { explainCommand, type FileStatus, type FixArguments, fixCommand, simulateCommand } from '../../core/workspace/protocol';
+import { offersOf } from '../../core/workspace/suggestions';
 import type { Workspace } from '../../core/workspace/workspace';
-import { type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
+import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
 import * as convert from './convert';
-import { isTooLarge } from './files';
+import { declareCluster } from './declare-cluster';
+import { type Files, isTooLarge } from './files';
 import { findingText, type Link, lessonText, ruleText } from './hover';
 import type { Linting } from './linting';
 import type { Support } from './support';
 import { uriOf } from './uris';
+import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
 export interface Answers {
   /** The diagnostics of the text that `text` returns once it is known what holds at the place; `complete`: the project is waited for. */
@@ -43,6 +49,7 @@ export interface Answers {
 export interface AnswersOptions {
   readonly rules: readonly Rule[];
   readonly documents: TextDocuments<TextDocument>;
+  readonly files: Files;
   readonly linting: Linting;
   readonly workspace: Workspace;
   readonly support: Support;
@@ -50,7 +57,7 @@ export interface AnswersOptions {
   readonly pages: string | undefined;
 }
 
-export function createAnswers({ rules, documents, linting, workspace, support, pages }: AnswersOptions): Answers {
+export function createAnswers({ rules, documents, files, linting, workspace, support, pages }: AnswersOptions): Answers {
   const { linterAt, standingOf } = linting;
   const { projects } = workspace;
   /** By document: its version that was linted last, the milliseconds that this took, and the rules that did not finish. */
@@ -78,6 +85,24 @@ export function createAnswers({ rules, documents, linting, workspace, support, p
     if (!lintText) return undefined;
     const linted = lintText(document.getText());
     return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
+  }
+
+  async function offersFor(findings: readonly LintFinding[], linted: Linted): Promise<ReadonlyMap<LintFinding, readonly Offer[]>> {
+    return new Map(await Promise.all(findings.map(async (finding) => [finding, await offersOf(finding, linted, workspace)] as const)));
+  }
+
+  /** What an action changes, file by file; `own` is the document that it was asked for. */
+  async function editsOf({ edits = [], elsewhere }: Action, own: Omit<FileEdit, 'edits'>, root = ''): Promise<readonly FileEdit[]> {
+    const documentAt = (file: string) => ({
+      uri: files.document(file)?.uri ?? uriOf(file).toString(),
+      version: files.document(file)?.version ?? null,
+    });
+    const all: FileEdit[] = elsewhere ? [{ ...documentAt(elsewhere.file), text: elsewhere.text, edits: elsewhere.edits }] : [];
+    for (const [path, ofFile] of groupBy(edits, (edit) => edit.path)) {
+      const file = path && placeIn(root, path);
+      all.push({ ...(file ? { ...documentAt(file), text: await textOf(files, file) } : own), edits: ofFile });
+    }
+    return all;
   }
 
   return {
@@ -116,15 +141,22 @@ export function createAnswers({ rules, documents, linting, workspace, support, p
           touches(finding, start, end) && (asked.length === 0 || asked.some((diagnostic) => diagnostic.code === finding.rule.id)),
       );
       const fixAll = isWanted(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
+      const toFix = isWanted(context, CodeActionKind.QuickFix) ? findings : [];
+      const declaration = declareCluster(toFix, linted.settings, support.documentChanges && support.createsFiles);
       const actions = [
-        ...(isWanted(context, CodeActionKind.QuickFix) ? quickActions(linted, lintText, findings, commands) : []),
+        ...quickActions(linted, lintText, toFix, { commands, offers: await offersFor(toFix, linted), declaration }),
         ...(fixAll ? [fixAll] : []),
       ];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {
         const own = toDiagnostic(lines, finding, uri, linted);
         return asked.find((diagnostic) => diagnostic.code === own.code && startsTogether(diagnostic, own)) ?? own;
       };
-      return actions.map((action) => convert.toCodeAction(lines, action, { support, uri, version, diagnosticOf }));
+      return Promise.all(
+        actions.map(async (action) => {
+          const edits = await editsOf(action, { uri, version, text: linted.text }, linted.settings.root);
+          return convert.toCodeAction(action, toWorkspaceEdit(edits, uri, support), diagnosticOf);
+        }),
+      );
     },
 
     async hover({ textDocument: { uri }, position }) {
@@ -134,11 +166,18 @@ export function createAnswers({ rules, documents, linting, workspace, support, p
       const offset = convert.toOffset(lines, position);
       const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
+      const offers = await offersFor(findings, linted);
       const fix = (finding: LintFinding): readonly Link[] => {
+        const link = (label: string, title: string): Link => {
+          const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
+          return {
+            text: `${label}: ${title}`,
+            href: support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined,
+          };
+        };
         const title = fixTitle(finding);
-        if (title === undefined) return [];
-        const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
-        return [{ text: `Fix: ${title}`, href: support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined }];
+        const suggestions = (offers.get(finding) ?? []).map((offer) => link('Suggestion', offer.title));
+        return title === undefined ? suggestions : [link('Fix', title), ...suggestions];
       };
       const texts = new Map(
         findings.map((finding) => [finding.rule.id, findingText(finding.rule, [...fix(finding), explain(finding.rule)])]),

@@ -1,4 +1,4 @@
-/** From findings to the Language Server Protocol: every LSP type that the server sends is made here. */
+/** From findings to the Language Server Protocol: diagnostics, code actions and hovers. Edits are in `workspace-edit.ts`. */
 import {
   type CodeAction,
   CodeActionKind,
@@ -8,7 +8,6 @@ import {
   DiagnosticTag,
   type Hover,
   type Range as LspRange,
-  type TextEdit as LspTextEdit,
   MarkupKind,
   type Position,
   type WorkspaceEdit,
@@ -16,7 +15,7 @@ import {
 import type { ConfigurationError } from '../../core/lint/configuration';
 import type { LintFinding } from '../../core/lint/linter';
 import type { Related, Severity } from '../../core/lint/rule';
-import { lineAt, lineStarts, type Range, type TextEdit } from '../../core/text/positions';
+import { lineAt, lineStarts, type Range } from '../../core/text/positions';
 import { explainCommand, type SimulateArguments, simulateCommand } from '../../core/workspace/protocol';
 import type { Action, ActionCommand } from './actions';
 import { plainText } from './hover';
@@ -96,25 +95,15 @@ export function toConfigurationDiagnostic(lines: Lines, { message, range }: Conf
   return { range: toRange(lines, range), severity: DiagnosticSeverity.Error, source, message };
 }
 
-export interface ActionOptions {
-  readonly support: Support;
-  readonly uri: string;
-  /** Of the document that the edits are for. */
-  readonly version: number;
-  /** The diagnostic of a finding, as the client sent it where it did. */
-  readonly diagnosticOf: (finding: LintFinding) => Diagnostic;
-}
-
-export function toCodeAction(lines: Lines, action: Action, options: ActionOptions): CodeAction {
-  const diagnostics = action.kind === 'fixAll' ? [] : action.findings.map(options.diagnosticOf);
+/** `diagnosticOf` returns the diagnostic of a finding, as the client sent it where it did. */
+export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: (finding: LintFinding) => Diagnostic): CodeAction {
+  const diagnostics = action.kind === 'fixAll' ? [] : action.findings.map(diagnosticOf);
   return {
     title: action.title,
     kind: action.kind === 'fixAll' ? fixAllKind : CodeActionKind.QuickFix,
     ...(diagnostics.length > 0 && { diagnostics }),
     ...(action.preferred && { isPreferred: true }),
-    ...(action.command
-      ? { command: toCommand(action.title, action.command) }
-      : { edit: toWorkspaceEdit(lines, action.edits ?? [], options) }),
+    ...(action.command ? { command: toCommand(action.title, action.command) } : { edit }),
   };
 }
 
@@ -122,13 +111,6 @@ function toCommand(title: string, command: ActionCommand): Command {
   if (command.name === 'explain') return { title, command: explainCommand, arguments: [command.rule] };
   const simulated: SimulateArguments = { preset: command.preset };
   return { title, command: simulateCommand, arguments: [simulated] };
-}
-
-function toWorkspaceEdit(lines: Lines, edits: readonly TextEdit[], { support, uri, version }: ActionOptions): WorkspaceEdit {
-  const textEdits: LspTextEdit[] = edits.map(({ range, newText }) => ({ range: toRange(lines, range), newText }));
-  return support.documentChanges
-    ? { documentChanges: [{ textDocument: { uri, version }, edits: textEdits }] }
-    : { changes: { [uri]: textEdits } };
 }
 
 /** A link that runs a command of the client. Parentheses would end it in Markdown. */

@@ -13,6 +13,8 @@ export interface Support {
   readonly watchedFiles: boolean;
   readonly folders: boolean;
   readonly documentChanges: boolean;
+  readonly snippetEdits: boolean;
+  readonly createsFiles: boolean;
   readonly codeActionLiterals: boolean;
   readonly hoverMarkdown: boolean;
   readonly relatedInformation: boolean;
@@ -35,6 +37,8 @@ export function supportOf(params: InitializeParams): Support {
     watchedFiles: workspace?.didChangeWatchedFiles?.dynamicRegistration === true,
     folders: workspace?.workspaceFolders === true,
     documentChanges: workspace?.workspaceEdit?.documentChanges === true,
+    snippetEdits: workspace?.workspaceEdit?.snippetEditSupport === true,
+    createsFiles: workspace?.workspaceEdit?.resourceOperations?.includes('create') === true,
     codeActionLiterals: textDocument?.codeAction?.codeActionLiteralSupport !== undefined,
     hoverMarkdown: textDocument?.hover?.contentFormat?.includes(MarkupKind.Markdown) === true,
     relatedInformation: display?.relatedInformation === true,
