@@ -38,16 +38,15 @@ export function codeOf(file: FileFacts, { start, end }: Range): string {
   return (text + file.text.slice(at, end)).replace(new RegExp(`\\r?\\n[ \\t]{0,${length}}`, 'g'), '\n');
 }
 
-/** Replaces a range with one expression, which may span lines. */
+/** Replaces a range with code that may span lines: an expression, or in place of statements any number of statements and comments. */
 export function replaceCode(file: FileFacts, range: Range, code: string): TextEdit {
-  return replace(range, indented(code, indentationAt(file.text, range.start)));
+  // Behind `do:` a second statement would leave the function, and a `do` block would belong to the `def`.
+  const isKeywordValue = /\b(?:do|else):\s*$/.test(file.text.slice(Math.max(0, range.start - 120), range.start));
+  const grouped = isKeywordValue && code.includes('\n') ? `(\n  ${indented(code, '  ')}\n)` : code;
+  return replace(range, indented(grouped, indentationAt(file.text, range.start)));
 }
 
-/** Replaces one or more statements with any number of statements and comments, also behind `do:`. */
-export function replaceStatements(file: FileFacts, range: Range, code: string): TextEdit {
-  const isKeywordValue = /\b(?:do|else):\s*$/.test(file.text.slice(Math.max(0, range.start - 120), range.start));
-  return replaceCode(file, range, isKeywordValue && code.includes('\n') ? `(\n  ${indented(code, '  ')}\n)` : code);
-}
+export const replaceStatements = replaceCode;
 
 /** The statement that holds `e`: what stands directly in a block, or is the whole body of a clause or branch. */
 export function statementOf(file: FileFacts, e: Expr): Expr {

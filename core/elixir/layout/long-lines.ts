@@ -29,7 +29,8 @@ export function nextBreak(page: Page): Step | undefined {
     for (let start = touched.start; start < touched.end; start = text.indexOf('\n', start) + 1 || text.length) {
       const whole = { start, end: lineEnd(text, start) };
       const code = text.slice(start, tree.comments.find((comment) => overlaps(comment, whole))?.start ?? whole.end).trimEnd();
-      if ([...code].length <= width) continue;
+      // The formatter does not count the `do` of a block, except behind a guard.
+      if ([...(/\bwhen\b/.test(code) ? code : code.replace(/ do$/, ''))].length <= width) continue;
       const step = breakWithin({ page, start, end: start + code.length }, tree.root, indentOf(page, start));
       if (step) return step;
     }
@@ -60,6 +61,7 @@ function nestingOf(line: Line, parent: SyntaxNode, kid: SyntaxNode, nesting: num
   const { page } = line;
   if (!isOn(line, kid.start)) return nesting;
   if (parent.kind === 'tuple') return isOn(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
+  if (operatorOf(page, parent) === 'when' && kid === parent.kids[1]) return columnOf(page, kid.start);
   const isBare = parent.kind === 'arguments' && !hasParentheses(page, parent) && kid.kind !== 'keywords';
   return isBare ? columnOf(page, parent.start) : nesting;
 }
@@ -115,7 +117,11 @@ function breakOperator(line: Line, node: SyntaxNode, nesting: number): Step | un
   if (!left || !right || operator === undefined || !isOn(line, left.end) || !isOn(line, right.start)) return undefined;
   const at = page.text.indexOf(operator, left.end);
   if (operator === '|>') return pipesOf(page, node).map((pipe) => breakAt(page, pipe, nesting));
-  if (operator === 'when') return [breakAt(page, at, nesting)];
+  if (operator === 'when') {
+    // A `do:` on the next line lines up with the guard.
+    const keyword = /^,\s*\n\s*(?=do:)/.exec(page.text.slice(node.end, node.end + 200));
+    return [breakAt(page, at, nesting), ...(keyword ? [breakAt(page, node.end + keyword[0].length, nesting)] : [])];
+  }
   if (operator === '=') return fitsUpTo(line, at + 1) ? breakBeforeValue(line, left, right, nesting) : undefined;
   if (/^(?:in|not in|\.\.|\/\/|\\\\|::|\|)$/.test(operator) || !fitsUpTo(line, at + operator.length)) return undefined;
   if (/^(?:==|!=|===|!==|=~|<-)$/.test(operator) && opensOnLine(line, right)) return undefined;
