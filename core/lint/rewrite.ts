@@ -3,11 +3,13 @@
  * `do:` that has to become `do … end` are left to the layout.
  */
 
+import { bindingOf, usesOf } from '../analysis/bindings';
 import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, moduleOf, parentOf } from '../elixir/facts';
-import type { Case, Expr } from '../elixir/ir';
-import { contains, dedent, indentationAt, type Range, type TextEdit } from '../text/positions';
+import { type Case, descendants, type Expr } from '../elixir/ir';
+import type { ProjectFacts } from '../project/project';
+import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
 import { insertAt, replace } from './fix';
-import { withLiteralBreaks } from './suggestion';
+import { tabStop, withLiteralBreaks } from './suggestion';
 
 const indented = (text: string, indentation: string): string => text.replace(/\n(?=[^\r\n])/g, `\n${indentation}`);
 
@@ -22,20 +24,47 @@ export function elixir(parts: TemplateStringsArray, ...values: readonly string[]
   }, first);
 }
 
-/** The user's code in a range, as if its first line began at column 0. */
-export function codeOf(file: FileFacts, { start, end }: Range): string {
-  let [text, at] = ['', start];
+/** The user's code in a range, after `edits` within it, as if its first line began at column 0. */
+export function codeOf(file: FileFacts, { start, end }: Range, edits: readonly TextEdit[] = []): string {
+  const all = [...edits];
   if (file.text.slice(start, end).includes('\n')) {
     for (const { kind, range } of file.exprs) {
-      const isLiteral = (kind === 'string' || kind === 'charlist' || kind === 'sigil') && contains({ start: at, end }, range);
+      const isLiteral = (kind === 'string' || kind === 'charlist' || kind === 'sigil') && contains({ start, end }, range);
       const literal = isLiteral ? file.text.slice(range.start, range.end) : '';
-      if (!literal.includes('\n') || /^(?:~\w+)?(?:"""|''')/.test(literal)) continue;
-      text += file.text.slice(at, range.start) + withLiteralBreaks(literal);
-      at = range.end;
+      if (!literal.includes('\n') || /^(?:~\w+)?(?:"""|''')/.test(literal) || all.some((edit) => overlaps(edit.range, range))) continue;
+      all.push(replace(range, withLiteralBreaks(literal)));
     }
   }
+  const moved = all.map(({ range, newText }) => replace({ start: range.start - start, end: range.end - start }, newText));
   const { length } = indentationAt(file.text, start);
-  return (text + file.text.slice(at, end)).replace(new RegExp(`\\r?\\n[ \\t]{0,${length}}`, 'g'), '\n');
+  return applyEdits(file.text.slice(start, end), moved).replace(new RegExp(`\\r?\\n[ \\t]{0,${length}}`, 'g'), '\n');
+}
+
+/** The code of an argument, for any position in a call or list: a bare keyword list gets its brackets. */
+export const argumentCodeOf = (file: FileFacts, e: Expr): string =>
+  e.kind === 'list' && e.bare ? `[${codeOf(file, e.range)}]` : codeOf(file, e.range);
+
+/** Whether removing `e` leaves a variable without a use, which the compiler warns of. */
+export function leavesUnusedVariable(file: FileFacts, e: Expr): boolean {
+  return [...descendants(e)].some((part) => {
+    const binding = part.kind === 'variable' ? bindingOf(file, part) : undefined;
+    return binding && !contains(e.range, binding.at.range) && usesOf(file, binding).every(({ range }) => contains(e.range, range));
+  });
+}
+
+/** The OTP application of a file as an atom; a tab stop where it is not known. */
+export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): string {
+  const apps = project?.apps.filter(({ root }) => root === '' || file.path.startsWith(`${root}/`)) ?? [];
+  const app = apps.find(({ root }) => root !== '') ?? apps[0];
+  return app ? `:${app.name}` : tabStop(':my_app');
+}
+
+/** Code that reads the nodes of the cluster from the configuration: the project's own setting, or `key`, which the user has to set. */
+export function configuredNodes(file: FileFacts, project: ProjectFacts | undefined, key: string): string {
+  const app = appAtomOf(file, project);
+  const keys = project?.config.filter((entry) => `:${entry.app}` === app && entry.keys.length === 1).flatMap((entry) => entry.keys) ?? [];
+  const known = keys.includes(key) ? key : keys.find((name) => /^(?:cluster_)?nodes$/.test(name));
+  return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
 }
 
 /** Replaces a range with code that may span lines: an expression, or in place of statements any number of statements and comments. */
@@ -76,7 +105,7 @@ export function removeStatement(file: FileFacts, statement: Expr): TextEdit | un
 }
 
 /** The end of the line on which a range ends: behind a trailing comment. */
-function endOfLastLine({ text }: FileFacts, { end }: Range): number {
+export function endOfLastLine({ text }: FileFacts, { end }: Range): number {
   const last = text.slice(0, end).trimEnd().length;
   return last + (/^[ \t]*#[^\r\n]*/.exec(text.slice(last, last + 400))?.[0].length ?? 0);
 }
