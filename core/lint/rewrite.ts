@@ -4,8 +4,20 @@
  */
 
 import { bindingOf, usesOf } from '../analysis/bindings';
-import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf, moduleOf, parentOf } from '../elixir/facts';
-import { type Case, descendants, type Expr } from '../elixir/ir';
+import { mayMatch, type Shape } from '../analysis/patterns';
+import { resultsOf } from '../analysis/values';
+import {
+  ancestorsOf,
+  type FileFacts,
+  type FunctionDef,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  parentOf,
+  textOf,
+} from '../elixir/facts';
+import { atomOrTagOf, type Call, type Case, descendants, type Expr } from '../elixir/ir';
 import type { ProjectFacts } from '../project/project';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
 import { insertAt, replace } from './fix';
@@ -156,4 +168,111 @@ export function freshName(file: FileFacts, near: Expr, wanted: string): string {
   let name = wanted;
   for (let count = 2; taken.has(name); count++) name = wanted.replace(/[?!]?$/, (mark) => `${count}${mark}`);
   return name;
+}
+
+/** Whether replacing the range would lose a comment: one that stands in it, outside of the parts that are `kept`. */
+export const losesComment = (file: FileFacts, range: Range, kept: readonly Range[] = []): boolean =>
+  file.comments.some((comment) => contains(range, comment.range) && !kept.some((part) => contains(part, comment.range)));
+
+/** Replaces `count` arguments from `index` on, counted as in `call.args`. Undefined for `apply/3`, and where a comment would be lost. */
+export function spliceArguments(file: FileFacts, call: Call, index: number, count: number, added: readonly string[]): TextEdit | undefined {
+  const [first, range] = [call.piped ? 1 : 0, { start: call.callee.start, end: call.range.end }];
+  if (call.applied || call.blocks || index < first) return undefined;
+  const [before, after] = [call.args.slice(first, index), call.args.slice(index + count)];
+  const lost = file.comments.filter((comment) => contains(range, comment.range));
+  const codesOf = (args: readonly Expr[]) => args.map((arg) => argumentCodeOf(file, arg));
+  // The formatter moves a list that closed the call to a line of its own, where it usually fits.
+  const joined = (code: string) =>
+    lost.length === 0 && /^\[\n(?: {2}\S.*,\n)* {2}\S.*\n\]$/.test(code) ? code.replace(/,\n */g, ', ').replace(/\n */g, '') : code;
+  const last = after.at(-1);
+  const args = [...codesOf(before).map(joined), ...added, ...codesOf(after.slice(0, -1)), ...(last ? [codeOf(file, last.range)] : [])];
+  if (lost.some((comment) => !args.some((arg) => arg.includes(comment.text)))) return undefined;
+  const isBroken = args.some((arg) => arg.includes('\n')) || /^\(\s*\n/.test(file.text.slice(call.callee.end, range.end));
+  const list = isBroken ? `\n  ${indented(args.join(',\n'), '  ')}\n` : args.join(', ');
+  const code = `${textOf(file, call.callee)}(${list})`;
+  // After `|>` the formatter indents from the pipe, which begins the line.
+  return replace(range, indented(code, indentationAt(file.text, range.start)));
+}
+
+/** The statements that follow a statement in its block. */
+export function statementsAfter(file: FileFacts, statement: Expr): readonly Expr[] {
+  const block = parentOf(file, statement);
+  return block?.kind === 'block' ? block.body.slice(block.body.indexOf(statement) + 1) : [];
+}
+
+/** The range from a statement to the end of its block, and the code and comments that follow the statement there; empty if it is the last. */
+export function restOfBlock(file: FileFacts, statement: Expr): { readonly range: Range; readonly code: string } {
+  const last = statementsAfter(file, statement).at(-1);
+  if (!last) return { range: statement.range, code: '' };
+  const end = endOfLastLine(file, last.range);
+  const start = statement.range.end + file.text.slice(statement.range.end).search(/[^\s;]/);
+  return { range: { start: statement.range.start, end }, code: codeOf(file, { start, end }) };
+}
+
+/** Whether the block of a statement gives its function's return value. */
+export function endsFunction(file: FileFacts, statement: Expr): boolean {
+  const body = functionClauseOf(file, statement)?.clause.body;
+  const [result] = resultsOf(statementsAfter(file, statement).at(-1) ?? statement);
+  return body !== undefined && result !== undefined && resultsOf(body).includes(result);
+}
+
+/** A tab stop for a failure at this statement: `{:error, reason}` where the function returns such results, else a `raise` of the message. */
+export function failureAt(file: FileFacts, statement: Expr, reason: string, message: string): string {
+  const def = functionClauseOf(file, statement)?.def;
+  const tags = def?.clauses.flatMap(({ clause }) => resultsOf(clause.body).map(atomOrTagOf)) ?? [];
+  const returnsErrors = !def?.callback && endsFunction(file, statement) && tags.some((tag) => tag === 'ok' || tag === 'error');
+  return tabStop(returnsErrors ? `{:error, ${reason}}` : `raise "${message}"`);
+}
+
+/** The edit that lets the module use `Logger` macros; none if it can already, or outside of a module. */
+export function requireLogger(file: FileFacts, module: ModuleDef | undefined): readonly TextEdit[] {
+  if (!module) return [];
+  const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));
+  const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
+  if (/^\s*require Logger\b/m.test(head)) return [];
+  const indentation = `${indentationAt(file.text, module.range.start)}  `;
+  // Directives and the documentation, each with the lines that continue it.
+  const opening = new RegExp(
+    String.raw`^${indentation}(use|import|require|alias|@moduledoc) .*(?:\r?\n(?:${indentation}[ }\])].*|"+))*`,
+    'gm',
+  );
+  const last = [...head.matchAll(opening)].at(-1);
+  const end = module.range.start + (last ? last.index + last[0].length : head.search(/\r?\n|$/));
+  const at = file.text[end - 1] === '\r' ? end - 1 : end;
+  return [insertAt(at, last ? `${last[1] === 'require' ? '' : '\n'}\n${indentation}require Logger` : `\n${indentation}require Logger\n`)];
+}
+
+/**
+ * Adds a clause for a message to a callback of a `GenServer`, before the first clause that would match it. A new `handle_info/2` replaces the
+ * default, which logs unexpected messages, so it gets a clause that does the same.
+ */
+export function addCallbackClause(
+  file: FileFacts,
+  module: ModuleDef,
+  name: 'handle_call' | 'handle_cast' | 'handle_info',
+  message: Shape,
+  code: string,
+): readonly TextEdit[] {
+  const def = findFunction(module, name, name === 'handle_call' ? 3 : 2);
+  const taker = def?.clauses.find(({ clause }) => mayMatch(clause.patterns[0], message));
+  const previous = def && (taker ? def.clauses[def.clauses.indexOf(taker) - 1] : def.clauses.at(-1));
+  if (previous) return [insertAfter(file, previous.clause.range, previous.oneLine && !code.includes('\n') ? code : `\n${code}`)];
+  if (taker) {
+    // `@impl` stays above the first clause, and a comment with the clause that it describes.
+    const { start } = taker.clause.range;
+    const comments =
+      /(?:^[ \t]*#.*\r?\n)*[ \t]*$(?![\s\S])/m.exec(file.text.slice(Math.max(0, start - 1_000), start))?.[0].trimStart() ?? '';
+    const gap = taker.oneLine && !code.includes('\n') ? '\n' : '\n\n';
+    const indentation = indentationAt(file.text, start);
+    return [insertAt(start - comments.length, indented(code, indentation) + gap + indentation)];
+  }
+  const callbacks = module.functions.filter(({ callback }) => callback !== undefined);
+  const last = (callbacks.length > 0 ? callbacks : module.functions).at(-1)?.clauses.at(-1);
+  if (!last) return [];
+  const impl = /^\s*(@impl (?:true|GenServer))\b/m.exec(textOf(file, module.range))?.[1];
+  const added = impl ? `\n${impl}\n${code}` : `\n${code}`;
+  if (name !== 'handle_info') return [insertAfter(file, last.clause.range, added)];
+  const others =
+    'def handle_info(message, state) do\n  Logger.warning("Unexpected message: #{inspect(message)}")\n  {:noreply, state}\nend';
+  return [...requireLogger(file, module), insertAfter(file, last.clause.range, `${added}\n\n${others}`)];
 }
