@@ -8,7 +8,6 @@ import { root } from './bundles.mjs';
 const shipped = [
   'CHANGELOG.md',
   'LICENSE',
-  'README.md',
   'client/media/icon.png',
   'client/media/walkthrough',
   'client/netsplit.schema.json',
@@ -21,17 +20,21 @@ const shipped = [
   'syntaxes',
 ];
 
+/** What VS Code shows under Details. It loads images and follows links only over HTTP(S), so the repository's README would not work there. */
+const page = 'client/extension-page.md';
+
 /** The most that the compressed extension may weigh, in bytes. */
-export const budget = 1.5 * 1024 * 1024;
+export const budget = 2 * 1024 * 1024;
 
 /** Writes the extension, whose parts are built, to `file` and returns its size in bytes. Throws when it is above the budget. */
 export async function packageExtension(file) {
   const stage = path.join(root, 'out/vsix');
   rmSync(stage, { recursive: true, force: true });
   for (const part of shipped) cpSync(path.join(root, part), path.join(stage, part), { recursive: true });
+  cpSync(path.join(root, page), path.join(stage, 'README.md'));
   writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
 
-  await createVSIX({ cwd: stage, packagePath: file, dependencies: false, rewriteRelativeLinks: false, allowMissingRepository: true });
+  await createVSIX({ cwd: stage, packagePath: file, dependencies: false, allowMissingRepository: true });
   const { size } = statSync(file);
   if (size > budget) throw new Error(`The extension weighs ${size} bytes compressed; ${budget} are allowed.`);
   return size;
@@ -40,5 +43,5 @@ export async function packageExtension(file) {
 /** Without what is only for development and for npm. */
 function manifest() {
   const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  return { ...rest, files: shipped };
+  return { ...rest, files: [...shipped, 'README.md'] };
 }
