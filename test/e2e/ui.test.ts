@@ -238,19 +238,9 @@ step('what works across nodes is marked within the colours of another extension'
   await workbench.run('Developer: Inspect Editor Tokens and Scopes');
   const inspector = workbench.page.locator('.token-inspect-widget');
   await inspector.filter({ hasText: 'support.class.distributed.elixir' }).filter({ hasText: 'entity.name.type.class.elixir' }).waitFor();
+  assert.equal(await inspector.getByText('semantic token type').count(), 0);
   await workbench.picture('scopes');
   await workbench.page.keyboard.press('Escape');
-});
-
-step('the walkthrough is there, with its pictures', async () => {
-  await workbench.run('Welcome: Open Walkthrough');
-  await workbench.pick('Get Started with Netsplit');
-  const { page } = workbench;
-  await page.getByText('Open an Elixir file').first().waitFor();
-  const picture = page.frameLocator('iframe.webview').frameLocator('iframe#active-frame').locator('svg');
-  await picture.first().waitFor();
-  await workbench.picture('walkthrough');
-  await workbench.run('View: Close Editor');
 });
 
 step('a server that ends again and again is given up with one message, whose button opens the log', async () => {

@@ -6,7 +6,7 @@ import test from 'node:test';
 interface Step {
   readonly title: string;
   readonly description: string;
-  readonly media: { readonly svg: string; readonly altText: string };
+  readonly media: { readonly image: Readonly<Record<string, string>>; readonly altText: string };
 }
 
 interface Manifest {
@@ -24,19 +24,14 @@ interface Manifest {
 
 const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
-test('the walkthrough has at most six steps, each with a picture in the colours of the theme and with commands that exist', () => {
+test('the walkthrough has at most six steps, each with a picture for every kind of theme and with commands that exist', () => {
   const [{ steps } = assert.fail(), ...others] = manifest.contributes.walkthroughs;
   assert.equal(others.length, 0);
   assert.ok(steps.length >= 1 && steps.length <= 6);
   const own = new Set(manifest.contributes.commands.map(({ command }) => command));
   for (const { title, description, media } of steps) {
-    const picture = readFileSync(media.svg, 'utf8');
-    assert.match(picture, /^<svg /);
-    assert.doesNotMatch(
-      picture,
-      /#[0-9a-f]{3,8}\b|rgb\(|<style|style=|<script|href/i,
-      `${media.svg} has colours of its own, or what a page may not hold`,
-    );
+    assert.deepEqual(Object.keys(media.image), ['light', 'dark', 'hc', 'hcLight']);
+    for (const file of Object.values(media.image)) assert.equal(readFileSync(file).subarray(8, 12).toString(), 'WEBP', file);
     assert.ok(media.altText.length > 0, title);
     for (const [, command = ''] of description.matchAll(/\(command:([\w.]+)/g)) {
       assert.ok(command.startsWith('workbench.') || own.has(command), `${title}: there is no ${command}`);

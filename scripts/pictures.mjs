@@ -1,0 +1,10 @@
+// npm run pictures: retakes the screenshots of the walkthrough in a real VS Code, from the extension as it is built now.
+import path from 'node:path';
+import { buildProducts, importTypeScript, root } from './bundles.mjs';
+import { packageExtension } from './vsix.mjs';
+
+const vsix = path.join(root, 'out/netsplit.vsix');
+await buildProducts();
+await packageExtension(vsix);
+const { takePictures } = await importTypeScript('test/e2e/walkthrough-pictures.ts');
+await takePictures(vsix, path.join(root, 'client/media/walkthrough'));

@@ -1,0 +1,168 @@
+/** The screenshots of the walkthrough: one scene for each step, in a light and a dark theme. `npm run pictures` takes them. */
+import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Browser, Page } from 'playwright-core';
+import { startBrowser } from './host/browser';
+import { createProfile, type Settings } from './host/profile';
+import { installExtension, pageAddress, scratchFolder, startServer } from './host/server';
+import { type Workbench, workbenchOf } from './workbench';
+
+const themes = { light: 'Light Modern', dark: 'Dark Modern' };
+
+/** Nothing but the editor and the panel. */
+const settings: Settings = {
+  'breadcrumbs.enabled': false,
+  'editor.cursorBlinking': 'solid',
+  'editor.minimap.enabled': false,
+  'editor.occurrencesHighlight': 'off',
+  'editor.stickyScroll.enabled': false,
+  'workbench.activityBar.location': 'hidden',
+  'workbench.statusBar.visible': false,
+};
+
+const files = {
+  'lib/inventory/votes.ex': `defmodule Inventory.Votes do
+  def reached?(acks, cluster_size) do
+    quorum = div(cluster_size, 2)
+    length(acks) >= quorum
+  end
+end
+`,
+  '.netsplit.json': `{
+  "rules": {
+    "rpc-infinite-timeout": "error",
+    "node-connect-result": "off"
+  },
+  "overrides": [
+    {
+      "files": ["lib/inventory/legacy/**"],
+      "rules": { "clock-wall-elapsed": "off" }
+    }
+  ],
+  "exclude": ["lib/generated/**"]
+}
+`,
+};
+
+const small = { width: 720, height: 390 };
+
+/** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship twelve. */
+const pictureWidth = 1000;
+
+const webview = (page: Page) => page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
+
+/** By the id of the step. Each scene begins where the one before it ended. */
+const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> = {
+  async findings({ open, point, underlined, hover, editor }) {
+    await open('votes.ex');
+    await editor.locator('.view-line span span').getByText('defmodule', { exact: true }).waitFor();
+    await point(underlined('error'), hover().getByText('Explain quorum-half-is-not-majority').first());
+  },
+  async fixes({ page, line, bulb }) {
+    await page.keyboard.press('Escape');
+    await line('length(acks) >= quorum').click();
+    await bulb().click();
+    await page.locator('.action-widget .action').first().waitFor();
+  },
+  async rules({ page, run, pick }) {
+    await page.keyboard.press('Escape');
+    await run('Netsplit: Explain a Rule');
+    await pick('quorum-half-is-not-majority');
+    await webview(page).getByRole('heading', { name: 'quorum-half-is-not-majority' }).waitFor();
+  },
+  async configuration({ page, run, line }) {
+    await page.locator('.tab', { hasText: 'votes.ex' }).click();
+    await run('View: Close All Editors');
+    await run('Netsplit: Create .netsplit.json');
+    await line('"exclude"').getByText('"exclude"', { exact: true }).waitFor();
+  },
+  async workspace({ page, run, problems }) {
+    await run('Netsplit: Lint Workspace');
+    await problems().first().waitFor();
+    await run('View: Toggle Maximized Panel');
+    await page.locator('.part.editor').waitFor({ state: 'hidden' });
+  },
+  async design({ page, run, pick }) {
+    await run('View: Toggle Panel Visibility');
+    await run('View: Close All Editors');
+    await page.setViewportSize({ width: 940, height: 500 });
+    await run('Netsplit: Design a Replicated Component');
+    await pick('Stock, seats, quotas');
+    await webview(page).getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
+  },
+};
+
+/** Writes `STEP-light.webp` and `STEP-dark.webp` into `target`. */
+export async function takePictures(vsix: string, target: string): Promise<void> {
+  const browser = await startBrowser();
+  try {
+    for (const [kind, theme] of Object.entries(themes)) {
+      await inWindow(browser, vsix, theme, async (workbench) => {
+        for (const [step, scene] of Object.entries(scenes)) {
+          await scene(workbench);
+          writeFileSync(path.join(target, `${step}-${kind}.webp`), await toWebp(browser, await stableScreenshot(workbench.page)));
+        }
+      });
+    }
+  } finally {
+    await browser.close();
+  }
+}
+
+async function inWindow(browser: Browser, vsix: string, theme: string, use: (workbench: Workbench) => Promise<void>): Promise<void> {
+  const scratch = scratchFolder();
+  const folder = path.join(scratch, 'inventory');
+  cpSync('examples/inventory', folder, { recursive: true });
+  for (const [file, text] of Object.entries(files)) writeFileSync(path.join(folder, file), text);
+  const profile = createProfile(scratch, { ...settings, 'workbench.colorTheme': theme });
+  await installExtension(vsix, profile);
+  const server = await startServer({ profile });
+  const context = await browser.newContext({ viewport: small, deviceScaleFactor: 2 });
+  context.setDefaultTimeout(60_000);
+  const workbench = workbenchOf(await context.newPage());
+  try {
+    await workbench.page.goto(pageAddress(server, { folder }), { waitUntil: 'commit' });
+    await workbench.page.locator('.explorer-folders-view').waitFor();
+    await workbench.run('View: Toggle Primary Side Bar Visibility');
+    await use(workbench);
+  } catch (error) {
+    await workbench.picture('failed: walkthrough pictures');
+    throw error;
+  } finally {
+    await context.close();
+    await server.stop();
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+/** The window below its title bar, once two screenshots in a row are the same. */
+async function stableScreenshot(page: Page): Promise<Buffer> {
+  const { width, height } = page.viewportSize() ?? small;
+  const top = (await page.locator('.part.titlebar').boundingBox())?.height ?? 0;
+  const take = () => page.screenshot({ clip: { x: 0, y: top, width, height: height - top }, animations: 'disabled' });
+  let last = await take();
+  for (let tries = 0; tries < 20; tries++) {
+    const next = await take();
+    if (next.equals(last)) return next;
+    last = next;
+  }
+  throw new Error('The window keeps changing.');
+}
+
+/** Chromium scales and encodes it. */
+async function toWebp(browser: Browser, png: Buffer): Promise<Buffer> {
+  const page = await browser.newPage();
+  try {
+    const url = await page.evaluate<string>(`(async () => {
+      const image = Object.assign(new Image(), { src: 'data:image/png;base64,${png.toString('base64')}' });
+      await image.decode();
+      const size = { width: ${pictureWidth}, height: Math.round((image.height * ${pictureWidth}) / image.width) };
+      const canvas = Object.assign(document.createElement('canvas'), size);
+      Object.assign(canvas.getContext('2d'), { imageSmoothingQuality: 'high' }).drawImage(image, 0, 0, size.width, size.height);
+      return canvas.toDataURL('image/webp', 0.6);
+    })()`);
+    return Buffer.from(url.slice(url.indexOf(',') + 1), 'base64');
+  } finally {
+    await page.close();
+  }
+}
