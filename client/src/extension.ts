@@ -18,10 +18,11 @@ import { learn } from './design/learn';
 import { simulate } from './design/simulate';
 import { registerDesignPage } from './design-page';
 import { answerFileRequests } from './files';
-import { applyFix, fixAll } from './fixes';
+import { applyFix, registerFixAll } from './fixes';
 import { configureLanguage } from './language';
 import { explainRule, pagesOf } from './pages';
 import { registerReview } from './review';
+import { provideSemanticTokens } from './semantic-tokens';
 import { showStatus } from './status';
 import { provideTasks } from './tasks';
 import { createTrace } from './trace';
@@ -82,6 +83,7 @@ export async function activate(context: ExtensionContext, createClient: CreateCl
     trace,
     linted,
     configureLanguage(),
+    provideSemanticTokens(started),
     showStatus(started, linted.event),
     provideTasks(),
     answerFileRequests(started),
@@ -91,8 +93,8 @@ export async function activate(context: ExtensionContext, createClient: CreateCl
     commands.registerCommand('netsplit.investigate', (argument?: unknown) => investigate(started, argument)),
     commands.registerCommand('netsplit.learn', (argument?: unknown) => learn(context, started, argument)),
     commands.registerCommand('netsplit.explainRule', (rule?: unknown) => explainRule(context, rule)),
-    commands.registerCommand('netsplit.fixAll', () => fixAll()),
-    commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(fix)),
+    registerFixAll(started),
+    commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
     commands.registerCommand('netsplit.createConfig', () => createConfiguration()),
     commands.registerCommand('netsplit.lintWorkspace', () => lintWorkspace(started)),
     commands.registerCommand('netsplit.restartServer', async () => {

@@ -1,28 +1,87 @@
-/** The commands that apply fixes: all safe ones of the active file, and that of a finding. */
-import { type CodeAction, commands, Range, Uri, window, workspace } from 'vscode';
+/** The commands that apply fixes: all safe ones of a file, and that of a finding. */
+import { commands, Disposable, TabInputText, type TextDocument, type Uri, ViewColumn, window, workspace } from 'vscode';
+import {
+  type BaseLanguageClient,
+  type CodeAction,
+  CodeActionKind,
+  CodeActionRequest,
+  Command,
+  DocumentDiagnosticRequest,
+  Range,
+} from 'vscode-languageclient';
 import type { FixArguments } from '../../core/workspace/protocol';
 
-const kind = 'source.fixAll.netsplit';
+const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
 
-export async function fixAll(): Promise<void> {
-  const document = window.activeTextEditor?.document;
-  if (!document) return;
-  const everything = document.validateRange(new Range(0, 0, document.lineCount, 0));
-  const actions = await commands.executeCommand<readonly CodeAction[]>('vscode.executeCodeActionProvider', document.uri, everything, kind);
-  const edit = actions.find((action) => action.edit)?.edit;
-  if (edit) await workspace.applyEdit(edit);
-  else window.setStatusBarMessage('Netsplit: no safe fixes in this file.', 5000);
+/** Registers *Apply All Safe Fixes*. It always says what it did: from the walkthrough the file is not in sight. */
+export function registerFixAll(client: BaseLanguageClient): Disposable {
+  let lastActive: Uri | undefined;
+  function remember(): void {
+    const document = window.activeTextEditor?.document;
+    if (document?.languageId === 'elixir') lastActive = document.uri;
+  }
+  remember();
+  return Disposable.from(
+    window.onDidChangeActiveTextEditor(remember),
+    commands.registerCommand('netsplit.fixAll', async () => {
+      const message = await fixAll(client, lastActive).catch((error: Error) => `Netsplit could not apply the fixes: ${error.message}`);
+      void window.showInformationMessage(message);
+    }),
+  );
+}
+
+/** Returns what to tell the user. */
+async function fixAll(client: BaseLanguageClient, lastActive: Uri | undefined): Promise<string> {
+  const document = window.activeTextEditor?.document ?? (await elixirTab(lastActive));
+  if (!document || (document.languageId !== 'elixir' && !client.getFeature(CodeActionRequest.method).getProvider(document)))
+    return 'Open an Elixir file first, then apply its safe fixes.';
+  if (!client.isRunning()) return 'The Netsplit server is not running. Run “Netsplit: Restart Server”.';
+  const name = document.uri.path.split('/').at(-1);
+  if (!window.visibleTextEditors.some((editor) => editor.document === document))
+    await window.showTextDocument(document, { viewColumn: ViewColumn.Beside, preserveFocus: true });
+  const uri = client.code2ProtocolConverter.asUri(document.uri);
+  const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
+  if (!action) return `No safe fixes in ${name}. The light bulb has any other edits.`;
+  const before = await findingCount(client, uri);
+  if (!(await apply(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
+  // The action is one edit, made in as many passes as the fixes needed.
+  const count = before - (await findingCount(client, uri));
+  return count > 0 ? `Fixed ${count} ${count === 1 ? 'finding' : 'findings'} in ${name}.` : `Applied the safe fixes in ${name}.`;
+}
+
+/** Asked of the server, because the editor shows findings with a delay. With `netsplit.run` at `onSave` it is that of the saved text. */
+async function findingCount(client: BaseLanguageClient, uri: string): Promise<number> {
+  const report = await client.sendRequest(DocumentDiagnosticRequest.type, { textDocument: { uri } });
+  return report.kind === 'full' ? report.items.length : 0;
+}
+
+/** The Elixir file that was active last if it still has a tab, else any in a tab, those in sight first. */
+async function elixirTab(lastActive: Uri | undefined): Promise<TextDocument | undefined> {
+  const tabs = window.tabGroups.all.flatMap((group) => group.tabs).sort((a, b) => Number(b.isActive) - Number(a.isActive));
+  const uris = tabs.flatMap(({ input }) => (input instanceof TabInputText ? [input.uri] : []));
+  const uri = uris.find((each) => each.toString() === lastActive?.toString()) ?? uris.find(({ path }) => /\.exs?$/.test(path));
+  return uri && workspace.openTextDocument(uri);
 }
 
 /** Applies the fix of one finding, as the menu at its place would. */
-export async function applyFix({ uri, line, character, title }: FixArguments): Promise<void> {
-  const place = new Range(line, character, line, character);
-  const actions = await commands.executeCommand<readonly CodeAction[]>(
-    'vscode.executeCodeActionProvider',
-    Uri.parse(uri),
-    place,
-    'quickfix',
-  );
-  const edit = actions.find((action) => action.title === title)?.edit;
-  if (edit) await workspace.applyEdit(edit);
+export async function applyFix(client: BaseLanguageClient, { uri, line, character, title }: FixArguments): Promise<void> {
+  const actions = await actionsAt(client, uri, Range.create(line, character, line, character), CodeActionKind.QuickFix);
+  const action = actions.find((each) => each.title === title);
+  if (action) await apply(client, action);
+}
+
+/** Asks the server directly, so that an edit arrives as it was sent: with its tab stops and the version that it is for. */
+async function actionsAt(client: BaseLanguageClient, uri: string, range: Range, kind: string): Promise<readonly CodeAction[]> {
+  const actions = await client.sendRequest(CodeActionRequest.type, {
+    textDocument: { uri },
+    range,
+    context: { diagnostics: [], only: [kind] },
+  });
+  return (actions ?? []).filter((action): action is CodeAction => !Command.is(action));
+}
+
+/** Returns whether the edit was made. */
+async function apply(client: BaseLanguageClient, { edit }: CodeAction): Promise<boolean> {
+  if (!edit || !client.validateWorkspaceEdit(edit)) return false;
+  return workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(edit));
 }

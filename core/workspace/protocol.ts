@@ -124,3 +124,19 @@ export interface Evidence {
   /** At most 200. */
   readonly findings: readonly (Omit<FindingFacts, 'rule'> & { readonly rule: string; readonly uri: string })[];
 }
+
+/**
+ * The legend of `textDocument/semanticTokens/full`. The server answers that request but does not announce it, so no editor asks by itself and
+ * paints over its own colours. The extension asks when no other extension has a grammar for Elixir.
+ */
+export const semanticTokenTypes = [
+  'class',
+  'comment',
+  'decorator',
+  'enumMember',
+  'function',
+  'keyword',
+  'number',
+  'string',
+  'variable',
+] as const;

@@ -11,6 +11,7 @@ import {
   LSPErrorCodes,
   PositionEncodingKind,
   ResponseError,
+  type SemanticTokens,
   TextDocumentSyncKind,
   TextDocuments,
 } from 'vscode-languageserver';
@@ -45,6 +46,7 @@ import { createFiles } from './files';
 import { createLinting } from './linting';
 import { createPullOffer, pullOptions } from './pull-offer';
 import { reviewAt } from './review';
+import { semanticTokensOf } from './semantic-tokens';
 import { askedSettings, givenSettings, parseSettings } from './settings';
 import { supportOf } from './support';
 import { placeOf, uriOf } from './uris';
@@ -176,6 +178,15 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   });
   connection.onCodeAction((request, token) => answer(connection, 'textDocument/codeAction', token, [], answers.codeActions(request)));
   connection.onHover((request, token) => answer(connection, 'textDocument/hover', token, null, answers.hover(request)));
+  connection.languages.semanticTokens.on(({ textDocument }, token) =>
+    answer<SemanticTokens, void>(
+      connection,
+      'textDocument/semanticTokens/full',
+      token,
+      { data: [] },
+      semanticTokensOf(documents.get(textDocument.uri)),
+    ),
+  );
   connection.languages.diagnostics.on((request, token) =>
     answer(connection, 'textDocument/diagnostic', token, { kind: 'full', items: [] }, diagnostics.pull(request)),
   );

@@ -5,7 +5,7 @@ import test, { after, before } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { startBrowser } from './host/browser';
 import { createProfile, type Settings } from './host/profile';
-import { installExtension, pageAddress, type Server, scratchFolder, startServer } from './host/server';
+import { installExtension, type Profile, pageAddress, type Server, scratchFolder, startServer } from './host/server';
 import { type Workbench, workbenchOf } from './workbench';
 
 export interface WindowOptions {
@@ -23,6 +23,13 @@ export const folder = path.join(scratch, 'inventory');
 /** There as soon as the first test begins. */
 export let workbench: Workbench;
 
+let profile: Profile;
+
+/** Installs another extension into the window that is open. */
+export async function installWhileOpen(neighbour: (scratch: string) => Promise<string>): Promise<void> {
+  await installExtension(await neighbour(scratch), profile);
+}
+
 /** Opens the window before the tests of this file, and closes it after them. */
 export function openWindow({ settings, viewport, prepare, neighbour }: WindowOptions): void {
   let server: Server | undefined;
@@ -31,7 +38,7 @@ export function openWindow({ settings, viewport, prepare, neighbour }: WindowOpt
   before(async () => {
     cpSync('examples/inventory', folder, { recursive: true });
     prepare?.();
-    const profile = createProfile(scratch, settings);
+    profile = createProfile(scratch, settings);
     if (neighbour) await installExtension(await neighbour(scratch), profile);
     await installExtension(path.resolve('out/netsplit.vsix'), profile);
     [server, browser] = await Promise.all([startServer({ profile }), startBrowser()]);

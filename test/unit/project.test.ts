@@ -57,8 +57,8 @@ test('core imports itself and a few libraries that need no host', () => {
   );
 });
 
-test('only the parser, the lowering and the layout know the tree', () => {
-  const tree = /^core\/elixir\/(?:node|parser|read|lower|lowering\/.+|layout\/.+)$/;
+test('only the parser, the lowering, the layout and the highlighter know the tree', () => {
+  const tree = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
   const rest = sources('core').filter((file) => !tree.test(file.replace('.ts', '')));
   const isLoader = (file: string, imported: string) =>
     imported === 'core/elixir/layout/layout' ||

@@ -1,5 +1,6 @@
 /** The extension in a browser's worker: nothing of Node is here, and files are read through VS Code. */
-import { type CodeAction, commands, env, extensions, languages, UIKind, Uri, window, workspace } from 'vscode';
+import { type CodeAction, commands, env, extensions, languages, type SemanticTokens, UIKind, Uri, window, workspace } from 'vscode';
+import { semanticTokenTypes } from '../../../core/workspace/protocol';
 import { fix, mended, quorum, votes, votesFindings } from '../suite/texts';
 import { same, until } from './expect';
 
@@ -47,6 +48,11 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
     }
     same(document.getText(), mended);
     await until('findings', () => findings(file), []);
+  },
+
+  async 'Elixir is coloured, and its first word as a keyword'() {
+    const tokens = await commands.executeCommand<SemanticTokens>('vscode.provideDocumentSemanticTokens', file);
+    same([...tokens.data.slice(0, 4)], [0, 0, 'defmodule'.length, semanticTokenTypes.indexOf('keyword')]);
   },
 
   async 'a rule is explained'() {

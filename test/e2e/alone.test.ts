@@ -1,0 +1,156 @@
+/** The first minutes with Netsplit as the only extension: its page, the walkthrough, and the colours of Elixir. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { FrameLocator } from 'playwright-core';
+import { packageNeighbour } from './host/neighbour';
+import { folder, installWhileOpen, openWindow, step, workbench } from './window';
+
+/** Two findings with safe fixes. */
+const votes = `defmodule Inventory.Votes do
+  def check(server), do: {:ok, _all} = :ra.members(server)
+  def cast(server), do: {:ok, _count} = :ra.process_command(server, :vote)
+end
+`;
+
+/** The code under "Try it" on the extension's page. */
+const example = /```elixir\n([^`]+)```/.exec(readFileSync('client/extension-page.md', 'utf8'))?.[1] ?? '';
+
+openWindow({
+  settings: { 'editor.minimap.enabled': false },
+  viewport: { width: 1600, height: 900 },
+  prepare() {
+    writeFileSync(path.join(folder, 'lib/votes.ex'), votes);
+    writeFileSync(path.join(folder, 'lib/example.ex'), example);
+  },
+});
+
+function shown(): FrameLocator {
+  return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
+}
+
+async function openExtensionPage(name: string): Promise<void> {
+  await workbench.run('Extensions: Show Installed Extensions');
+  await workbench.page.locator('.extension-list-item .name', { hasText: name }).first().click();
+  await workbench.page.locator('.extension-editor .name', { hasText: name }).waitFor();
+}
+
+step('the Details and Changelog tabs have no dead link and no broken image', async () => {
+  await openExtensionPage('Netsplit');
+  for (const [tab, heading] of [
+    ['Details', 'Try it'],
+    ['Changelog', '0.1.0'],
+  ] as const) {
+    await workbench.page.locator('.extension-editor .navbar').getByText(tab).click();
+    await shown().getByRole('heading', { name: heading }).waitFor();
+    // VS Code removes the target from a link or an image that it cannot resolve.
+    const dead = shown().locator('a:not([href^="https://"], #scroll-to-top), img:not([src^="https://"])');
+    assert.equal(await dead.count(), 0, tab);
+    await workbench.picture(`extension ${tab}`);
+  }
+  await workbench.run('View: Show Explorer');
+});
+
+async function openWalkthroughStep(id: string): Promise<void> {
+  await workbench.page.locator(`.getting-started-step[data-step-id$="#${id}"] .step-title`).click();
+  await workbench.page.locator(`.getting-started-step.expanded[data-step-id$="#${id}"]`).waitFor();
+}
+
+step('every step of the walkthrough shows its picture', async () => {
+  await workbench.run('Welcome: Open Walkthrough');
+  await workbench.pick('Get Started with Netsplit');
+  const { steps } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.walkthroughs[0];
+  for (const { id } of [...steps].reverse()) {
+    await openWalkthroughStep(id);
+    const picture = workbench.page.locator(`.getting-started-media img[srcset*="${id}-"]:visible`);
+    // Rejects where the picture is broken.
+    await picture.evaluate((image) => (image as unknown as { decode(): Promise<void> }).decode());
+    await workbench.picture(`walkthrough ${id}`);
+  }
+});
+
+async function applyAllSafeFixes(response: string): Promise<void> {
+  await workbench.page.getByRole('button', { name: 'Apply All Safe Fixes', exact: true }).click();
+  await workbench.messages().filter({ hasText: response }).waitFor();
+}
+
+step('with no Elixir file open, Apply All Safe Fixes says so', async () => {
+  await openWalkthroughStep('fixes');
+  await applyAllSafeFixes('Open an Elixir file first');
+});
+
+step('it fixes the file that the walkthrough hides, shows it, and counts the fixes', async () => {
+  // With the mouse: the walkthrough takes the focus back after its button, which would close the palette.
+  const explorer = workbench.page.locator('.explorer-folders-view');
+  await explorer.getByText('lib', { exact: true }).click();
+  for (const name of ['example.ex', 'votes.ex']) {
+    await explorer.getByText(name).dblclick();
+    await workbench.page.locator(`.monaco-editor.focused[data-uri$="/${name}"]`).waitFor();
+  }
+  await workbench.page.locator('.tab', { hasText: /Welcome|Walkthrough/ }).click();
+  await applyAllSafeFixes('Fixed 2 findings in votes.ex.');
+  await workbench.page.locator('[data-done-step-id$="#findings"].complete').waitFor();
+  await workbench.page.locator('.view-line', { hasText: /_count,\s_leader/ }).waitFor();
+  await workbench.picture('walkthrough fixed');
+});
+
+step('with nothing left to fix, it says so', async () => {
+  await applyAllSafeFixes('No safe fixes in votes.ex.');
+  await workbench.page.locator('.tab', { hasText: /Welcome|Walkthrough/ }).click({ button: 'middle' });
+});
+
+step('the example on the page is underlined, and is fixed as the page says', async () => {
+  await workbench.open('example.ex');
+  await workbench.underlined('error').waitFor();
+  await workbench.line('length(acks) >= quorum').click();
+  await workbench.quickFix('Require one more than half');
+  await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();
+});
+
+/** A piece of the editor's text that has a colour of its own. */
+const token = (text: string) => workbench.editor.locator('.view-line span span').getByText(text, { exact: true }).first();
+
+for (const [theme, kind] of [
+  ['Dark 2026', 'vs-dark'],
+  ['Light 2026', 'vs'],
+  ['Dark Modern', 'vs-dark'],
+  ['Light Modern', 'vs'],
+] as const) {
+  step(`keywords, modules, functions, atoms, strings and numbers differ in colour in ${theme}`, async () => {
+    await workbench.open('leader.ex');
+    await workbench.run('Preferences: Color Theme');
+    await workbench.pick(theme);
+    await workbench.page.locator(`.monaco-workbench.${kind}`).waitFor();
+    const pieces = ['defmodule', 'Inventory.Leader', 'start_link', ':tick', '"leader"', '5_000'];
+    // Each class stands for one colour of the theme, and mtk1 for that of plain text.
+    const coloured = (text: string) => token(text).and(workbench.editor.locator(':not(.mtk1)')).getAttribute('class');
+    assert.equal(new Set(await Promise.all(pieces.map(coloured))).size, pieces.length);
+    await workbench.picture(`colours ${theme}`);
+  });
+}
+
+/** Waits until VS Code's token inspector describes `defmodule` in this way. */
+async function inspect(filter: { hasText: string; hasNotText: string }): Promise<void> {
+  const inspector = workbench.page.locator('.token-inspect-widget');
+  await workbench.open('leader.ex');
+  await token('defmodule').click();
+  await workbench.run('Developer: Inspect Editor Tokens and Scopes');
+  await inspector.filter(filter).waitFor();
+  await workbench.page.keyboard.press('Escape');
+}
+
+step('when an extension with a grammar is installed, only its colours remain', async () => {
+  await inspect({ hasText: 'semantic token type', hasNotText: 'source.elixir' });
+  await installWhileOpen(packageNeighbour);
+  // The grammar colours the parts of a module's name one by one; a semantic token would join them.
+  await token('Leader').waitFor();
+  await inspect({ hasText: 'source.elixir', hasNotText: 'semantic token type' });
+});
+
+step('when it is uninstalled, the colours of Netsplit are back', async () => {
+  await openExtensionPage('elixir-colours');
+  await workbench.page.locator('.extension-editor').getByRole('button', { name: 'Uninstall' }).first().click();
+  await workbench.open('leader.ex');
+  await token('Inventory.Leader').waitFor();
+  await token('defmodule').waitFor();
+});
