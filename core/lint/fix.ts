@@ -31,9 +31,18 @@ function closesOnOwnLine(file: FileFacts, call: Call, last: Expr): boolean {
 export function appendItem(file: FileFacts, list: List, item: string): TextEdit | undefined {
   const last = list.items.at(-1);
   if (!last || list.tail) return undefined;
-  const closesOnOwn = /^,?\s*\n/.test(file.text.slice(last.range.end, list.range.end));
+  const closesOnOwn = /^,?\s*\n/.test(file.text.slice(last.range.end, list.range.end)) || isOnePerLine(file, list);
   const separator = closesOnOwn ? `,${lineEnding(file.text)}${indentationAt(file.text, last.range.start)}` : ', ';
   return insertAt(last.range.end, separator + item);
+}
+
+/** A keyword list without brackets that the formatter has broken. */
+function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {
+  const [before, last] = items.slice(-2);
+  if (!bare || !before) return false;
+  return last
+    ? text.slice(before.range.end, last.range.start).includes('\n')
+    : /^\s*\n\s*\)/.test(text.slice(before.range.end, before.range.end + 200));
 }
 
 /** `newLines` as whole lines after the line on which `offset` is, with the given indentation. */

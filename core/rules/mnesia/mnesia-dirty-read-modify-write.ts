@@ -1,13 +1,18 @@
-import { codeAround } from '../../analysis/code';
-import { isRunByMany } from '../../analysis/processes';
+import { type Code, codeAround } from '../../analysis/code';
+import { spotOf } from '../../analysis/linking';
+import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes';
+import type { FileFacts } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAlone, rowUpdates } from './shared/mnesia';
+import { transactionSuggestions } from './shared/mnesia-transaction-suggestion';
 
 export default {
   id: 'mnesia-dirty-read-modify-write',
   summary: 'A Mnesia row is read, changed and written back without a transaction around both.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Dirty operations lock nothing, on this node or on the others that have a copy. Two processes read the same row, both add to it, both write:
     one of the two updates is gone. With copies on several nodes they may even end up different from each other.
@@ -16,10 +21,13 @@ export default {
     operation of its own, \`:mnesia.dirty_update_counter/3\`, which is atomic. A dirty operation inside a transaction is as dirty as outside, and a
     row that was read before the transaction may be an old one by the time it is written.
 
-    It is a warning where requests, channels or jobs are seen to run it, and else information, as it is where the one update of a table copies all
-    columns but its own.
+    It is information where only the callbacks of servers, a Mix task or a migration run it, and where the one update of a table copies all columns
+    but its own.
 
-    Silent where the written row does not depend on the one that was read, under a lock, and in the callbacks of one process.`,
+    Silent where the written row does not depend on the one that was read, under a lock, and in the callbacks of one process.
+
+    The suggestion puts the statements from the read to the write into a transaction and keeps the function's return value. Mnesia may run a
+    transaction several times, so it is not offered where those statements send a message or have another side effect.`,
   references: [
     'https://www.erlang.org/doc/apps/mnesia/mnesia_chap4.html#dirty-operations',
     'https://www.erlang.org/doc/apps/mnesia/mnesia.html#dirty_update_counter/3',
@@ -27,13 +35,24 @@ export default {
   examples: [
     {
       title: 'An account',
-      severity: 'info',
       bad: `
         def withdraw(id, amount) do
           [{:accounts, ^id, balance}] = :mnesia.dirty_read(:accounts, id)
           :mnesia.dirty_write({:accounts, id, balance - amount})
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def withdraw(id, amount) do
+          {:atomic, result} =
+            :mnesia.transaction(fn ->
+              [{:accounts, ^id, balance}] = :mnesia.read(:accounts, id, :write)
+              :mnesia.write({:accounts, id, balance - amount})
+            end)
+
+          result
+        end`,
+      ],
     },
     {
       title: 'The record is changed in place',
@@ -47,7 +66,6 @@ export default {
     },
     {
       title: 'In a dirty activity',
-      severity: 'info',
       bad: `
         def add(key, item) do
           :mnesia.async_dirty(fn ->
@@ -56,10 +74,18 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end)
         end`,
+      suggested: [
+        `
+        def add(key, item) do
+          :mnesia.activity(:transaction, fn ->
+            [{:carts, key, items}] = :mnesia.read(:carts, key, :write)
+            :mnesia.write({:carts, key, [item | items]})
+          end)
+        end`,
+      ],
     },
     {
       title: 'Read before the transaction',
-      severity: 'info',
       bad: `
         def withdraw(id, amount) do
           [{:accounts, ^id, balance}] = :mnesia.dirty_read(:accounts, id)
@@ -69,6 +95,15 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end)
         end`,
+      suggested: [
+        `
+        def withdraw(id, amount) do
+          :mnesia.transaction(fn ->
+            [{:accounts, ^id, balance}] = :mnesia.read(:accounts, id, :write)
+            :mnesia.write({:accounts, id, balance - amount})
+          end)
+        end`,
+      ],
     },
     {
       title: 'Both in a transaction',
@@ -127,22 +162,69 @@ export default {
           end
         end`,
     },
+    {
+      title: 'What follows the write stays outside',
+      bad: `
+        def take(sku) do
+          [{:stock, ^sku, count}] = :mnesia.dirty_read({:stock, sku})
+          left = count - 1
+          :mnesia.dirty_write(:stock, {:stock, sku, left})
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          send(Shop.Shelf, {:left, sku, left})
+          {:ok, left}
+        end`,
+      suggested: [
+        `
+        def take(sku) do
+          {:atomic, left} =
+            :mnesia.transaction(fn ->
+              [{:stock, ^sku, count}] = :mnesia.wread({:stock, sku})
+              left = count - 1
+              :mnesia.write(:stock, {:stock, sku, left}, :write)
+              left
+            end)
+
+          send(Shop.Shelf, {:left, sku, left})
+          {:ok, left}
+        end`,
+      ],
+    },
+    {
+      title: 'A retry would send the message twice',
+      bad: `
+        def take(sku) do
+          [{:stock, ^sku, count}] = :mnesia.dirty_read(:stock, sku)
+          send(Shop.Shelf, {:taken, sku})
+          :mnesia.dirty_write({:stock, sku, count - 1})
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {
     const updates = rowUpdates(file);
     for (const update of updates) {
-      const { read, write, kind, counts } = update;
+      const { read, write, kind } = update;
       yield {
         range: write.range,
-        ...((isAlone(file, update, updates) || !isRunByMany(codeAround(file, project), file, write)) && { severity: 'info' as const }),
+        ...((isAlone(file, update, updates) || !mayRunConcurrently(codeAround(file, project), file, write)) && {
+          severity: 'info' as const,
+        }),
         message:
           kind === 'outside'
             ? 'The row was read before this transaction, and what others wrote since then is overwritten. Read it here, with `:mnesia.read(table, key, :write)`.'
-            : `Two processes or nodes can read this row before either writes, and one change is lost. Use \`${counts ? ':mnesia.dirty_update_counter/3' : ':mnesia.transaction/1'}\`.`,
+            : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
         related: [{ message: 'The row is read here.', range: read.range }],
+        suggestions: transactionSuggestions(file, update),
       };
     }
   },
 } satisfies Rule;
+
+/** A function that nothing calls yet may get any number of callers. */
+function mayRunConcurrently(code: Code, file: FileFacts, write: Call): boolean {
+  if (isRunByMany(code, file, write)) return true;
+  return !isOneOff(file, write) && entriesOf(code, spotOf(file, write)).some(({ kind }) => kind !== 'callback');
+}

@@ -1,10 +1,12 @@
+import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { healers } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
 import type { Range } from '../../text/positions';
-import { isOn, tablesIn } from './shared/mnesia';
+import { isOn, type MnesiaTable, tablesIn } from './shared/mnesia';
+import { changeMajoritySuggestions, majoritySuggestions } from './shared/mnesia-setup-suggestion';
 
 /** Atoms, keys and modules of which one shows that somebody thought of partitions. */
 const strategies = ['inconsistent_database', 'change_table_majority', ...healers];
@@ -15,6 +17,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     Mnesia goes on writing on both sides of a netsplit. When the sides meet again it sends \`{:inconsistent_database, context, node}\` to those who
     subscribed to system events, and that is all: nothing is merged, the copies differ from then on, and which value a read finds depends on the
@@ -29,7 +32,10 @@ export default {
     are information.
 
     With \`majority: true\` writes fail on the smaller side, and with two copies as soon as one node is away. An existing table gets it from
-    \`:mnesia.change_table_majority/2\`, not from its options.`,
+    \`:mnesia.change_table_majority/2\`, not from its options.
+
+    Where the replicas are the visible nodes, the first suggestion also takes them from the configuration: a node that boots alone is a majority of
+    its own list.`,
   references: [
     'https://www.erlang.org/doc/apps/mnesia/mnesia_chap5.html#recovery-from-communication-failure',
     'https://www.erlang.org/doc/apps/mnesia/mnesia.html#create_table/2',
@@ -39,7 +45,7 @@ export default {
     {
       title: 'Copies on all nodes',
       path: 'lib/bank/tables.ex',
-      project: { 'mix.exs': 'defmodule Bank.MixProject do\nend' },
+      project: { 'mix.exs': 'defmodule Bank.MixProject do\n  def project, do: [app: :bank]\nend' },
       bad: `
         defmodule Bank.Tables do
           def install do
@@ -50,6 +56,28 @@ export default {
             )
           end
         end`,
+      suggested: [
+        `
+        defmodule Bank.Tables do
+          def install do
+            :mnesia.create_table(:accounts,
+              attributes: [:id, :balance],
+              disc_copies: Application.fetch_env!(:bank, :mnesia_nodes),
+              majority: true
+            )
+          end
+        end`,
+        `
+        defmodule Bank.Tables do
+          def install do
+            :mnesia.create_table(:accounts,
+              attributes: [:id, :balance],
+              disc_copies: [node() | Node.list()],
+              majority: true
+            )
+          end
+        end`,
+      ],
       good: `
         defmodule Bank.Tables do
           def install do
@@ -72,6 +100,14 @@ export default {
           :mnesia.add_table_copy(:accounts, node(), :disc_copies)
         # ^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def join(seed) do
+          {:ok, _nodes} = :mnesia.change_config(:extra_db_nodes, [seed])
+          {:atomic, :ok} = :mnesia.change_table_majority(:accounts, true)
+          :mnesia.add_table_copy(:accounts, node(), :disc_copies)
+        end`,
+      ],
     },
     {
       title: 'In memory only',
@@ -115,19 +151,42 @@ export default {
           :mnesia.create_table(:rates, options)
         end`,
     },
+    {
+      title: 'A majority of two is both',
+      project: { 'mix.exs': 'defmodule Bank.MixProject do\nend' },
+      bad: `
+        def install do
+          :mnesia.create_table(:accounts, disc_copies: [:bank@a, :bank@b])
+          #                               ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+        def install do
+          :mnesia.create_table(:accounts, disc_copies: [:bank@a, :bank@b, :third@host], majority: true)
+        end`,
+      ],
+    },
   ],
   triggers: { calls: [':mnesia.create_table', ':mnesia.add_table_copy', 'Memento.Table.create', 'Memento.Table.create!'] },
 
   *check(file, context) {
     const { project } = context;
     if (!project || strategies.some((word) => project.code.names(word))) return;
+    if (project.code.mayCall(':mnesia.change_table_majority')) return;
     if (['unsplit', 'reunion'].some((name) => project.dependencies.has(name))) return;
     const first = firstReplicated(file, project);
     if (!first) return;
+    const tables = unprotectedTables(file);
     yield {
       range: first.range,
       ...(!first.kept && { severity: 'info' as const }),
-      message: 'Both sides of a netsplit write to this table, and Mnesia never merges them. Pass `majority: true`.',
+      // Replicas on nodes that are named are their own sign of a cluster.
+      ...(tables.some(({ copies }) => copies.some(({ value }) => definitionOf(file, value).kind === 'list')) && { onlyInCluster: false }),
+      message:
+        tables.length > 0
+          ? 'No partition handling: both sides of a netsplit write to this table, and Mnesia never merges them. Pass `majority: true`.'
+          : 'No partition handling: both sides of a netsplit write to this table, and Mnesia never merges them. Call `:mnesia.change_table_majority/2`.',
+      suggestions: tables.length > 0 ? majoritySuggestions(file, project, tables) : changeMajoritySuggestions(file, first.range),
     };
   },
 } satisfies Rule;
@@ -154,14 +213,14 @@ function replicationIn(file: FileFacts) {
   return [{ path: file.path, created: replicatedTable(file), added: addedCopy(file), mayBeProtected }] as const;
 }
 
+function unprotectedTables(file: FileFacts): readonly MnesiaTable[] {
+  const isExempt = (table: MnesiaTable): boolean => isOn(file, table, 'majority') || isOn(file, table, 'local_content');
+  return tablesIn(file).filter((table) => !isExempt(table) && table.copies.some(({ value }) => areSeveralNodes(file, value)));
+}
+
 function replicatedTable(file: FileFacts): Replicated | undefined {
-  for (const table of tablesIn(file)) {
-    if (isOn(file, table, 'majority') || isOn(file, table, 'local_content')) continue;
-    const copies = table.copies.find(({ value }) => areSeveralNodes(file, value));
-    if (!copies) continue;
-    return { range: copies.range, kept: !(copies.key.kind === 'atom' && copies.key.value === 'ram_copies') };
-  }
-  return undefined;
+  const copies = unprotectedTables(file)[0]?.copies.find(({ value }) => areSeveralNodes(file, value));
+  return copies && { range: copies.range, kept: !(copies.key.kind === 'atom' && copies.key.value === 'ram_copies') };
 }
 
 function addedCopy(file: FileFacts): Replicated | undefined {

@@ -5,6 +5,7 @@ import type { Call } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
 import { tablesIn } from './shared/mnesia';
+import { configuredNodesSuggestions, stopFirstSuggestions } from './shared/mnesia-setup-suggestion';
 
 export default {
   id: 'mnesia-schema-from-visible-nodes',
@@ -12,6 +13,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     At boot \`Node.list()\` is what libcluster has connected so far: often nothing. Each node that starts alone creates a schema of its own, with
     tables that have the same names and different identities. Mnesia never merges two such schemas; one of the nodes must be wiped by hand.
@@ -24,7 +26,9 @@ export default {
     \`{:error, {node, {:already_exists, node}}}\`, the schema stays in memory, and every table with \`disc_copies\` is aborted with \`:bad_type\`. That is
     reported as an error, wherever it stands.
 
-    Reported in \`start/2\` of an application, in \`init/1\` and \`handle_continue/2\`, and in what they call.`,
+    Reported in \`start/2\` of an application, in \`init/1\` and \`handle_continue/2\`, and in what they call.
+
+    Configured nodes are not suggested where the code filters the visible nodes or branches on them: there it asks who is up, which no setting says.`,
   references: ['https://www.erlang.org/doc/apps/mnesia/mnesia.html#create_schema/1', 'https://github.com/bitwalker/libcluster/issues/111'],
   examples: [
     {
@@ -40,6 +44,18 @@ export default {
             Supervisor.start_link([], strategy: :one_for_one)
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Application do
+          use Application
+
+          def start(_type, _args) do
+            :mnesia.create_schema(Application.fetch_env!(:my_app, :mnesia_nodes))
+            :mnesia.start()
+            Supervisor.start_link([], strategy: :one_for_one)
+          end
+        end`,
+      ],
     },
     {
       title: 'In a process',
@@ -71,6 +87,15 @@ export default {
         # ^^^^^^^^^^^^^^^^^^^^^
           :mnesia.create_table(:stock, attributes: [:sku, :count], disc_copies: [node()])
         end`,
+      suggested: [
+        `
+        def setup do
+          :stopped = :mnesia.stop()
+          :mnesia.create_schema([node()])
+          :mnesia.start()
+          :mnesia.create_table(:stock, attributes: [:sku, :count], disc_copies: [node()])
+        end`,
+      ],
     },
     {
       title: 'This node alone, and configured nodes',
@@ -126,6 +151,21 @@ export default {
           end
         end`,
     },
+    {
+      title: 'The code branches on who is up',
+      bad: `
+        defmodule Shop.Tables do
+          use GenServer
+
+          def init(_opts) do
+            nodes = Node.list()
+            if nodes != [], do: :mnesia.change_config(:extra_db_nodes, nodes)
+            #                                                          ^^^^^
+            {:ok, nil}
+          end
+        end`,
+      suggested: [],
+    },
   ],
   triggers: {
     calls: [
@@ -149,6 +189,7 @@ export default {
           message:
             'Mnesia runs already, so no schema is created, and tables with `disc_copies` fail. Create the schema before `:mnesia.start/0`.',
           related: [{ message: 'It is started here.', range: start.range }],
+          suggestions: stopFirstSuggestions(file, start, create),
         };
         continue;
       }
@@ -175,6 +216,7 @@ export default {
         yield {
           range: copy.value.range,
           message: 'Only nodes that are visible at boot get a copy of this table. Take the nodes from the configuration.',
+          suggestions: configuredNodesSuggestions(file, context.project, copy.value),
         };
     }
   },
@@ -183,7 +225,8 @@ export default {
 function fromVisible(file: FileFacts, context: Context, call: Call, index: number, what: string): Finding | undefined {
   const nodes = call.args[index];
   if (!nodes || !visibleNodesBehind(file, nodes) || !startCallbackOf(file, call, context)) return undefined;
-  return { range: nodes.range, message: `${what} Take the nodes from the configuration.` };
+  const suggestions = configuredNodesSuggestions(file, context.project, nodes);
+  return { range: nodes.range, message: `${what} Take the nodes from the configuration.`, suggestions };
 }
 
 const starts = /^(?::mnesia\.start|Memento\.start|(?:Application|:application)\.(?:start|ensure_started|ensure_all_started))$/;

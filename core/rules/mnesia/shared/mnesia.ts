@@ -44,8 +44,6 @@ export interface RowUpdate {
   readonly write: Call;
   /** `dirty`: nothing guards either; `outside`: the write is in a transaction, and what it depends on was read before. */
   readonly kind: 'dirty' | 'outside';
-  /** The value is a number of the row that something is added to, or taken from. */
-  readonly counts: boolean;
   readonly table: Expr | undefined;
   readonly sets: Columns | undefined;
 }
@@ -71,15 +69,14 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
     const inputs = dependenciesOf(file, definitionOf(file, record));
     for (const read of readsOf.get(clause) ?? []) {
       if (!inputs.has(read.call) || isGuarded(file, read.call) || !precedes(file, read.call, write)) continue;
-      const changed = changedValue(file, read, write, record);
-      if (!changed) continue;
+      if (!changedValue(file, read, write, record)) continue;
       // A dirty write is one even in a transaction.
       const inTransaction = transaction !== undefined && !write.name.startsWith('dirty_');
       if (inTransaction && (transaction === transactionAround(file, read.call) || readsAgain(file, transaction))) continue;
-      if (!inTransaction && !read.call.name.startsWith('dirty_') && !isInDirtyActivity(file, read.call)) continue;
+      if (!inTransaction && !read.call.name.startsWith('dirty_') && !dirtyActivityAround(file, read.call)) continue;
       const sets = columnsSet(file, record, read.call, 2);
       const kind = inTransaction ? 'outside' : 'dirty';
-      return [{ read: read.call, write, kind, counts: changed.kind === 'binary', table: read.table, sets }];
+      return [{ read: read.call, write, kind, table: read.table, sets }];
     }
     return [];
   });
@@ -154,14 +151,14 @@ function isGuarded(file: FileFacts, call: Call): boolean {
 }
 
 /** The call itself, to tell two transactions apart: a summary has only their names. */
-const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
+export const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
   [...ancestorsOf(file, e)].find((each): each is Call => each.kind === 'call' && doesAny(each, 'isolates') && !isExempt(each));
 
-function isInDirtyActivity(file: FileFacts, e: Expr): boolean {
+export function dirtyActivityAround(file: FileFacts, e: Expr): Call | undefined {
   for (const ancestor of ancestorsOf(file, e))
     if (ancestor.kind === 'call' && ancestor.module === ':mnesia' && (isExempt(ancestor) || dirtyActivities.includes(ancestor.name)))
-      return true;
-  return false;
+      return ancestor;
+  return undefined;
 }
 
 function readsAgain(file: FileFacts, transaction: Call): boolean {
