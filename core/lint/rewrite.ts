@@ -17,10 +17,11 @@ import {
   parentOf,
   textOf,
 } from '../elixir/facts';
-import { atomOrTagOf, type Call, type Case, descendants, type Expr } from '../elixir/ir';
+import { atomOrTagOf, type Call, type Case, descendants, type Expr, tagOf } from '../elixir/ir';
 import type { ProjectFacts } from '../project/project';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
 import { insertAt, replace } from './fix';
+import type { SuggestedEdit, Suggestion } from './rule';
 import { tabStop, withLiteralBreaks } from './suggestion';
 
 const indented = (text: string, indentation: string): string => text.replace(/\n(?=[^\r\n])/g, `\n${indentation}`);
@@ -174,12 +175,19 @@ export function freshName(file: FileFacts, near: Expr, wanted: string): string {
 export const losesComment = (file: FileFacts, range: Range, kept: readonly Range[] = []): boolean =>
   file.comments.some((comment) => contains(range, comment.range) && !kept.some((part) => contains(part, comment.range)));
 
-/** Replaces `count` arguments from `index` on, counted as in `call.args`. Undefined for `apply/3`, and where a comment would be lost. */
-export function spliceArguments(file: FileFacts, call: Call, index: number, count: number, added: readonly string[]): TextEdit | undefined {
+/** Replaces `count` arguments from `index` on, counted as in `call.args`. Undefined for `apply/3`, and where a comment outside of `moved` would be lost. */
+export function spliceArguments(
+  file: FileFacts,
+  call: Call,
+  index: number,
+  count: number,
+  added: readonly string[],
+  moved?: Range,
+): TextEdit | undefined {
   const [first, range] = [call.piped ? 1 : 0, { start: call.callee.start, end: call.range.end }];
   if (call.applied || call.blocks || index < first) return undefined;
   const [before, after] = [call.args.slice(first, index), call.args.slice(index + count)];
-  const lost = file.comments.filter((comment) => contains(range, comment.range));
+  const lost = file.comments.filter((comment) => contains(range, comment.range) && !(moved && contains(moved, comment.range)));
   const codesOf = (args: readonly Expr[]) => args.map((arg) => argumentCodeOf(file, arg));
   // The formatter moves a list that closed the call to a line of its own, where it usually fits.
   const joined = (code: string) =>
@@ -219,8 +227,9 @@ export function endsFunction(file: FileFacts, statement: Expr): boolean {
 /** A tab stop for a failure at this statement: `{:error, reason}` where the function returns such results, else a `raise` of the message. */
 export function failureAt(file: FileFacts, statement: Expr, reason: string, message: string): string {
   const def = functionClauseOf(file, statement)?.def;
-  const tags = def?.clauses.flatMap(({ clause }) => resultsOf(clause.body).map(atomOrTagOf)) ?? [];
-  const returnsErrors = !def?.callback && endsFunction(file, statement) && tags.some((tag) => tag === 'ok' || tag === 'error');
+  const results = def?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+  const returnsErrors =
+    !def?.callback && endsFunction(file, statement) && results.some((e) => tagOf(e) === 'ok' || atomOrTagOf(e) === 'error');
   return tabStop(returnsErrors ? `{:error, ${reason}}` : `raise "${message}"`);
 }
 
@@ -230,6 +239,9 @@ export function requireLogger(file: FileFacts, module: ModuleDef | undefined): r
   const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));
   const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
   if (/^\s*require Logger\b/m.test(head)) return [];
+  // Functions without a `defmodule`, as in documentation.
+  if (!/^def(?:module|impl)\b/.test(head))
+    return [insertAt(module.range.start, `require Logger\n\n${indentationAt(file.text, module.range.start)}`)];
   const indentation = `${indentationAt(file.text, module.range.start)}  `;
   // Directives and the documentation, each with the lines that continue it.
   const opening = new RegExp(
@@ -276,3 +288,20 @@ export function addCallbackClause(
     'def handle_info(message, state) do\n  Logger.warning("Unexpected message: #{inspect(message)}")\n  {:noreply, state}\nend';
   return [...requireLogger(file, module), insertAfter(file, last.clause.range, `${added}\n\n${others}`)];
 }
+
+/** A list of the one suggestion; an empty list if one of its edits could not be built. */
+export function suggest(title: string, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] {
+  return edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ title, edits }] : [];
+}
+
+/** `case call do … end` for the place of a statement. A call over several lines is bound to a variable first. */
+export function caseOn(file: FileFacts, call: Expr, clauses: readonly string[]): string {
+  const [code, name] = [codeOf(file, call.range), freshName(file, call, 'result')];
+  const body = indented(clauses.join('\n'), '  ');
+  if (!code.includes('\n')) return `case ${code} do\n  ${body}\nend`;
+  return `${name} =\n  ${indented(code, '  ')}\n\ncase ${name} do\n  ${body}\nend`;
+}
+
+/** A clause of `case` or `catch`, with a body of several lines below its head. */
+export const clauseOf = (head: string, body: string): string =>
+  body.includes('\n') ? `${head} ->\n  ${indented(body, '  ')}` : `${head} -> ${body}`;

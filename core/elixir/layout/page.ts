@@ -29,7 +29,8 @@ export const indentOf = ({ text }: Page, offset: number): number => indentationA
 
 export const onOneLine = ({ text }: Page, start: number, end: number): boolean => lineEnd(text, start) >= end;
 
-export const isMultiline = (page: Page, { start, end }: Range): boolean => !onOneLine(page, start, end);
+/** The range of the last clause of a block includes the line break behind it. */
+export const isMultiline = (page: Page, range: Range): boolean => sourceOf(page, range).trimEnd().includes('\n');
 
 export const sourceOf = ({ text }: Page, { start, end }: Range): string => text.slice(start, end);
 
