@@ -4,7 +4,9 @@ import { decidesForNodes } from '../../core/analysis/counted-nodes';
 import { comparisonOf, halfBased, isMajorityAfter, namedQuorumsIn, quorumComparisonsIn } from '../../core/analysis/quorum';
 import { createExtractor } from '../../core/elixir/extract';
 import { textOf } from '../../core/elixir/facts';
-import { claimsIn, isGuarded, pickOf, reasonOf } from '../../core/rules/quorum/shared/election';
+import { claimsIn } from '../../core/rules/quorum/shared/claims';
+import { isGuarded, pickOf } from '../../core/rules/quorum/shared/election';
+import { reasonOf } from '../../core/rules/quorum/shared/takeovers';
 
 const extract = await createExtractor();
 

@@ -7,7 +7,8 @@ import { type Binary, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
-import { firstNodeBranch, isGuarded, isThisNode, namesLeader, type Pick, pickBehind, pickOf } from './shared/election';
+import { isThisNode, namesLeader } from './shared/claims';
+import { firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
 
 export default {
   id: 'election-by-node-order',

@@ -1,12 +1,15 @@
 import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { claimsIn, hasGuard, reasonOf, visibleCandidatesIn } from './shared/election';
+import { hasGuard, visibleCandidatesIn } from './shared/election';
+import { takeoverSuggestions } from './shared/takeover-suggestion';
+import { takeoversIn } from './shared/takeovers';
 
 export default {
   id: 'election-without-quorum',
   summary: 'Node that makes itself the leader because the leader seems to be gone.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     A node that is down and a node behind a cut cable look the same from here. If every node that misses the leader may take its place,
     a netsplit leaves two: the old one, which never noticed anything, and the new one on the other side. Both write, and one side's
@@ -14,6 +17,13 @@ export default {
 
     Only the side that has a majority may elect: at most one side can have it. Silent where a quorum, votes, a lock, a lease or a
     consensus library is in sight in the same module.
+
+    Any kind of silence counts: a timeout, missed heartbeats, \`:pang\`, \`:nodedown\`, \`:DOWN\` or a failed remote call.
+
+    The first suggestion requires a majority of the configured nodes and lets only the lowest of them take over, since a majority alone lets
+    every node of the larger side claim. Where the code already ranks nodes or has a single standby, the majority alone comes first. A leader must
+    also step down when it loses its majority: the suggestion adds that where the role is a field of the state and the module handles \`:nodedown\`.
+    A cluster of two has no majority once either node is gone, so it needs a third node or an external lock.
 
     Even with a majority two nodes of one side can elect themselves in the same moment: what must never be done twice needs consensus
     (\`:ra\`), or a lock in the database with a fencing token.`,
@@ -40,9 +50,46 @@ export default {
 
           defp quorum? do
             cluster_size = Application.fetch_env!(:my_app, :cluster_size)
-            length([node() | Node.list()]) >= div(cluster_size, 2) + 1
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
           end
         end`,
+      suggested: [
+        `
+        defmodule LeaderElection do
+          def elect_leader do
+            if leader_dead?() and may_lead?() do
+              become_leader()
+            end
+          end
+
+          # Only one side of a partition has a majority, and only its lowest node takes over.
+          # A leader must also step down when it loses the majority: check it on every :nodedown.
+          defp may_lead? do
+            nodes = [node() | Node.list()]
+            quorum?(nodes) and node() == Enum.min(nodes)
+          end
+
+          defp quorum?(nodes) do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(nodes) >= div(cluster_size, 2) + 1
+          end
+        end`,
+        `
+        defmodule LeaderElection do
+          def elect_leader do
+            if leader_dead?() and quorum?() do
+              become_leader()
+            end
+          end
+
+          # Only one side of a partition has a majority.
+          # A leader must also step down when it loses the majority: check it on every :nodedown.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
     },
     {
       title: 'The node that went down was the leader',
@@ -73,9 +120,74 @@ export default {
 
           defp quorum? do
             cluster_size = Application.fetch_env!(:my_app, :cluster_size)
-            length([node() | Node.list()]) >= div(cluster_size, 2) + 1
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Leader do
+          use GenServer
+
+          def handle_info({:nodedown, down}, state) do
+            state = step_down_without_quorum(state)
+
+            if down == state.leader do
+              {:noreply, %{state | leader: elect_leader()}}
+            else
+              {:noreply, state}
+            end
+          end
+
+          # Only one side of a partition has a majority, and only its lowest node takes over.
+          defp elect_leader do
+            nodes = [node() | Node.list()]
+            if quorum?(nodes), do: Enum.min(nodes)
+          end
+
+          defp quorum?(nodes) do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(nodes) >= div(cluster_size, 2) + 1
+          end
+
+          # The majority may have elected another leader by now.
+          defp step_down_without_quorum(state) do
+            if state.leader == node() and not quorum?([node() | Node.list()]) do
+              %{state | leader: nil}
+            else
+              state
+            end
+          end
+        end`,
+        `
+        defmodule Shop.Leader do
+          use GenServer
+
+          def handle_info({:nodedown, down}, state) do
+            state = step_down_without_quorum(state)
+
+            if down == state.leader and quorum?() do
+              {:noreply, %{state | leader: node()}}
+            else
+              {:noreply, state}
+            end
+          end
+
+          # Only one side of a partition has a majority.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+
+          # The majority may have elected another leader by now.
+          defp step_down_without_quorum(state) do
+            if state.leader == node() and not quorum?() do
+              %{state | leader: nil}
+            else
+              state
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'A bully that sees no one stronger',
@@ -90,6 +202,25 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Bully do
+          def elect(nodes) do
+            stronger = Enum.filter(nodes, &(&1 > Node.self()))
+
+            if Enum.empty?(stronger) and quorum?() do
+              announce_leader(nodes, Node.self())
+            end
+          end
+
+          # Only one side of a partition has a majority.
+          # A leader must also step down when it loses the majority: check it on every :nodedown.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
     },
     {
       title: 'No answer to a ping',
@@ -102,6 +233,26 @@ export default {
               :pang -> promote_to_primary()
             end
           end
+        end`,
+    },
+    {
+      title: 'A follower that hears no heartbeat',
+      bad: `
+        defmodule Shop.Replica do
+          use GenServer
+
+          @cluster_size 5
+
+          def init(_) do
+            :ok = :net_kernel.monitor_nodes(true)
+            {:ok, %{role: :follower}, 3_000}
+          end
+
+          def handle_info(:heartbeat, state), do: {:noreply, state, 3_000}
+          def handle_info(:timeout, state), do: {:noreply, %{state | role: :leader}}
+          #               ^^^^^^^^
+          def handle_info({:nodeup, _node}, state), do: {:noreply, state, 3_000}
+          def handle_info({:nodedown, _node}, state), do: {:noreply, state, 3_000}
         end`,
     },
     {
@@ -149,27 +300,26 @@ export default {
     },
   ],
   triggers: {
-    parts: ['leader', 'master', 'primary', 'coordinator', 'elect'],
+    parts: ['leader', 'leading', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
     // Primary keys and selects are in every second file.
     pattern:
-      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?::|(?:become|promote|assume|announce|register|set)_\w{0,30})primary\b|primary(?:_node|\?)?:|Elect(?:or|ion)/,
+      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader/,
   },
 
-  *check(file) {
-    const reported = new Set<number>();
-    for (const claim of claimsIn(file)) {
-      const reason = reasonOf(file, claim);
-      if (!reason || reported.has(reason.range.start)) continue;
-      reported.add(reason.range.start);
-      if (hasGuard(moduleOf(file, claim) ?? file, file)) continue;
+  *check(file, { project }) {
+    const takeovers = takeoversIn(file);
+    for (const takeover of takeovers) {
+      const { reason, site } = takeover;
+      if (hasGuard(moduleOf(file, site) ?? file, file)) continue;
       yield {
         range: reason.range,
         message:
-          'A leader behind a netsplit looks dead and goes on leading, beside this one. Lead only with a quorum of the configured nodes, a lease or consensus.',
-        related: [{ message: 'This node makes itself the leader.', range: claim.range }],
+          'Leader election without a quorum check: a partition can produce two leaders. Require a majority of the configured nodes, a lease or consensus.',
+        related: [{ message: 'This node makes itself the leader.', range: site.range }],
+        suggestions: takeoverSuggestions(file, takeover, project),
       };
     }
-    if (reported.size > 0) return;
+    if (takeovers.length > 0) return;
     for (const nodes of visibleCandidatesIn(file)) {
       yield {
         range: nodes.range,

@@ -19,6 +19,7 @@ import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseO
 import type { Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
+import { majoritySuggestions } from './shared/majority-suggestion';
 
 export default {
   id: 'quorum-half-is-not-majority',
@@ -26,6 +27,7 @@ export default {
   category: 'consistency',
   severity: 'error',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     Two majorities always share a member; two halves need not. Where \`div(n, 2)\` members are enough, a cluster of four that splits two
     and two has a quorum on both sides: two leaders are elected, both accept writes, and when the network heals one side's
@@ -38,7 +40,8 @@ export default {
     of them is enough to block), a function that also asks for more than half, and so decides a tie by itself, and halves that have nothing to
     do with members. Silent too where reaching half ends in an error: then neither side of a tie acts.
 
-    The fix is unsafe, like every change of a quorum: see first what depends on the answer.`,
+    The fix is unsafe, like every change of a quorum: see first what depends on the answer. It is a suggestion where the comparison is not in
+    sight, where other code handles a tie, and where the arithmetic has to be rewritten.`,
   references: ['https://raft.github.io/raft.pdf', 'https://github.com/apache/geode/pull/7126'],
   examples: [
     {
@@ -121,6 +124,15 @@ export default {
             Acks.await(quorum)
           end
         end`,
+      suggested: [
+        `
+        defmodule Cluster do
+          def wait(cluster_size) do
+            quorum = div(cluster_size, 2) + 1
+            Acks.await(quorum)
+          end
+        end`,
+      ],
     },
     {
       title: 'Rounded up, it is still half of an even number',
@@ -133,6 +145,16 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Candidate do
+          @voters Application.compile_env!(:shop, :voters)
+
+          def won?(votes) do
+            Enum.count(votes) >= div(length(@voters), 2) + 1
+          end
+        end`,
+      ],
     },
     {
       title: 'Every way to write a majority',
@@ -237,19 +259,24 @@ export default {
       if (expr.operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
       if (countsOthers(file, comparison) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
       if (isTime(comparison) || isQuorum(total) || halfIsRefused(file, comparison)) continue;
-      const fix = tellsCasesApart(file, comparison, context) ? undefined : fixOf(file, comparison);
+      const fix = fixOf(file, comparison);
       yield {
         range: expr.range,
         message: messageFor(shortName(file, total, 'members')),
         ...(through.length > 0 && { related: [{ message: 'Half is computed here.', range: bound.range }] }),
-        ...(fix && { fix }),
+        ...(!fix
+          ? { suggestions: majoritySuggestions(file, comparison) }
+          : tellsCasesApart(file, comparison, context)
+            ? { suggestions: [{ ...fix, title: `${fix.title} (check the code that handles a tie)` }] }
+            : { fix }),
       };
     }
     for (const quorum of namedQuorumsIn(file)) {
       if (compared.has(quorum.bound.id) || !needsOnly(quorum, 'half')) continue;
       // Someone may ask for more than this number.
       if (quorum.uses().some((use) => parentOf(file, use)?.kind === 'binary')) continue;
-      yield { range: quorum.value.range, message: messageFor(shortName(file, quorum.total, 'members')) };
+      const message = messageFor(shortName(file, quorum.total, 'members'));
+      yield { range: quorum.value.range, message, suggestions: majoritySuggestions(file, quorum) };
     }
   },
 } satisfies Rule;
