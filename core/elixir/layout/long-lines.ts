@@ -63,7 +63,9 @@ function nestingOf(line: Line, parent: SyntaxNode, kid: SyntaxNode, nesting: num
   if (parent.kind === 'tuple') return isOn(line, parent.start) ? columnOf(page, parent.start) + 1 : nesting;
   if (operatorOf(page, parent) === 'when' && kid === parent.kids[1]) return columnOf(page, kid.start);
   const isBare = parent.kind === 'arguments' && !hasParentheses(page, parent) && kid.kind !== 'keywords';
-  return isBare ? columnOf(page, parent.start) : nesting;
+  // `@options [` closes below the `@`.
+  const hangs = kid === parent.kids.at(-1) && (kid.kind === 'list' || kid.kind === 'map') && isOn(line, parent.start);
+  return isBare && !hangs ? columnOf(page, parent.start) : nesting;
 }
 
 const hasParentheses = ({ text }: Page, args: SyntaxNode): boolean => text[args.start] === '(' && args.kids[0]?.start !== args.start;
