@@ -118,6 +118,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     migrations: migrationsOf(texts),
     releaseImages: texts.flatMap(({ path, facts }) => (facts.release && !isForTrial(path) ? [{ path, range: facts.release }] : [])),
     ...publishedIn(mixes),
+    textOf: (path) => input.texts.get(path) ?? sources.at(path)?.text,
     code,
     // Many questions are answered by the manifests alone: for these no code is read.
     get config() {

@@ -51,6 +51,8 @@ export interface ProjectFacts {
   readonly package?: Place;
   /** Evidence that this project's nodes talk to each other; empty: no sign of a cluster. */
   readonly signs: readonly (Place & { readonly what: string })[];
+  /** The text of one of its files, for suggestions that edit it. */
+  textOf(path: string): string | undefined;
   /** Whatever is asked of its Elixir files. */
   readonly code: Code;
   /** Every module named in a child list of a supervisor, or in the `child_spec` of another one; the place of a wrapper holds that of its child. */

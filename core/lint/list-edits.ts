@@ -1,0 +1,93 @@
+/** Edits of Elixir lists and settings that need only text and ranges, so they also work in another file than the finding's. */
+
+import type { ConfigEntry, ProjectFacts } from '../project/project';
+import { indentationAt, type Place, type Range, type TextEdit } from '../text/positions';
+import { insertAt, replace } from './fix';
+import type { SuggestedEdit, Suggestion } from './rule';
+
+const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
+const startsLine = (text: string, offset: number): boolean => text.slice(lineStartAt(text, offset), offset).trim() === '';
+
+/** Adds an item behind another: on its own line if that one has its own. A trailing comment stays with its item. */
+export function addItemAfter(text: string, { start, end }: Range, code: string): TextEdit {
+  const [rest = '', comma = '', comment = ''] = /^(,?)([ \t]*#[^\r\n]*)?(?=\r?\n|$)/.exec(text.slice(end, end + 400)) ?? [];
+  if (!startsLine(text, start) || /^, *[^\s#]/.test(text.slice(end, end + 40))) return insertAt(end, `, ${code}`);
+  const line = `\n${code}`.replaceAll('\n', `\n${indentationAt(text, start)}`);
+  return replace({ start: end, end: end + rest.length }, `,${comment}${line}${comma}`);
+}
+
+/** Adds items to a list, given the ranges of the list and of its last item. */
+export function addItems(
+  text: string,
+  list: { readonly range: Range; readonly items: readonly { range: Range }[] },
+  items: readonly string[],
+): TextEdit {
+  const last = list.items.at(-1)?.range;
+  if (!last) return insertAt(list.range.start + 1, items.join(', '));
+  return addItemAfter(text, last, items.join(startsLine(text, last.start) ? ',\n' : ', '));
+}
+
+/** Removes an item with its comma. The only setting of a `config` call takes the call with it. */
+export function removeItem(text: string, { start, end }: Range): TextEdit | undefined {
+  const following = /^\s*,\s*/.exec(text.slice(end, end + 400));
+  if (following) return replace({ start, end: end + following[0].length }, '');
+  const from = Math.max(0, start - 400);
+  const before = text.slice(from, start);
+  const call = /\bconfig[ (]:\w+,(?:\s*[\w.:]*\w,)?\s*$/.exec(before);
+  if (call) return call[0].includes('(') ? undefined : removeLines(text, { start: from + call.index, end });
+  const opening = /\[\s*$/.exec(before);
+  if (opening)
+    return replace({ start: from + opening.index + 1, end: end + (/^\s*/.exec(text.slice(end, end + 400))?.[0].length ?? 0) }, '');
+  // Comments between the comma and the item stay.
+  const code = before.replace(/(?:\r?\n[ \t]*#[^\r\n]*)*\s*$/, '');
+  return code.endsWith(',') ? replace({ start: from + code.length - 1, end }, before.slice(code.length).trimEnd()) : undefined;
+}
+
+/** Removes the lines of a range that stands alone on them, without leaving two blank lines or one at the edge of a block. */
+export function removeLines(text: string, { start, end }: Range): TextEdit | undefined {
+  const rest = /^[ \t]*(?:\r?\n|$)/.exec(text.slice(end, end + 400));
+  if (!rest || !startsLine(text, start)) return undefined;
+  const [from, to] = [lineStartAt(text, start), end + rest[0].length];
+  const [above, below] = [text.slice(Math.max(0, from - 8), from), text.slice(to, to + 400)];
+  const blankAbove = /\n(\r?\n)$/.exec(above)?.[1]?.length ?? 0;
+  if (/^(?:\r?\n|[ \t]*(?:end|else)\b|$)/.test(below) && blankAbove > 0) return replace({ start: from - blankAbove, end: to }, '');
+  if (!rest[0].includes('\n')) return replace({ start: from - (/\r?\n$/.exec(above)?.[0].length ?? 0), end: to }, '');
+  const opensBlock = from === 0 || /\b(?:do|else)\r?\n$/.test(above);
+  return replace({ start: from, end: to + (opensBlock ? (/^\r?\n/.exec(below)?.[0].length ?? 0) : 0) }, '');
+}
+
+/** The edit that `build` makes from the text of a file of the project. */
+export function editIn(project: ProjectFacts, path: string, build: (text: string) => TextEdit | undefined): SuggestedEdit | undefined {
+  const text = project.textOf(path);
+  const edit = text === undefined ? undefined : build(text);
+  return edit && { ...edit, path };
+}
+
+/** Adds `key: value` behind a setting that is written as such a pair. */
+export function addSettingAfter(project: ProjectFacts, { path, range }: ConfigEntry, pair: string): SuggestedEdit | undefined {
+  return editIn(project, path, (text) =>
+    /^\w+[?!]?:\s/.test(text.slice(range.start, range.end)) ? addItemAfter(text, range, pair) : undefined,
+  );
+}
+
+/** Adds a `config` call below the top-level one that holds a setting. */
+export function addConfigAfter(project: ProjectFacts, { path, range }: Place, call: string): SuggestedEdit | undefined {
+  return editIn(project, path, (text) => {
+    const head = [...text.slice(0, range.start).matchAll(/^[a-z]\w*/gm)].at(-1);
+    const length = text.slice(range.end).search(/\s*?\r?\n(?:\s*\n)?[^\s\])}]|\s*$/);
+    return head?.[0] === 'config' ? insertAt(range.end + length, `\n\n${call}`) : undefined;
+  });
+}
+
+/** Adds a dependency to `mix.exs`, behind that of `near`, or else behind the last one that production has. */
+export function addDependency(project: ProjectFacts, dependency: string, near?: string): SuggestedEdit | undefined {
+  const others = project.umbrella ? [] : [...project.dependencies.values()].filter(({ place, only }) => place && !only);
+  const place = (project.dependencies.get(near ?? '') ?? others.at(-1))?.place;
+  return place && editIn(project, place.path, (text) => addItemAfter(text, place.range, dependency));
+}
+
+/** The suggestion, or none if one of its edits could not be made. `ownPath` is the file of the finding. */
+export function suggestionOf(title: string, edits: readonly (SuggestedEdit | undefined)[], ownPath?: string): readonly Suggestion[] {
+  if (edits.length === 0 || !edits.every((edit) => edit !== undefined)) return [];
+  return [{ title, edits: edits.map(({ path, ...edit }) => (path === undefined || path === ownPath ? edit : { ...edit, path })) }];
+}

@@ -1,0 +1,19 @@
+/** Edits of `vm.args`, shell scripts, Dockerfiles and deployment files, which are not laid out afterwards. */
+
+import type { Range, TextEdit } from '../text/positions';
+import { replace } from './fix';
+import { removeLines } from './list-edits';
+
+/** Removes a flag or an assignment: with its line if it is alone there, else with the space or line continuation next to it. */
+export function removeSetting(text: string, { start, end }: Range): TextEdit | undefined {
+  const before = text.slice(Math.max(0, start - 400), start);
+  const after = text.slice(end, end + 400);
+  const continued = /[ \t]*\\[ \t]*\r?\n[ \t]*$/.exec(before);
+  if (continued) return replace({ start: start - continued[0].length, end }, '');
+  const instruction = /(?<=^|\n)[ \t]*(?:ENV[ \t]+)?$/i.exec(before);
+  const line = instruction && removeLines(text, { start: start - instruction[0].length, end });
+  if (line) return line;
+  const gap = /^(?:[ \t]*\\[ \t]*\r?\n[ \t]*|[ \t]+)(?=\S)/.exec(after);
+  if (gap) return replace({ start, end: end + gap[0].length }, '');
+  return replace({ start: start - (/[ \t]*$/.exec(before)?.[0].length ?? 0), end }, '');
+}
