@@ -10,6 +10,8 @@ import { isForTrial } from '../../project/manifests';
 import { readMix } from '../../project/mix';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { isInteractive } from '../../project/usage/remote';
+import { withAllowList, withGossipSecret } from './shared/access-suggestion';
+import { cookieFromEnvironment, withoutManifestCookie, withoutReleaseCookie } from './shared/cookie-suggestion';
 import { untrustedSource } from './shared/untrusted';
 
 const cookies = ['Node.set_cookie', ':erlang.set_cookie'];
@@ -42,6 +44,7 @@ export default {
   summary: 'The cluster is open to whoever reads the repository, can send a datagram, or fills in a form.',
   category: 'security',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     A node that knows the cookie may run any code on every other node: the cookie is the password of the whole cluster.
 
@@ -55,7 +58,11 @@ export default {
       stranger asks for, or lets their node in.
 
     Silent for tests and development, for cookies that are read, copied or put in by a template, and where the request's value is compared
-    with a list. Silent also for the cookie in \`mix.exs\` of Nerves firmware, unless the project starts distribution or shows a sign of a cluster.`,
+    with a list. Silent also for the cookie in \`mix.exs\` of Nerves firmware, unless the project starts distribution or shows a sign of a cluster.
+
+    The suggestions read the cookie or the Gossip secret from the environment or a Kubernetes Secret, and look a request's value up in an
+    allowlist. A committed cookie stays in the history, so choose a new one. There is none for a \`vm.args\` that neither belongs to a Mix release
+    nor already uses \`\${…}\` variables.`,
   references: [
     'https://www.erlang.org/doc/system/distributed.html',
     'https://hexdocs.pm/libcluster/Cluster.Strategy.Gossip.html',
@@ -75,11 +82,20 @@ export default {
           Node.set_cookie(String.to_atom(System.fetch_env!("RELEASE_COOKIE")))
           Node.connect(node)
         end`,
+      suggested: [
+        `
+          def join(node) do
+            Node.set_cookie(String.to_atom(System.fetch_env!("RELEASE_COOKIE")))
+            Node.connect(node)
+          end`,
+      ],
     },
     {
       title: 'Gossip with anyone',
       path: 'config/runtime.exs',
       bad: `
+        import Config
+
         config :libcluster,
           topologies: [
             lan: [
@@ -88,6 +104,8 @@ export default {
             ]
           ]`,
       good: `
+        import Config
+
         config :libcluster,
           topologies: [
             lan: [
@@ -95,6 +113,18 @@ export default {
               config: [secret: System.fetch_env!("CLUSTER_SECRET")]
             ]
           ]`,
+      suggested: [
+        `
+          import Config
+
+          config :libcluster,
+            topologies: [
+              lan: [
+                strategy: Cluster.Strategy.Gossip,
+                config: [secret: if(config_env() == :prod, do: System.fetch_env!("CLUSTER_SECRET"))]
+              ]
+            ]`,
+      ],
     },
     {
       title: 'A release of Mix',
@@ -111,6 +141,19 @@ export default {
             ]
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.MixProject do
+            use Mix.Project
+
+            def project do
+              [
+                app: :shop,
+                releases: [shop: []]
+              ]
+            end
+          end`,
+      ],
     },
     {
       title: 'Nerves firmware that never starts distribution',
@@ -123,6 +166,23 @@ export default {
       path: 'mix.exs',
       project: { 'lib/camera.ex': 'defmodule Camera do\n  def join, do: Node.start(:"camera@nerves.local")\nend' },
       bad: openFirmware,
+      suggested: [
+        `
+          defmodule Camera.MixProject do
+            use Mix.Project
+
+            @app :camera
+
+            def project, do: [app: @app, deps: [{:nerves, "~> 1.10"}], releases: [{@app, release()}]]
+
+            def release do
+              [
+                cookie: System.get_env("RELEASE_COOKIE") || Base.encode32(:crypto.strong_rand_bytes(40)),
+                steps: [&Nerves.Release.init/1, :assemble]
+              ]
+            end
+          end`,
+      ],
     },
     {
       title: 'Firmware that starts it with a flag',
@@ -145,6 +205,19 @@ export default {
 
           defp primary, do: Application.fetch_env!(:shop, :primary)
         end`,
+      suggested: [
+        `
+          defmodule ShopWeb.AdminController do
+            use ShopWeb, :controller
+
+            def run(conn, %{"module" => module}) do
+              :erpc.call(primary(), Map.fetch!(%{"name" => AllowedModule}, module), :run, [], 5_000)
+              json(conn, %{})
+            end
+
+            defp primary, do: Application.fetch_env!(:shop, :primary)
+          end`,
+      ],
     },
     {
       title: 'A flag of the VM',
@@ -153,6 +226,7 @@ export default {
         -name shop@shop.internal
         -setcookie pYSQXPnK7mk
         #          ^^^^^^^^^^^`,
+      suggested: ['-name shop@shop.internal\n'],
     },
     {
       title: 'A manifest of Kubernetes',
@@ -175,6 +249,28 @@ export default {
                     - name: RELEASE_COOKIE
                       value: "pYSQXPnK7mk"
                       #       ^^^^^^^^^^^`,
+      suggested: [
+        `
+          apiVersion: apps/v1
+          kind: StatefulSet
+          metadata:
+            name: shop
+          spec:
+            replicas: 3
+            template:
+              spec:
+                containers:
+                  - name: shop
+                    image: registry.example.com/shop:1.0.0
+                    env:
+                      - name: RELEASE_DISTRIBUTION
+                        value: name
+                      - name: RELEASE_COOKIE
+                        valueFrom:
+                          secretKeyRef:
+                            name: erlang-cookie
+                            key: cookie`,
+      ],
     },
     {
       title: 'An image',
@@ -184,6 +280,12 @@ export default {
         ENV MIX_ENV=prod RELEASE_COOKIE=pYSQXPnK7mk
         #                               ^^^^^^^^^^^
         CMD ["bin/shop", "start"]`,
+      suggested: [
+        `
+          FROM elixir:1.17-slim
+          ENV MIX_ENV=prod
+          CMD ["bin/shop", "start"]`,
+      ],
     },
     {
       title: 'From a secret',
@@ -307,6 +409,59 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A cookie in an attribute',
+      bad: `
+        defmodule Shop.Cluster do
+          @cookie :stock_secret
+
+          def join do
+            Node.set_cookie(node(), @cookie)
+            #                       ^^^^^^^
+          end
+        end`,
+      suggested: [
+        `
+          defmodule Shop.Cluster do
+            def join do
+              Node.set_cookie(node(), String.to_atom(System.fetch_env!("RELEASE_COOKIE")))
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'A compose file',
+      path: 'compose.yaml',
+      bad: `
+        services:
+          shop:
+            environment:
+              - RELEASE_COOKIE=pYSQXPnK7mk
+              #                ^^^^^^^^^^^`,
+      suggested: [
+        `
+          services:
+            shop:
+              environment:
+                - RELEASE_COOKIE=\${RELEASE_COOKIE:?}`,
+      ],
+    },
+    {
+      title: 'The environment of a release',
+      path: 'rel/env.sh.eex',
+      bad: `
+        export RELEASE_COOKIE='pYSQXPnK7mk'
+        #                      ^^^^^^^^^^^`,
+      suggested: [`export RELEASE_COOKIE="\${RELEASE_COOKIE:?}"`],
+    },
+    {
+      title: 'Flags in which nothing expands a variable',
+      path: 'docker/vm.args',
+      bad: `
+        -setcookie pYSQXPnK7mk
+        #          ^^^^^^^^^^^`,
+      suggested: [],
+    },
   ],
   triggers: {
     words: ['cookie', 'Gossip'],
@@ -326,10 +481,11 @@ export default {
   },
 
   *checkProject(project) {
-    for (const { name, value, path, valueRange } of project.release) {
+    for (const setting of project.release) {
+      const { name, value, path, valueRange } = setting;
       if (!valueRange || (name !== '-setcookie' && name !== 'RELEASE_COOKIE') || !isWritten(value) || isForTrial(path)) continue;
       // The port of the distribution is mostly closed to who reads the repository.
-      yield { path, range: valueRange, message, severity: 'info' };
+      yield { path, range: valueRange, message, severity: 'info', suggestions: withoutManifestCookie(project, setting, valueRange) };
     }
   },
 } satisfies Rule;
@@ -346,7 +502,7 @@ const isForTrying = (path: string): boolean =>
 /** Whether the expression runs in production, beside other environments or alone. */
 const isForProduction = (file: FileFacts, e: Expr): boolean => (environmentsAt(file, e) & environmentsOfPath(file.path) & 4) !== 0;
 
-const message = 'Whoever reads this repository can run code on every node. Read the cookie from the environment.';
+const message = 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.';
 
 function* setCookies(file: FileFacts): Iterable<Finding> {
   // A script beside the system is run by hand, mostly to try something out.
@@ -356,7 +512,7 @@ function* setCookies(file: FileFacts): Iterable<Finding> {
     const value = cookie && evaluate(file, cookie);
     const written = value && textOf(value);
     if (!cookie || written === undefined || written === 'nocookie' || !isForProduction(file, call) || isInteractive(file, call)) continue;
-    yield { range: cookie.range, message };
+    yield { range: cookie.range, message, suggestions: cookieFromEnvironment(file, call, cookie) };
   }
 }
 
@@ -365,8 +521,11 @@ function* releaseCookies(file: FileFacts, context: Context): Iterable<Finding> {
   if (!/(?:^|\/)mix\.exs$/.test(file.path)) return;
   const mix = readMix(file);
   // Unlike other releases, firmware boots without distribution.
-  if (mix?.dependencies.some(({ name }) => name === 'nerves') && !showsDistribution(context)) return;
-  for (const { range } of mix?.cookies ?? []) yield { range, message, severity: 'info' };
+  const isFirmware = mix?.dependencies.some(({ name }) => name === 'nerves') ?? false;
+  if (isFirmware && !showsDistribution(context)) return;
+  const isRead = isFirmware || (context.project?.release.some(({ value }) => value.includes('[:cookie]')) ?? false);
+  for (const { range } of mix?.cookies ?? [])
+    yield { range, message, severity: 'info', suggestions: withoutReleaseCookie(file, range, isRead) };
 }
 
 /** Whether the project is seen to give its node a name, or to talk to others. */
@@ -391,7 +550,9 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
   yield {
     range: strategy.value.range,
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
-    message: 'Whoever can send a datagram here has it decoded with `binary_to_term`, and is connected to. Give `Gossip` a `secret:`.',
+    message:
+      'Gossip without a secret: any datagram is decoded with `binary_to_term`, and the node that it names is connected. Set `secret:`.',
+    suggestions: withGossipSecret(file, topology),
   };
 }
 
@@ -439,21 +600,24 @@ function isReplaced({ project }: Context, file: FileFacts, name: string): boolea
 
 function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {
   if (isCompared(file, call)) return;
-  for (const index of indices) {
+  const named = indices.flatMap((index, position) => {
     const argument = call.args[index];
     const source = argument && untrustedSource(file, argument);
-    if (!source) continue;
-    yield {
-      range: argument.range,
-      message:
-        index === 0
-          ? 'A stranger names the node that is let into the cluster, which may run any code here. Connect to configured nodes only.'
-          : 'A stranger names the code that runs on another node. Choose it from a list.',
-      severity: 'error',
-      related: [{ message: 'It comes in here.', range: source.at.range }],
-    };
-    return;
-  }
+    const what = index === 0 ? 'node' : position === 0 ? 'module' : 'function';
+    return source ? [{ argument, source, what } as const] : [];
+  });
+  const [first] = named;
+  if (!first) return;
+  yield {
+    range: first.argument.range,
+    message:
+      first.what === 'node'
+        ? 'A request chooses the node to connect to, which can then run any code here. Connect to configured nodes only.'
+        : 'Remote code execution: a request chooses the code that runs on another node. Look it up in an allowlist.',
+    severity: 'error',
+    related: [{ message: 'It comes in here.', range: first.source.at.range }],
+    suggestions: withAllowList(file, named),
+  };
 }
 
 /** Whether the function looks something up in a list first, which may be what it calls. */

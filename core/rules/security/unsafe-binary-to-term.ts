@@ -4,6 +4,7 @@ import type { Call, Expr } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
+import { withSafeDecoder } from './shared/decoder-suggestion';
 import { signedSource, type Untrusted, untrustedSource } from './shared/untrusted';
 
 export default {
@@ -12,6 +13,7 @@ export default {
   category: 'security',
   severity: 'error',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     \`:erlang.binary_to_term/1\` makes any term of the bytes that it is given. Whoever can send them can create atoms until the VM crashes, or
     hand in a function that runs when something enumerates or calls it. \`[:safe]\` refuses new atoms, and still decodes functions. In a cluster
@@ -25,7 +27,9 @@ export default {
     key, which is one leaked \`secret_key_base\`, runs code on the node. \`Plug.Session.COOKIE\` was fixed for this in 2017.
 
     The fix decodes with \`${decoder}/2\`, where the project has \`plug_crypto\`. It is unsafe: a peer that sends functions, or atoms that this
-    node does not know yet, is refused.`,
+    node does not know yet, is refused.
+
+    Without \`plug_crypto\` the same edit is a suggestion, which also adds the dependency.`,
   references: [
     'https://hexdocs.pm/plug_crypto/Plug.Crypto.html#non_executable_binary_to_term/2',
     'https://www.erlang.org/doc/apps/erts/erlang.html#binary_to_term/2',
@@ -71,6 +75,14 @@ export default {
           |> :erlang.binary_to_term([:safe])
           #  ^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def cart(conn) do
+            conn.cookies["cart"]
+            |> Base.url_decode64!()
+            |> Plug.Crypto.non_executable_binary_to_term([:safe])
+          end`,
+      ],
     },
     {
       title: 'A parameter, decoded elsewhere',
@@ -176,6 +188,30 @@ export default {
           Enum.sum(prices)
         end`,
     },
+    {
+      title: 'A project without `plug_crypto`',
+      project: {
+        'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:jason, "~> 1.4"}]]\nend',
+      },
+      bad: `
+        def handle_info({:tcp, _socket, data}, _state) do
+          {:noreply, :erlang.binary_to_term(data)}
+          #          ^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        {
+          'lib/example.ex': `
+          def handle_info({:tcp, _socket, data}, _state) do
+            {:noreply, Plug.Crypto.non_executable_binary_to_term(data, [:safe])}
+          end`,
+          'mix.exs': `
+          defmodule Shop.MixProject do
+            use Mix.Project
+            def project, do: [app: :shop, deps: [{:jason, "~> 1.4"}, {:plug_crypto, "~> 2.0"}]]
+          end`,
+        },
+      ],
+    },
   ],
   triggers: { calls: [':erlang.binary_to_term'] },
 
@@ -192,7 +228,7 @@ export default {
         ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.from === 'signed' || source.from === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'It comes in here.', range: source.at.range }],
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: withSafeDecoder(file, context.project, call) }),
       };
     }
   },

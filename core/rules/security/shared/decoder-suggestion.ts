@@ -1,0 +1,23 @@
+/** The suggestion for a `binary_to_term` that has no fix: `plug_crypto` is missing, or the call has options of its own. */
+
+import type { FileFacts } from '../../../elixir/facts';
+import { type Call, isAtom } from '../../../elixir/ir';
+import { decoder } from '../../../libraries/phoenix';
+import { appendArgument, replace } from '../../../lint/fix';
+import { addDependency, addItems, suggestionOf } from '../../../lint/list-edits';
+import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+
+export function withSafeDecoder(file: FileFacts, project: ProjectFacts | undefined, call: Call): readonly Suggestion[] {
+  const [, options] = call.args;
+  if (call.applied || (options && options.kind !== 'list')) return [];
+  const isSafe = options?.items.some((item) => isAtom(item, 'safe'));
+  const safe = options ? addItems(file.text, options, [':safe']) : appendArgument(file, call, '[:safe]', '')?.edits[0];
+  const edits = [replace(call.callee, decoder), ...(isSafe ? [] : [safe])];
+  const title = `Decode with \`${decoder}/2\``;
+  if (['plug_crypto', 'plug', 'phoenix'].some((name) => project?.dependencies.has(name))) return suggestionOf(title, edits);
+  const dependency = project && addDependency(project, '{:plug_crypto, "~> 2.0"}');
+  return dependency
+    ? suggestionOf(`${title} (run \`mix deps.get\`)`, [...edits, dependency], file.path)
+    : suggestionOf(`${title} (needs \`:plug_crypto\`)`, edits);
+}
