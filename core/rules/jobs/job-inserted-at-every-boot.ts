@@ -7,6 +7,7 @@ import type { ProjectFacts } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import { startCallbackOf } from '../../project/usage/startup';
 import { workersIn } from './shared/oban';
+import { withUniqueJob } from './shared/oban-suggestion';
 
 export default {
   id: 'job-inserted-at-every-boot',
@@ -14,6 +15,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     All nodes share one queue, so a job that is inserted while the application starts is there once for every node that starts, and again after each
     deployment and each crash: three nodes do the work of one three times, perhaps at the same moment. A job that schedules itself again is worse:
@@ -52,6 +54,16 @@ export default {
           #                ^^^^^^^^^^^
         end`,
       severity: 'info',
+      suggested: [
+        `
+          defmodule Shop.Boot do
+            use Supervisor
+
+            def init(_arg), do: Supervisor.init([{Task, &reindex/0}], strategy: :one_for_one)
+
+            def reindex, do: Oban.insert(Shop.Reindex.new(%{}, unique: [period: 900]))
+          end`,
+      ],
     },
     {
       title: 'A chain of its own for every start, in one app of an umbrella',
@@ -93,6 +105,26 @@ export default {
           defp oban, do: Application.fetch_env!(:rates, Oban)
         end`,
       severity: 'info',
+      suggested: [
+        `
+          defmodule Rates.Application do
+            use Application
+
+            def start(_type, _args) do
+              result = Supervisor.start_link([Rates.Repo, {Oban, oban()}], strategy: :one_for_one)
+
+              %{}
+              |> Rates.Refresh.new(
+                unique: [period: :infinity, states: [:available, :scheduled, :executing, :retryable]]
+              )
+              |> Oban.insert!()
+
+              result
+            end
+
+            defp oban, do: Application.fetch_env!(:rates, Oban)
+          end`,
+      ],
     },
     {
       title: 'A worker that is unique',
@@ -142,13 +174,14 @@ export default {
     const { project } = context;
     if (!project) return;
     for (const insert of callsTo(file, ['Oban.insert', 'Oban.insert!'])) {
-      const callback =
-        insert.args.some((arg) => mayBeThereTwice(definitionOf(file, arg, 2), project)) && startCallbackOf(file, insert, context);
+      const job = insert.args.map((arg) => definitionOf(file, arg, 2)).find((arg) => mayBeThereTwice(arg, project));
+      const callback = job && startCallbackOf(file, insert, context);
       if (!callback || !runsOnEachNode(callback, project)) continue;
       yield {
         range: insert.callee,
         message:
           'Each node inserts this job when it starts, and it runs once for each. Make it `unique:`, or use `"@reboot"` in the crontab.',
+        suggestions: job.kind === 'call' ? withUniqueJob(file, project, job) : [],
       };
     }
   },

@@ -7,6 +7,7 @@ import { evidenceOf, runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { startCallbackOf } from '../../project/usage/startup';
 import type { Place } from '../../text/positions';
+import { withAdvisoryLock } from './shared/migration-suggestion';
 
 const index = `
   defmodule Shop.Repo.Migrations.IndexOrders do
@@ -16,6 +17,7 @@ const index = `
 
     def change, do: create(index(:orders, [:user_id], concurrently: true))
   end`;
+const repo = 'defmodule Shop.Repo do\n  use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres\nend\n';
 const release = `
   defmodule Shop.Release do
     def migrate do
@@ -31,6 +33,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     Ecto holds a lock while it migrates, so that only one of several instances does. A migration that creates an index \`concurrently\` cannot run under
     that lock, and turns it off with \`@disable_migration_lock true\`. Two instances that start together then both run it: one fails and does not start, or
@@ -42,7 +45,10 @@ export default {
     A warning where the deployment has several instances and each migrates when it starts; else information. Silent where
     a release command or a job does it once, and where the project uses \`pg_advisory_lock\`.
 
-    Six instances of hex.pm did so, and were left with an invalid index.`,
+    Six instances of hex.pm did so, and were left with an invalid index.
+
+    The suggestion makes both changes where all repositories use Postgres, with ecto_sql 3.9 or later. It is withheld behind a
+    connection pooler, and where \`migration_lock\` is already set.`,
   references: [
     'https://github.com/hexpm/hexpm/commit/930ae8b7',
     'https://hexdocs.pm/ecto_sql/Ecto.Migration.html#index/3-adding-dropping-indexes-concurrently',
@@ -53,6 +59,8 @@ export default {
       path: 'lib/shop/migrator.ex',
       severity: 'warning',
       project: {
+        'config/config.exs': 'import Config\n\nconfig :shop,\n  ecto_repos: [Shop.Repo]\n\nconfig :logger, level: :info\n',
+        'lib/shop/repo.ex': repo,
         'compose.yaml': 'services:\n  web:\n    build: .\n    scale: 2\n',
         'priv/repo/migrations/20250101000000_index_orders.exs': index,
         'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n',
@@ -69,6 +77,26 @@ export default {
             {:stop, :normal, nil}
           end
         end`,
+      suggested: [
+        {
+          'config/config.exs': `
+          import Config
+
+          config :shop,
+            ecto_repos: [Shop.Repo]
+
+          config :shop, Shop.Repo, migration_lock: :pg_advisory_lock
+
+          config :logger, level: :info`,
+          'priv/repo/migrations/20250101000000_index_orders.exs': `
+          defmodule Shop.Repo.Migrations.IndexOrders do
+            use Ecto.Migration
+            @disable_ddl_transaction true
+
+            def change, do: create(index(:orders, [:user_id], concurrently: true))
+          end`,
+        },
+      ],
     },
     {
       title: 'An image that migrates before it starts, perhaps on one host',
@@ -143,6 +171,27 @@ export default {
       },
       good: release,
     },
+    {
+      title: 'Behind a pooler an advisory lock does not hold',
+      path: 'lib/shop/release.ex',
+      severity: 'info',
+      project: {
+        'priv/repo/migrations/20250101000000_index_orders.exs': index,
+        'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n',
+        'config/config.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\n',
+        'lib/shop/repo.ex': repo,
+      },
+      bad: `
+        def migrate, do: Ecto.Migrator.run(Shop.Repo, :up, all: true)
+        #                ^^^^^^^^^^^^^^^^^`,
+      suggested: [],
+    },
+    {
+      title: 'Nothing shows a second instance',
+      path: 'lib/shop/release.ex',
+      project: { 'priv/repo/migrations/20250101000000_index_orders.exs': index },
+      good: release,
+    },
   ],
   triggers: { words: ['Migrator'] },
 
@@ -163,6 +212,7 @@ export default {
         : 'A migration disables its lock, so two instances can run it at once. Keep the lock on, with `migration_lock: :pg_advisory_lock`.',
       ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
+      suggestions: withAdvisoryLock(file, project),
     };
   },
 } satisfies Rule;

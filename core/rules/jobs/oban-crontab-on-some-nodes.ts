@@ -7,12 +7,14 @@ import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { hasCrontab, isProduction, optionsOfPlugin } from './shared/oban';
+import { withEntryOnAllNodes, withoutLeadership } from './shared/oban-suggestion';
 
 export default {
   id: 'oban-crontab-on-some-nodes',
   summary: 'Only some nodes have Oban’s crontab, and any node may be the leader that reads it.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Oban elects one node of all that run it, whatever queues they have, and only that one reads its crontab: its own. Where a variable of the system
     gives web nodes no crontab, or a shorter one, everything works until a deployment makes one of them the leader. From then on the jobs are
@@ -61,6 +63,21 @@ export default {
         else
           config :shop, Oban, queues: [], plugins: [], peer: false
         end`,
+      suggested: [
+        `
+          import Config
+
+          if System.get_env("ROLE") == "worker" do
+            config :shop, Oban,
+              queues: [mail: 10, reports: 2],
+              plugins: [
+                Oban.Plugins.Pruner,
+                {Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}
+              ]
+          else
+            config :shop, Oban, queues: [], plugins: [], peer: false
+          end`,
+      ],
     },
     {
       title: 'A shorter crontab, put together from parts',
@@ -83,6 +100,17 @@ export default {
         config :watch, Oban,
           queues: [default: 10] ++ if(alerts?, do: [alerts: 5], else: []),
           plugins: [{Oban.Plugins.Cron, crontab: [{"@hourly", Watch.Sweep}, {"* * * * *", Watch.Alerts}]}]`,
+      suggested: [
+        `
+          import Config
+
+          alerts? = System.get_env("ALERTS", "true") == "true"
+          crontab = [{"@hourly", Watch.Sweep}, {"* * * * *", Watch.Alerts}]
+
+          config :watch, Oban,
+            queues: [default: 10] ++ if(alerts?, do: [alerts: 5], else: []),
+            plugins: [{Oban.Plugins.Cron, crontab: crontab}]`,
+      ],
     },
     {
       title: 'One app of an umbrella, with a role for each node',
@@ -138,7 +166,17 @@ export default {
           const [entry] = missing;
           if (!entry || seen.has(entry.expr.id)) continue;
           seen.add(entry.expr.id);
+          // `peer: false` goes where only they read it, and not to nodes whose own crontab would then never run.
+          const others = nodes.flatMap((other) =>
+            missingFrom(oban, other.get(name), () => false).length > 0 ? [other.get(name) ?? []] : [],
+          );
+          const options = others.map((other) =>
+            crontabOf(other)?.length || other.some((each) => lookUp(each, 'peer'))
+              ? undefined
+              : other.find(({ expr }) => oban.every((own) => own.expr !== expr))?.expr,
+          );
           yield {
+            suggestions: [...withEntryOnAllNodes(file, entry.expr), ...withoutLeadership(file, options)],
             range: entry.expr.range,
             message:
               'Nodes without this entry may be elected leader, and then nobody inserts its job. Give all nodes the same crontab, or the others `peer: false`.',

@@ -1,4 +1,6 @@
 import type { Alias } from '../../elixir/ir';
+import { replace } from '../../lint/fix';
+import { addSettingAfter, suggestionOf } from '../../lint/list-edits';
 import type { Rule } from '../../lint/rule';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { hasCrontab } from './shared/oban';
@@ -12,6 +14,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     Behind PgBouncer, Supavisor and others that pool by transaction, for which \`prepare: :unnamed\` is set, \`LISTEN\` hears nothing. Oban’s nodes
     talk by it unless they are told otherwise: a job that is cancelled, or a queue that is paused on one node, goes on running on the others.
@@ -21,7 +24,9 @@ export default {
 
     Use \`notifier: Oban.Notifiers.PG\`, which sends over distributed Erlang, or give Oban a repository that connects directly.
 
-    Seen in a cluster of two nodes that inserted each periodic job twice for 19 days, until one of them restarted.`,
+    Seen in a cluster of two nodes that inserted each periodic job twice for 19 days, until one of them restarted.
+
+    The suggestion is withheld where nothing shows that the nodes are connected.`,
   references: [
     'https://github.com/oban-bg/oban/issues/1488',
     'https://hexdocs.pm/oban/troubleshooting.html#no-notifications-with-pgbouncer',
@@ -51,6 +56,16 @@ export default {
           notifier: Oban.Notifiers.PG,
           queues: [default: 10],
           plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}]`,
+      suggested: [
+        `
+          import Config
+
+          config :shop, Oban,
+            repo: Shop.Repo,
+            notifier: Oban.Notifiers.PG,
+            queues: [default: 10],
+            plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}]`,
+      ],
     },
     {
       title: 'A later version, in an umbrella: queues that are paused on one node only',
@@ -107,6 +122,17 @@ export default {
 
         config :shop, Oban, repo: Shop.Repo`,
     },
+    {
+      title: 'Nodes that may not be connected',
+      path: 'config/config.exs',
+      project: { 'mix.exs': mix.replace(', {:libcluster, "~> 3.5"}', '') },
+      severity: 'info',
+      bad: `
+        config :shop, Shop.Repo, prepare: :unnamed
+        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]
+        #                         ^^^^^^^^^`,
+      suggested: [],
+    },
   ],
   triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
@@ -118,6 +144,11 @@ export default {
       const pooled = poolerOf(project, entry.value);
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;
+      const given = settings.filter(({ keys }) => keys[1] === 'notifier');
+      const edits =
+        given.length > 0
+          ? given.map(({ path, value }) => ({ path, ...replace(value.range, 'Oban.Notifiers.PG') }))
+          : [addSettingAfter(project, entry, 'notifier: Oban.Notifiers.PG')];
       yield {
         range: entry.value.range,
         ...(!twice && { severity: 'info' }),
@@ -125,6 +156,7 @@ export default {
           ? '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: two nodes can lead and insert each cron job twice. Set `notifier: Oban.Notifiers.PG`.'
           : '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: other nodes miss cancelled jobs and paused queues. Set `notifier: Oban.Notifiers.PG`.',
         related: [{ message: 'This repository is set up for a pooler.', path: pooled.path, range: pooled.range }],
+        suggestions: project.signs.length > 0 ? suggestionOf('Notify over distributed Erlang', edits, file.path) : [],
       };
     }
   },

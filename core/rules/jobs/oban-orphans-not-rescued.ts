@@ -5,6 +5,7 @@ import type { Rule } from '../../lint/rule';
 import { type ConfigEntry, compareVersions, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
 import { hasCrontab, isProduction, type Worker, workersIn } from './shared/oban';
+import { withLifeline } from './shared/oban-suggestion';
 
 const application = {
   'lib/mail.ex':
@@ -28,6 +29,7 @@ export default {
   summary: 'Oban runs without Lifeline: jobs of a node that was killed stay `executing` for ever.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     A job whose node is killed, by the memory limit, by a lost host, or by a deployment that does not wait for it, stays \`executing\` in the
     database, and no other node takes it. It is neither retried nor reported as failed, and with \`unique\` it keeps new ones out. Oban does not
@@ -41,7 +43,7 @@ export default {
 
     Reported where production has no plugins, or where they are written out and neither Lifeline nor one of the project's own is among them.
     Silent where another Oban with the same table has it, for one without queues or with \`peer: false\`, and where other code of the project
-    names Lifeline. There is no fix: how long your jobs take is yours to know.`,
+    names Lifeline. The suggestion adds it with an hour, or more where a worker's \`timeout/1\` allows more.`,
   references: [
     'https://hexdocs.pm/oban/ready_for_production.html#rescuing-jobs',
     'https://hexdocs.pm/oban/Oban.Plugins.Lifeline.html',
@@ -68,6 +70,15 @@ export default {
           repo: Shop.Repo,
           queues: [mail: 10, invoices: 2],
           plugins: [Oban.Plugins.Pruner, Oban.Plugins.Lifeline]`,
+      suggested: [
+        `
+          import Config
+
+          config :shop, Oban,
+            repo: Shop.Repo,
+            queues: [mail: 10, invoices: 2],
+            plugins: [Oban.Plugins.Pruner, {Oban.Plugins.Lifeline, rescue_after: :timer.hours(1)}]`,
+      ],
     },
     {
       title: 'Production has plugins of its own',
@@ -171,8 +182,19 @@ export default {
       path: 'config/config.exs',
       project: application,
       bad: `
+        import Config
+
         config :shop, Oban, repo: Shop.Repo, queues: [mail: 5]
         #                                    ^^^^^^^`,
+      suggested: [
+        `
+          import Config
+
+          config :shop, Oban,
+            repo: Shop.Repo,
+            queues: [mail: 5],
+            plugins: [{Oban.Plugins.Lifeline, rescue_after: :timer.hours(1)}]`,
+      ],
     },
     {
       title: 'The crontab brings the invoices again',
@@ -217,6 +239,7 @@ export default {
         range,
         ...(!workers.some((worker) => worker.isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
         message: 'Jobs of a node that is killed stay `executing` for ever, and no other node takes them. Add `Oban.Plugins.Lifeline`.',
+        suggestions: withLifeline(file, project, settings, lists, workers),
       };
     }
   },

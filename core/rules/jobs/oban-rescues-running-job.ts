@@ -3,6 +3,7 @@ import { lifeline } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './shared/oban';
+import { withLaterRescue } from './shared/oban-suggestion';
 
 const hour = 3_600_000;
 
@@ -11,6 +12,7 @@ export default {
   summary: 'Oban’s Lifeline gives a job to another node while the first one may still run it.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Lifeline cannot see whether the node of a job is still there: a job that has been \`executing\` for longer than \`rescue_after\` becomes
     \`available\`, and the next node takes it while the first one goes on. \`unique\` does not help, because it is the same job. With one attempt
@@ -62,6 +64,18 @@ export default {
             Oban.Plugins.Pruner,
             {Oban.Plugins.Lifeline, rescue_after: :timer.minutes(90)}
           ]`,
+      suggested: [
+        `
+          import Config
+
+          config :shop, Oban,
+            repo: Shop.Repo,
+            queues: [reports: 2],
+            plugins: [
+              Oban.Plugins.Pruner,
+              {Oban.Plugins.Lifeline, rescue_after: :timer.minutes(90)}
+            ]`,
+      ],
     },
     {
       title: 'After an hour, unless it is set; a library that starts its own Oban',
@@ -87,6 +101,23 @@ export default {
             Supervisor.init([{Oban, oban}], strategy: :one_for_one)
           end
         end`,
+      suggested: [
+        `
+          defmodule Archive.Supervisor do
+            use Supervisor
+
+            def init(repo) do
+              oban = [
+                name: Archive.Oban,
+                repo: repo,
+                queues: [export: 1],
+                plugins: [{Oban.Plugins.Lifeline, rescue_after: :timer.hours(6)}]
+              ]
+
+              Supervisor.init([{Oban, oban}], strategy: :one_for_one)
+            end
+          end`,
+      ],
     },
     {
       title: 'The key of later versions, in one app of an umbrella',
@@ -104,6 +135,12 @@ export default {
 
         config :billing, Oban, repo: Billing.Repo, lifeline: [rescue_after: {5, :minutes}]
         #                                                                   ^^^^^^^^^^^^^`,
+      suggested: [
+        `
+          import Config
+
+          config :billing, Oban, repo: Billing.Repo, lifeline: [rescue_after: {45, :minutes}]`,
+      ],
     },
     {
       title: 'The worker is stopped before it is rescued',
@@ -158,6 +195,7 @@ export default {
         range: (given ?? options).expr.range,
         message: `After ${inWords(rescued)} a second node starts the job that the first still runs: \`${slowest.name}\` may take ${inWords(slowest.milliseconds)}. Raise \`rescue_after\`.`,
         related: [slowest, ...others].map(({ path, range }) => ({ message: 'How long a job may take.', path, range })),
+        suggestions: withLaterRescue(file, options.expr, given?.expr, slowest.milliseconds),
       };
     }
   },

@@ -1,0 +1,49 @@
+/** The suggestion that migrates under a Postgres advisory lock. */
+
+import type { FileFacts } from '../../../elixir/facts';
+import { isAtom, keywordValue } from '../../../elixir/ir';
+import { addConfigAfter, addSettingAfter, editIn, removeLines, suggestionOf } from '../../../lint/list-edits';
+import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import { isBefore, type ProjectFacts } from '../../../project/project';
+import type { Place } from '../../../text/positions';
+
+function writableReposIn({ modules }: FileFacts) {
+  return modules.flatMap(({ name, uses }) => {
+    const options = uses.find(({ module }) => module === 'Ecto.Repo')?.options;
+    if (!options || isAtom(keywordValue(options, 'read_only'), 'true')) return [];
+    const [app, adapter] = [keywordValue(options, 'otp_app'), keywordValue(options, 'adapter')];
+    return {
+      name,
+      app: app?.kind === 'atom' ? app.value : undefined,
+      isPostgres: adapter?.kind === 'alias' && adapter.name === 'Ecto.Adapters.Postgres',
+    };
+  });
+}
+
+const disabledLocksIn = ({ path, exprs }: FileFacts): readonly Place[] =>
+  exprs.flatMap((e) =>
+    e.kind === 'attribute-write' && e.name === 'disable_migration_lock' && isAtom(e.value, 'true') ? { path, range: e.range } : [],
+  );
+
+export function withAdvisoryLock(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+  const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
+  if (repos.length === 0 || isBefore(project, 'ecto_sql', '3.9')) return [];
+  const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
+  const removals = project.code
+    .gather(['@disable_migration_lock'], disabledLocksIn)
+    .map(({ path, range }) => editIn(project, path, (text) => removeLines(text, range)));
+  return suggestionOf('Migrate under an advisory lock, and remove `@disable_migration_lock`', [...settings, ...removals], file.path);
+}
+
+/** For all environments: under Ecto's default lock, a concurrent index without the attribute would hang. */
+function lockSetting(project: ProjectFacts, app: string, repo: string): SuggestedEdit | undefined {
+  const settings = project.config.filter(({ keys }) => keys.length === 2 && keys[0] === repo);
+  // Behind a transaction pooler (`prepare: :unnamed`) a session's lock does not hold.
+  if (settings.some(({ keys, value }) => keys[1] === 'migration_lock' || (keys[1] === 'prepare' && isAtom(value, 'unnamed'))))
+    return undefined;
+  const everywhere = project.config.filter(({ path, conditions }) => path === 'config/config.exs' && conditions === 0);
+  const own = settings.filter((entry) => everywhere.includes(entry)).at(-1);
+  const near = everywhere.find(({ keys }) => keys[0] === 'ecto_repos') ?? everywhere[0];
+  const lock = 'migration_lock: :pg_advisory_lock';
+  return own ? addSettingAfter(project, own, lock) : near && addConfigAfter(project, near, `config :${app}, ${repo}, ${lock}`);
+}
