@@ -2,6 +2,7 @@ import { textOf, type Value } from '../../analysis/evaluation/value';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { baseNameOf, isSwitchedOn, isUnread, topologiesIn } from '../../project/topologies';
+import { withSameName } from './shared/node-name-suggestion';
 
 const supervisor = `
   defmodule Shop.Application do
@@ -18,6 +19,7 @@ export default {
   summary: 'The cluster looks for nodes by a name that none of them has.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Strategies that ask DNS or Kubernetes get addresses, and put a name before them: \`shop@10.0.0.7\`. A node that is called \`shop_web@10.0.0.7\` or
     \`shop-01J9X@10.0.0.7\` does not answer to that. Nothing fails but the connection, every few seconds, and each node stays alone.
@@ -54,6 +56,13 @@ export default {
               #                                  ^^^^^^^^^^^^^^^^^^
             ]
           ]`,
+      suggested: [
+        {
+          'rel/env.sh.eex': `
+          export RELEASE_DISTRIBUTION=name
+          export RELEASE_NODE="\${FLY_APP_NAME}@$FLY_PRIVATE_IP"`,
+        },
+      ],
     },
     {
       title: 'The name of the release is longer',
@@ -86,6 +95,21 @@ export default {
             ]
           end
         end`,
+      suggested: [
+        `
+          defmodule Depot.Cluster do
+            def child_spec(_), do: Cluster.Supervisor.child_spec([topologies(), [name: __MODULE__]])
+
+            defp topologies do
+              [
+                robots: [
+                  strategy: Cluster.Strategy.Kubernetes,
+                  config: [kubernetes_node_basename: "depot_robots", kubernetes_selector: "app=robots"]
+                ]
+              ]
+            end
+          end`,
+      ],
     },
     {
       title: 'The nodes of another project, and a name that the release sets',
@@ -105,6 +129,17 @@ export default {
             same: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop", node_basename: System.fetch_env!("RELEASE_NAME")]]
           ]`,
     },
+    {
+      title: 'A name that the script works out',
+      path: 'config/runtime.exs',
+      project: {
+        'lib/shop/application.ex': supervisor,
+        'rel/env.sh.eex': `node_name="\${NODE_NAME:=shop}"\nexport RELEASE_NODE=$node_name@$POD_IP\n`,
+      },
+      good: `
+        config :libcluster,
+          topologies: [dns: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop", node_basename: System.get_env("NODE_NAME")]]]`,
+    },
   ],
   triggers: { words: ['node_basename', 'kubernetes_node_basename', 'application_name'] },
 
@@ -123,6 +158,7 @@ export default {
       yield {
         range: option.expr.range,
         message: `This looks for nodes called \`${wanted}\`, and the release calls them \`${name}\`: they never connect. Use the same name.`,
+        suggestions: withSameName(file, project, option, names, wanted),
       };
     }
   },
@@ -135,7 +171,8 @@ const startsCluster = ({ children, code }: ProjectFacts): boolean =>
 function namesIn(given: readonly string[], { releaseNames }: ProjectFacts): readonly string[] {
   const names = given.flatMap((value): readonly (string | undefined)[] => {
     const name = /^([^@]+)@/.exec(value)?.[1]?.replace(/\$\{(\w+)\}/g, '$$$1');
-    if (name === undefined || /:-|\$\(|`/.test(name)) return [undefined];
+    // A variable in lower case is the script's own, and may hold any name.
+    if (name === undefined || /:-|\$[(a-z]|`/.test(name)) return [undefined];
     return /^(?:<%=\s*@?release[._]name\s*%>|\$RELEASE_NAME)$/.test(name) ? releaseNames : [name];
   });
   return names.includes(undefined) ? [] : names.flatMap((name) => name ?? []);

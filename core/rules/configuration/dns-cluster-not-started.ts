@@ -1,5 +1,7 @@
 import { supervisor } from '../../libraries/libcluster';
+import { suggestionOf } from '../../lint/list-edits';
 import type { Rule } from '../../lint/rule';
+import { addChildren } from './shared/child-suggestion';
 
 const mix = `defmodule Shop.MixProject do
   use Mix.Project
@@ -31,6 +33,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     Phoenix writes \`config :shop, :dns_cluster_query, …\` into \`config/runtime.exs\` and \`{DNSCluster, query: …}\` into the children of the application. Where
     only the first of the two is there, the nodes never connect, and nothing says so: broadcasts, Presence and every name of the cluster stay on their node, and a
@@ -54,6 +57,24 @@ export default {
           config :shop, :dns_cluster_query, System.get_env("DNS_CLUSTER_QUERY")
           #             ^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        {
+          'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                {DNSCluster, query: Application.get_env(:shop, :dns_cluster_query) || :ignore},
+                {Phoenix.PubSub, name: Shop.PubSub},
+                ShopWeb.Endpoint
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
+        },
+      ],
     },
     {
       title: 'It is started',
@@ -98,10 +119,17 @@ export default {
     // A module of the project's own may read the query.
     const calls = project.code.filesWith(['dns_cluster_query']).flatMap(({ functions }) => functions.flatMap(({ steps }) => steps));
     if (calls.some(({ calls, args }) => calls.startsWith('Application.') && args[1]?.constant === ':dns_cluster_query')) return;
+    const [outer] = query.keys.slice(0, -1);
+    const read =
+      outer === undefined
+        ? `Application.get_env(:${query.app}, :dns_cluster_query)`
+        : `Application.get_env(:${query.app}, ${/^[A-Z]/.test(outer) ? '' : ':'}${outer})[:dns_cluster_query]`;
+    const child = query.keys.length > 2 ? undefined : addChildren(project, query.app, () => [`{DNSCluster, query: ${read} || :ignore}`]);
     yield {
       range: query.keyRange,
       message:
         'Nothing starts `DNSCluster`: this query is never asked, and the nodes stay alone. Add `{DNSCluster, query: …}` to the children.',
+      suggestions: suggestionOf('Start `DNSCluster` with the application', [child]),
     };
   },
 } satisfies Rule;

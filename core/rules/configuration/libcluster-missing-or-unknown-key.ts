@@ -1,12 +1,16 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../analysis/evaluation/value';
 import { type FileFacts, textOf } from '../../elixir/facts';
+import { keywordPair } from '../../elixir/ir';
 import { type Strategy, strategies, topologyKeys } from '../../libraries/libcluster';
 import { replace } from '../../lint/fix';
+import { suggestionOf } from '../../lint/list-edits';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
+import { movedIntoConfig, movedOutOfConfig, withKeys, withoutKey, withValue } from './shared/topology-suggestion';
 
 export default {
   id: 'libcluster-missing-or-unknown-key',
@@ -14,6 +18,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     Every strategy of libcluster reads its own keys of \`config:\` and ignores all others without a word, so a misspelled interval leaves the
     default in place. What it needs and does not get makes it crash at boot, or, worse, do nothing: the nodes run, healthy and alone.
@@ -25,7 +30,10 @@ export default {
     is taken from a revision or a folder, and about missing keys where \`config:\` is put together from parts that are not all known, or completed
     by another configuration file.
 
-    The fix renames a key whose meaning is the same, and only where the right key is not there already.`,
+    The fix renames a key whose meaning is the same, and only where the right key is not there already.
+
+    Suggestions add missing keys, move misplaced ones, remove
+    those that nothing reads, and offer the values that a key may have.`,
   references: ['https://hexdocs.pm/libcluster/Cluster.Strategy.DNSPoll.html', 'https://github.com/bitwalker/libcluster/issues/190'],
   examples: [
     {
@@ -111,6 +119,16 @@ export default {
               config: [kubernetes_node_basename: "shop"]
             ]
           ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              k8s: [
+                strategy: Cluster.Strategy.Kubernetes,
+                config: [kubernetes_node_basename: "shop", kubernetes_selector: "app=my-app"]
+              ]
+            ]`,
+      ],
     },
     {
       title: 'Without hosts it does nothing',
@@ -122,6 +140,16 @@ export default {
             default: [strategy: Cluster.Strategy.Epmd]
             #                   ^^^^^^^^^^^^^^^^^^^^^
           ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              default: [
+                strategy: Cluster.Strategy.Epmd,
+                config: [hosts: [:"my_app@10.0.0.1", :"my_app@10.0.0.2"], timeout: 30_000]
+              ]
+            ]`,
+      ],
     },
     {
       title: 'Beside `config:` instead of in it',
@@ -132,10 +160,21 @@ export default {
           topologies: [
             fixed: [
               strategy: Cluster.Strategy.Epmd,
+              config: [timeout: 30_000],
               hosts: [:"a@10.0.0.1", :"b@10.0.0.2"]
             # ^^^^^^
             ]
           ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              fixed: [
+                strategy: Cluster.Strategy.Epmd,
+                config: [timeout: 30_000, hosts: [:"a@10.0.0.1", :"b@10.0.0.2"]]
+              ]
+            ]`,
+      ],
     },
     {
       title: 'A mode that there is not',
@@ -153,6 +192,45 @@ export default {
               ]
             ]
           ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              k8s: [
+                strategy: Cluster.Strategy.Kubernetes,
+                config: [
+                  mode: :ip,
+                  kubernetes_node_basename: "shop",
+                  kubernetes_selector: "app=shop"
+                ]
+              ]
+            ]`,
+        `
+          config :libcluster,
+            topologies: [
+              k8s: [
+                strategy: Cluster.Strategy.Kubernetes,
+                config: [
+                  mode: :dns,
+                  kubernetes_node_basename: "shop",
+                  kubernetes_selector: "app=shop"
+                ]
+              ]
+            ]`,
+        `
+          config :libcluster,
+            topologies: [
+              k8s: [
+                strategy: Cluster.Strategy.Kubernetes,
+                config: [
+                  mode: :hostname,
+                  kubernetes_node_basename: "shop",
+                  kubernetes_selector: "app=shop",
+                  kubernetes_service_name: "my-app-headless"
+                ]
+              ]
+            ]`,
+      ],
     },
     {
       title: 'All that it needs, and what it may have',
@@ -216,6 +294,36 @@ export default {
         config :libcluster,
           topologies: [shop: [strategy: Shop.Cluster.Strategy, config: [poll_interval: 5_000, zone: "a"]]]`,
     },
+    {
+      title: 'An option of the topology under `config:`',
+      severity: 'info',
+      path: 'config/config.exs',
+      bad: `
+        config :libcluster,
+          topologies: [
+            fixed: [
+              strategy: Cluster.Strategy.Epmd,
+              config: [
+                hosts: [:"a@10.0.0.1"],
+                connect: {:net_kernel, :hidden_connect_node, []}
+              # ^^^^^^^^
+              ]
+            ]
+          ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              fixed: [
+                strategy: Cluster.Strategy.Epmd,
+                connect: {:net_kernel, :hidden_connect_node, []},
+                config: [
+                  hosts: [:"a@10.0.0.1"]
+                ]
+              ]
+            ]`,
+      ],
+    },
   ],
   triggers: { words: ['Strategy'] },
 
@@ -228,17 +336,17 @@ export default {
       const entries = config && entriesOf(config);
       const pairless = config && withoutPairs(file, topology, config);
       if (pairless) yield pairless;
-      const misplaced = keysBeside(topology, strategy);
+      const misplaced = keysBeside(file, topology, strategy);
       yield* misplaced.map(({ finding }) => finding);
       if (config && !entries) continue;
       const unread = (entries ?? []).flatMap((entry) => unreadKey(file, topology, strategy, entries ?? [], entry) ?? []);
       yield* unread.map(({ finding }) => finding);
-      yield* (entries ?? []).flatMap((entry) => wrongValue(topology, strategy, entry) ?? []);
+      yield* (entries ?? []).flatMap((entry) => wrongValue(file, topology, strategy, entry, context) ?? []);
       const isWhole = config ? config.kind === 'list' && !config.open : !topology.open;
       if (!isWhole) continue;
       const meant = new Set([...misplaced, ...unread].map((key) => key.meant));
       yield* missingKeys(file, topology, strategy, context, (key) => lookUp(config, key) !== undefined || meant.has(key));
-      yield* missingService(topology, config);
+      yield* missingService(file, topology, config, context);
     }
   },
 } satisfies Rule;
@@ -265,15 +373,22 @@ interface KeyFinding {
 }
 
 /** Keys of the strategy, and others that nobody reads, among the options of the topology. */
-function keysBeside(topology: TopologyExpr, strategy: Strategy): readonly KeyFinding[] {
-  return topology.pairs.flatMap(({ key }): KeyFinding[] => {
+function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy): readonly KeyFinding[] {
+  return topology.pairs.flatMap((pair): KeyFinding[] => {
+    const { key } = pair;
     if (key.kind !== 'atom' || topologyKeys.includes(key.value)) return [];
     const { value: name } = key;
     const own = isRead(strategy, name) ? name : strategy.renamed[name];
     const meant = own === undefined ? nearest(name, topologyKeys) : undefined;
     const advice =
       own !== undefined ? ` \`${shortName(topology)}\` reads \`${own}\` under \`config:\`. Move it there.` : adviceFor(meant, 'Remove it.');
-    const finding = { range: key.range, message: `libcluster ignores \`${name}\` here.${advice}` };
+    const suggestions =
+      own !== undefined
+        ? movedIntoConfig(file, topology, pair, own)
+        : meant === undefined || keywordPair(topology.options, meant)
+          ? withoutKey(file, pair, name)
+          : suggestionOf(`Rename it to \`${meant}\``, [replace(key.range, textOf(file, key.range).replace(name, meant))]);
+    const finding = { range: key.range, message: `libcluster ignores \`${name}\` here.${advice}`, suggestions };
     return [{ finding: { ...finding, severity: severityOf(strategy, own) }, ...(own !== undefined && { meant: own }) }];
   });
 }
@@ -297,6 +412,9 @@ function unreadKey(
     message: `\`${shortName(topology)}\` does not read \`${name}\`.${isThere ? ' Remove it.' : renamed !== undefined ? ` It reads \`${renamed}\`: rename the key.` : adviceFor(meant, topologyKeys.includes(name) ? 'Move it beside `config:`.' : 'Remove it.')}`,
     severity: severityOf(strategy, isThere ? undefined : meant),
     ...(fix && { fix }),
+    ...((meant === undefined || isThere) && {
+      suggestions: topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr, name),
+    }),
   };
   return { finding, ...(meant !== undefined && { meant }) };
 }
@@ -321,18 +439,40 @@ function rename(file: FileFacts, { expr, key, name }: Entry, meant: string, isKn
 }
 
 /** A value that the strategy has no clause for. */
-function wrongValue(topology: TopologyExpr, strategy: Strategy, { name, value }: Entry): Finding | undefined {
+function wrongValue(
+  file: FileFacts,
+  topology: TopologyExpr,
+  strategy: Strategy,
+  { name, value }: Entry,
+  { project }: Context,
+): Finding | undefined {
   const allowed = strategy.values?.[name];
   if (allowed) {
     const given = keyOf(value) ?? (value.kind === 'text' || value.kind === 'number' ? '' : undefined);
     if (given === undefined || allowed.includes(given)) return undefined;
     const choice = allowed.map((atom) => `\`:${atom}\``).join(', ');
-    return { range: value.expr.range, message: `\`${shortName(topology)}\` crashes on this \`${name}\`. Use one of ${choice}.` };
+    // `"dns"` and `:hostnames` say which one is meant.
+    const meant =
+      nearest(value.kind === 'text' ? value.parts.join('') : given, allowed) ??
+      allowed.find((atom) => value.kind === 'text' && value.parts[0] === atom);
+    const suggestions = (meant ? [meant] : allowed).flatMap((atom) => withValue(file, topology, value.expr, atom, project));
+    return {
+      range: value.expr.range,
+      message: `\`${shortName(topology)}\` crashes on this \`${name}\`. Use one of ${choice}.`,
+      suggestions,
+    };
   }
   const needsText = (name === 'secret' && !isNil(value)) || name === 'query' || name === 'node_basename';
   if (!needsText || (value.kind !== 'atom' && value.kind !== 'module' && value.kind !== 'number')) return undefined;
   const outcome = name === 'secret' ? 'crashes on a secret' : `finds no node with a \`${name}\``;
-  return { range: value.expr.range, message: `\`${shortName(topology)}\` ${outcome} that is no string. Give it a string.` };
+  const written = value.kind === 'module' ? value.name : `${value.value}`;
+  const suggestions =
+    name === 'secret'
+      ? suggestionOf('Read the secret from the environment (set `CLUSTER_SECRET`)', [
+          replace(value.expr.range, 'System.fetch_env!("CLUSTER_SECRET")'),
+        ])
+      : suggestionOf('Make it a string (check the name)', [replace(value.expr.range, `"${tabStop(written)}"`)]);
+  return { range: value.expr.range, message: `\`${shortName(topology)}\` ${outcome} that is no string. Give it a string.`, suggestions };
 }
 
 /** Keys that the strategy cannot do without, and that no other file of the configuration adds. */
@@ -354,16 +494,23 @@ function missingKeys(
     ? `Without ${keys} \`${name}\` does nothing: the nodes stay alone.`
     : `\`${name}\` crashes at boot without ${keys}.`;
   const severity = isIdle ? ({ severity: 'warning' } as const) : {};
-  return [{ range: pair.value.range, message: `${outcome} Add ${keys} under \`config:\`.`, ...severity }];
+  return [
+    {
+      range: pair.value.range,
+      message: `${outcome} Add ${keys} under \`config:\`.`,
+      ...severity,
+      suggestions: withKeys(file, topology, missing, context.project),
+    },
+  ];
 }
 
 /** In the mode `:hostname` the name of a node is made with that of the service. */
-function missingService(topology: TopologyExpr, config: Value | undefined): readonly Finding[] {
+function missingService(file: FileFacts, topology: TopologyExpr, config: Value | undefined, { project }: Context): readonly Finding[] {
   const mode = lookUp(config, 'mode');
   if (shortName(topology) !== 'Kubernetes' || mode?.kind !== 'atom' || mode.value !== 'hostname') return [];
   if (lookUp(config, 'kubernetes_service_name')) return [];
   const message = 'Without `kubernetes_service_name` the names of the nodes have an empty part, and none is found. Add it under `config:`.';
-  return [{ range: mode.expr.range, message }];
+  return [{ range: mode.expr.range, message, suggestions: withKeys(file, topology, ['kubernetes_service_name'], project) }];
 }
 
 /** Whether another place in the project's configuration gives this topology the key, another strategy, or something that is not known. */

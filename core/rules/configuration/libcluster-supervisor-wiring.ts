@@ -5,10 +5,15 @@ import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf,
 import { type Expr, keywordValue, type Pair } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { insertAt, replace } from '../../lint/fix';
-import type { Finding, Fix, Rule } from '../../lint/rule';
+import { suggestionOf } from '../../lint/list-edits';
+import { codeOf, replaceCode } from '../../lint/rewrite';
+import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { childrenIn } from '../../project/children';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
+import type { Range } from '../../text/positions';
+import { addChildren, appAt } from './shared/child-suggestion';
 
 export default {
   id: 'libcluster-supervisor-wiring',
@@ -16,6 +21,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     \`Cluster.Supervisor\` takes a list of one or two things: the topologies, and options for the supervisor. Given the topologies alone it
     crashes with \`Protocol.UndefinedError\` when the application starts.
@@ -31,7 +37,9 @@ export default {
     not exist raises when a node has to be dropped, which is in the middle of a partition. (\`Epmd\` never drops one: there it is information.)
     \`:net_kernel.disconnect_node/1\` is such a name. Functions of other modules than \`:net_kernel\`, \`:erlang\`, \`Node\` and Partisan are not looked at.
 
-    The fixes wrap the topologies in a list, and put in libcluster's own default function.`,
+    The fixes wrap the topologies in a list, and put in libcluster's own default function.
+
+    Suggestions start the supervisor with the application, and make names and ids distinct.`,
   references: [
     'https://hexdocs.pm/libcluster/Cluster.Supervisor.html',
     'https://www.erlang.org/doc/apps/erts/erlang.html#disconnect_node/1',
@@ -152,6 +160,14 @@ export default {
             shop: [strategy: Cluster.Strategy.ErlangHosts, config: [timeout: 30_000]]
           # ^^^^^
           ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              shop: [strategy: Cluster.Strategy.Gossip],
+              shop_erlang_hosts: [strategy: Cluster.Strategy.ErlangHosts, config: [timeout: 30_000]]
+            ]`,
+      ],
     },
     {
       title: 'Two clusters, one id',
@@ -174,6 +190,25 @@ export default {
             #      ^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+          defmodule Gateway.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [Gateway.Endpoint] ++ own(Gateway.Config.own()) ++ billing(Gateway.Config.billing())
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+
+            defp own(topologies) do
+              [Supervisor.child_spec({Cluster.Supervisor, [topologies]}, id: :cluster)]
+            end
+
+            defp billing(topologies) do
+              [%{id: :cluster_supervisor_2, start: {Cluster.Supervisor, :start_link, [[topologies]]}}]
+            end
+          end`,
+      ],
     },
     {
       title: 'Two roles, of which a node has one',
@@ -198,14 +233,44 @@ export default {
       project: {
         'mix.exs':
           'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n',
-        'lib/shop/application.ex':
-          'defmodule Shop.Application do\n  use Application\n  def start(_, _), do: Supervisor.start_link([Shop.Endpoint], strategy: :one_for_one)\nend\n',
+        'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                # Serves requests.
+                Shop.Endpoint
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
       },
       bad: `
         import Config
 
-        config :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]
+        config :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip, config: [secret: key]]]
         #                   ^^^^^^^^^^^`,
+      suggested: [
+        {
+          'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                {Cluster.Supervisor,
+                 [Application.get_env(:libcluster, :topologies, []), [name: Shop.ClusterSupervisor]]},
+                # Serves requests.
+                Shop.Endpoint
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
+        },
+      ],
     },
     {
       title: 'Commented out',
@@ -220,7 +285,7 @@ export default {
       bad: `
         import Config
 
-        config :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]
+        config :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip, config: [secret: key]]]
         #                   ^^^^^^^^^^^`,
     },
     {
@@ -275,13 +340,14 @@ export default {
     yield* sameNames(file);
     yield* sameIds(file);
     const place = context.project && neverStarted(context.project);
-    if (place?.path === file.path) {
+    if (context.project && place?.path === file.path) {
       yield {
         range: place.keyRange,
         message:
           'No supervisor starts `Cluster.Supervisor`: these topologies are never read, and the nodes stay alone. Add it to a supervision tree.',
         // No code names it, so it is commented out.
-        severity: context.project?.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
+        severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
+        suggestions: withSupervisor(context.project),
       };
     }
   },
@@ -303,12 +369,15 @@ function* argumentsIn(file: FileFacts): Iterable<Expr> {
 function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
   const value = evaluate(file, argument);
   if (areTopologies(argument, value)) {
+    const title = 'Wrap the topologies in a list';
     const isPairs = argument.kind === 'list' && argument.bare;
     const edits = [insertAt(argument.range.start, '['), insertAt(argument.range.end, ']')];
     yield {
       range: argument.range,
       message: '`Cluster.Supervisor` crashes on the topologies alone. Wrap them in a list: `[topologies]` or `[topologies, options]`.',
-      ...(!isPairs && { fix: { title: 'Wrap the topologies in a list', edits } }),
+      ...(isPairs
+        ? { suggestions: suggestionOf(title, [insertAt(argument.range.start, '[['), insertAt(argument.range.end, ']]')]) }
+        : { fix: { title, edits } }),
     };
     return;
   }
@@ -353,8 +422,20 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
         range: topology.nameRange,
         message: `Two topologies are called \`${topology.name}\`: \`Cluster.Supervisor\` does not start, and neither does the node. Rename one.`,
         related: [{ message: 'The other one.', range: first.nameRange ?? first.range }],
+        suggestions: renamed(file, topology, topology.nameRange),
       };
   }
+}
+
+/** After its strategy, where that tells the two apart. */
+function renamed(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
+  const kind = strategyName
+    .replace(/^.*\./, '')
+    .replace(/(?<=[a-z])(?=[A-Z])/g, '_')
+    .toLowerCase();
+  const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
+  const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
+  return suggestionOf(`Rename it to \`${fresh}\``, [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);
 }
 
 /** Two supervisors of libcluster among the children of one supervisor, with the same id. */
@@ -373,8 +454,17 @@ function* sameIds(file: FileFacts): Iterable<Finding> {
         range: (given ?? child).range,
         message: `Two children have the id \`${id}\`: as soon as both are there, their supervisor does not start. Give each its own \`id:\`.`,
         related: [{ message: 'The other one.', range: first.range }],
+        suggestions: withOwnId(file, child, given, ids.size + 1),
       };
   }
+}
+
+function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
+  const id = tabStop(`:cluster_supervisor_${number}`);
+  const edit = given
+    ? replace(given.range, id)
+    : replaceCode(file, child.range, `Supervisor.child_spec(${codeOf(file, child.range)}, id: ${id})`);
+  return suggestionOf('Give this child its own id', [edit]);
 }
 
 /** Whether only one of the two may ever be there: they stand in branches of one condition or function, or nothing shows that both functions are called. */
@@ -448,4 +538,12 @@ function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
     if (app !== 'libcluster' || keys.length !== 1 || keys[0] !== 'topologies') return false;
     return (environment === undefined || environment === 'prod') && value.kind === 'list' && value.items.length > 0;
   });
+}
+
+/** In the application that depends on libcluster. */
+function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
+  const app = appAt(project, project.dependencies.get('libcluster')?.place?.path ?? '');
+  const topologies = 'Application.get_env(:libcluster, :topologies, [])';
+  const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
+  return suggestionOf('Start `Cluster.Supervisor` with the application', [child]);
 }

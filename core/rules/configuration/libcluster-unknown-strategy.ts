@@ -8,6 +8,7 @@ import type { Context, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
 import { isUnread, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
+import { withStrategy } from './shared/topology-suggestion';
 
 export default {
   id: 'libcluster-unknown-strategy',
@@ -15,6 +16,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     A strategy that does not exist is no compile-time error: \`Cluster.Supervisor\` fails when the release boots, mostly in production only, since
     development has another topology.
@@ -23,7 +25,9 @@ export default {
     \`mix.exs\` or \`mix.lock\` has libcluster from a revision or a folder, or another \`libcluster_*\` package, which may bring the module. In a
     file without a project only names that resemble a strategy of libcluster are reported.
 
-    The fix puts in the strategy that is probably meant, where \`config:\` has the keys that it needs.`,
+    The fix puts in the strategy that is probably meant, where \`config:\` has the keys that it needs.
+
+    Otherwise a suggestion also renames or adds those keys.`,
   references: ['https://hexdocs.pm/libcluster/readme.html#clustering'],
   examples: [
     {
@@ -82,6 +86,7 @@ export default {
             cloud: [strategy: Cluster.Strategy.Cloudflare]
             #                 ^^^^^^^^^^^^^^^^^^^^^^^^^^^
           ]`,
+      suggested: [],
     },
     {
       title: 'Its own strategies',
@@ -108,6 +113,29 @@ export default {
       project: { 'mix.lock': '%{"libcluster_hcloud": {:hex, :libcluster_hcloud, "1.0.0", "", [:mix], [], "hexpm", ""}}' },
       good: 'config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.Hcloud]]',
     },
+    {
+      title: 'With other keys than the strategy needs',
+      path: 'config/runtime.exs',
+      bad: `
+        config :libcluster,
+          topologies: [
+            dns: [
+              strategy: Cluster.Strategy.DNS,
+              #         ^^^^^^^^^^^^^^^^^^^^
+              config: [dns_query: "shop.internal"]
+            ]
+          ]`,
+      suggested: [
+        `
+          config :libcluster,
+            topologies: [
+              dns: [
+                strategy: Cluster.Strategy.DNSPoll,
+                config: [query: "shop.internal", node_basename: "my_app"]
+              ]
+            ]`,
+      ],
+    },
   ],
   triggers: { words: ['Strategy'] },
 
@@ -125,7 +153,9 @@ export default {
         ...(isUnread(file, topology, context.project) && { severity: 'info' as const }),
         range: strategy.value.range,
         message: `\`${strategyName}\` is not a strategy of libcluster: the supervisor fails at boot. ${meant === undefined ? 'Name one that exists.' : `Use \`${meant}\`.`}`,
-        ...(fits && { fix: { title: `Use \`${meant}\``, edits: [replace(strategy.value.range, meant)] } }),
+        ...(fits
+          ? { fix: { title: `Use \`${meant}\``, edits: [replace(strategy.value.range, meant)] } }
+          : { suggestions: withStrategy(file, topology, meant, context.project) }),
       };
     }
   },

@@ -1,4 +1,7 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { replace } from '../../lint/fix';
+import { suggestionOf } from '../../lint/list-edits';
+import { removeSetting } from '../../lint/manifest-edits';
 import type { Finding, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 import { environmentsAt, environmentsOfPath } from '../../project/environment';
@@ -14,6 +17,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     When one link of a full mesh breaks, A and B do not see each other while both see C. Since OTP 25 \`:global\` then disconnects nodes until
     every part is a full mesh of its own. With \`prevent_overlapping_partitions: false\` it does not: names and locks of \`:global\` differ from
@@ -24,7 +28,7 @@ export default {
     for tests and development. The flag \`-prevent_overlapping_partitions\`, without \`-kernel\` before it, sets nothing at all: that is reported
     too, whatever its value.
 
-    There is no fix. People turn it off because large clusters fall apart in waves when single links flap; the cure is a smaller mesh: hidden
+    The suggestion turns it on again, which has to happen on all nodes. People turn it off because large clusters fall apart in waves when single links flap; the cure is a smaller mesh: hidden
     nodes, several clusters, or Partisan.`,
   references: ['https://www.erlang.org/doc/apps/kernel/global.html', 'https://github.com/erlang/otp/issues/6214'],
   examples: [
@@ -34,6 +38,7 @@ export default {
       bad: `
         config :kernel, prevent_overlapping_partitions: false
         #               ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`,
+      suggested: ['config :kernel, prevent_overlapping_partitions: true'],
     },
     {
       title: 'When the application starts',
@@ -50,7 +55,13 @@ export default {
         ## Heartbeats
         -kernel net_ticktime 30
         -kernel prevent_overlapping_partitions false
-      # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`,
+        #^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`,
+      suggested: [
+        `
+          ## Heartbeats
+          -kernel net_ticktime 30
+          -kernel prevent_overlapping_partitions true`,
+      ],
     },
     {
       title: 'In a deployment file',
@@ -76,8 +87,13 @@ export default {
       bad: `
         +K true
         -prevent_overlapping_partitions false
-      # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        #^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         -heart`,
+      suggested: [
+        `
+          +K true
+          -heart`,
+      ],
     },
     { title: 'As it is by default', path: 'config/runtime.exs', good: 'config :kernel, prevent_overlapping_partitions: true' },
     { title: 'Left on', path: 'rel/vm.args.eex', good: '-kernel prevent_overlapping_partitions true' },
@@ -86,25 +102,34 @@ export default {
   triggers: { words: [parameter], manifestWords: [parameter] },
 
   *check(file) {
-    for (const range of placesIn(file)) yield disabled(range);
+    for (const range of placesIn(file)) yield disabled(range, file.text);
   },
 
   *checkProject(project) {
     for (const { name, value, path, range } of project.release) {
       if (isForTrial(path)) continue;
-      if (name === `-kernel ${parameter}` && value === 'false') yield { path, ...disabled(range) };
+      if (name === `-kernel ${parameter}` && value === 'false') yield { path, ...disabled(range, project.textOf(path) ?? '') };
       if (name === `-${parameter}`) {
         const message = `This flag sets nothing: it would be \`-kernel ${parameter} ${value}\`. Remove it.`;
-        yield { path, range, message, severity: 'warning' };
+        const text = project.textOf(path) ?? '';
+        const edit = value === 'true' ? replace({ start: range.start, end: range.start + 1 }, '-kernel ') : removeSetting(text, range);
+        const suggestions = suggestionOf(value === 'true' ? 'Pass it to `-kernel`' : 'Remove the flag', [edit]);
+        yield { path, range, message, severity: 'warning', suggestions };
       }
     }
   },
 } satisfies Rule;
 
-const disabled = (range: Range): Finding => ({
-  range,
-  message: 'After a link between two nodes has failed, their names and locks of `:global` can differ for good. Leave this on.',
-});
+function disabled(range: Range, text: string): Finding {
+  const value = /\bfalse(?=["']?$)/.exec(text.slice(range.start, range.end));
+  const edit = value ? replace({ start: range.start + value.index, end: range.start + value.index + value[0].length }, 'true') : undefined;
+  return {
+    range,
+    message:
+      'Overlapping partitions are allowed: after a link fails, `:global` names and locks can differ between nodes for good. Leave this on.',
+    suggestions: suggestionOf('Prevent overlapping partitions (on every node)', [edit]),
+  };
+}
 
 function* placesIn(file: FileFacts): Iterable<Range> {
   for (const { app, keys, environment, value, range } of configIn(file)) {

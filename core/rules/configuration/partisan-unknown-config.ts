@@ -8,7 +8,9 @@ import {
   renamedPartisanKeys,
 } from '../../libraries/partisan';
 import { replace } from '../../lint/fix';
-import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import { addItemAfter, addItems, removeItem, suggestionOf } from '../../lint/list-edits';
+import { removeSetting } from '../../lint/manifest-edits';
+import type { Context, Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
 import { type ConfigEntry, isBefore, isUnreleased, type ProjectFacts, versionOf } from '../../project/project';
 import { nearest } from '../../text/nearest';
@@ -20,6 +22,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     Partisan 5 reads a fixed list of keys and ignores every other one without a word. An overlay that is asked for under a wrong name is
     not there: the default manager connects every node with every other one, which is what the cluster was to be saved from, and it is noticed
@@ -30,7 +33,9 @@ export default {
     (warning); keys under \`hyparview:\` that are not read (warning), or have no effect because another manager runs (information). Managers of
     the project are left alone. Silent when the project locks Partisan 4 or older, or takes it from a revision or a folder.
 
-    The fix renames a key, names the manager that is meant, and moves HyParView's sizes under \`hyparview:\`.`,
+    The fix renames a key, names the manager that is meant, and moves HyParView's sizes under \`hyparview:\`.
+
+    Suggestions remove keys that nothing reads, and offer a working manager where it is not clear which one is meant.`,
   references: [
     'https://github.com/lasp-lang/partisan/blob/v5.0.3/src/partisan_config.erl',
     'https://github.com/lasp-lang/partisan/issues/267',
@@ -92,6 +97,15 @@ export default {
           peer_service_manager: :partisan_pluggable_peer_service_manager,
           hyparview: [active_max_size: 6]
         # ^^^^^^^^^^`,
+      suggested: [
+        `
+          config :partisan,
+            peer_service_manager: :partisan_hyparview_peer_service_manager,
+            hyparview: [active_max_size: 6]`,
+        `
+          config :partisan,
+            peer_service_manager: :partisan_pluggable_peer_service_manager`,
+      ],
     },
     {
       title: 'Flags of the VM',
@@ -99,7 +113,8 @@ export default {
       bad: `
         -partisan peer_service_manager partisan_hyparview_peer_service_manager
         -partisan peer_service partisan_hyparview_peer_service_manager
-      # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`,
+        #^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`,
+      suggested: ['-partisan peer_service_manager partisan_hyparview_peer_service_manager'],
     },
     {
       title: 'As it is read',
@@ -124,6 +139,23 @@ export default {
       },
       good: 'config :partisan, partisan_peer_service_manager: :partisan_default_peer_service_manager',
     },
+    {
+      title: 'A key that nothing reads',
+      severity: 'warning',
+      path: 'config/config.exs',
+      bad: `
+        config :partisan,
+          # All nodes listen here.
+          peer_port: 10_200,
+          shop_region: "eu"
+        # ^^^^^^^^^^^^`,
+      suggested: [
+        `
+          config :partisan,
+            # All nodes listen here.
+            peer_port: 10_200`,
+      ],
+    },
   ],
   triggers: { words: ['partisan'], manifestWords: ['partisan'] },
 
@@ -137,7 +169,7 @@ export default {
         else if (name === 'peer_service_manager') yield* wrongManager(context, entry);
         else if (name === 'hyparview') yield* withoutEffect(file, context, entry);
       } else if (name === 'hyparview' && below !== undefined && entry.keys.length === 2) {
-        if (!hyparviewKeys.has(below) && !(below in oldHyparviewKeys)) yield unreadBelow(entry, below);
+        if (!hyparviewKeys.has(below) && !(below in oldHyparviewKeys)) yield unreadBelow(file, entries, entry, below);
       }
     }
   },
@@ -150,7 +182,15 @@ export default {
       const meant = renamedPartisanKeys[key] ?? nearest(key, partisanKeys);
       const isBelow = hyparviewKeys.has(key) || key in oldHyparviewKeys;
       const advice = isBelow ? 'It is read under `hyparview` only.' : meant === undefined ? 'Remove it.' : `Use \`${meant}\`.`;
-      yield { path, range, message: `Partisan ignores \`${key}\`. ${advice}` };
+      const text = project.textOf(path) ?? '';
+      const isAlone = text.startsWith('-partisan', range.start) && !/^[ \t]+[^-+#"'\s]/.test(text.slice(range.end, range.end + 80));
+      const isThere = project.release.some((other) => other.path === path && other.name === `-partisan ${meant}`);
+      const start = text.indexOf(key, range.start + (text.startsWith('-partisan', range.start) ? '-partisan'.length : 0));
+      const suggestions =
+        meant === undefined || isThere
+          ? suggestionOf('Remove the flag', isAlone ? [removeSetting(text, range)] : [])
+          : suggestionOf(`Use \`${meant}\``, [replace({ start, end: start + key.length }, meant)]);
+      yield { path, range, message: `Partisan ignores \`${key}\`. ${advice}`, ...(!isBelow && { suggestions }) };
     }
   },
 } satisfies Rule;
@@ -160,12 +200,17 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
   if (hyparviewKeys.has(name) || name in oldHyparviewKeys) {
     const fix = moveBelow(file, entries);
     const message = `Partisan ignores \`${name}\` here: it reads it under \`hyparview:\`. Move it there.`;
-    return { range, message, ...(fix && { fix }) };
+    return { range, message, ...(fix ? { fix } : { suggestions: movedBelow(file, entries, entry, name) }) };
   }
   const renamed = renamedPartisanKeys[name];
   const meant = renamed ?? nearest(name, partisanKeys);
   if (meant === undefined)
-    return { range, message: `Partisan ignores \`${name}\`. Remove it, or use a key that it reads.`, severity: 'warning' };
+    return {
+      range,
+      message: `Partisan ignores \`${name}\`. Remove it, or use a key that it reads.`,
+      severity: 'warning',
+      suggestions: removed(file, entry, name),
+    };
   const isThere = entries.some((other) => other.keys.length === 1 && other.keys[0] === meant);
   const fix = isThere ? undefined : rename(file, entry, name, meant);
   const manager = meant === 'peer_service_manager' ? partisanManagerFor(valueName(entry) ?? '') : undefined;
@@ -174,6 +219,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
     range,
     message: `Partisan ignores \`${name}\`${meant === 'peer_service_manager' && !isThere ? ', and connects every node with every other one' : ''}. ${advice}.`,
     ...(fix && { fix: renamed === undefined ? { ...fix, safety: 'unsafe' as const } : fix }),
+    ...(isThere && { suggestions: removed(file, entry, name) }),
   };
 }
 
@@ -208,14 +254,40 @@ function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix | unde
   return { title: 'Move it under `hyparview:`', edits };
 }
 
-function unreadBelow(entry: ConfigEntry, name: string): Finding {
+const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
+
+const removed = (file: FileFacts, entry: ConfigEntry, name: string): readonly Suggestion[] =>
+  suggestionOf(`Remove \`${name}\``, isPair(file, entry) ? [removeItem(file.text, entry.range)] : []);
+
+/** One key, into the `hyparview:` that is there or a new one. */
+function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
+  const key = oldHyparviewKeys[name] ?? name;
+  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return removed(file, entry, name);
+  if (!isPair(file, entry)) return [];
+  const pair = textOf(file, entry.range).replace(name, key);
+  const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
+  if (list && list.kind !== 'list') return [];
+  const edits = list
+    ? [addItems(file.text, list, [pair]), removeItem(file.text, entry.range)]
+    : [replace(entry.range, `hyparview: [${pair}]`)];
+  return suggestionOf('Move it under `hyparview:`', edits);
+}
+
+function unreadBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
   const meant = nearest(name, hyparviewKeys);
+  const fix = meant === undefined || entries.some(({ keys }) => keys[1] === meant) ? undefined : rename(file, entry, name, meant);
   return {
     range: entry.keyRange,
     message: `Partisan ignores \`${name}\` under \`hyparview:\`. ${meant === undefined ? 'Remove it.' : `Did you mean \`${meant}\`?`}`,
     severity: 'warning',
+    suggestions: fix ? [fix] : removed(file, entry, name),
   };
 }
+
+const workingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
+  [...partisanManagers.keys()]
+    .filter((manager) => !manager.includes('static'))
+    .flatMap((manager) => suggestionOf(`Use \`:${manager}\``, [replace(value.range, `:${manager}`)]));
 
 /** The atom or module that is the value. */
 /** Partisan 4 or older, or what no version describes. */
@@ -230,7 +302,12 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   const range = entry.value.range;
   if (name === 'partisan_static_peer_service_manager') {
     if (/^(?!5\.0)\d/.test(versionOf(context.project, 'partisan') ?? '5.0')) return;
-    yield { range, message: 'This manager fails at start in Partisan 5.0. Use another one.', severity: 'warning' };
+    yield {
+      range,
+      message: 'This manager fails at start in Partisan 5.0. Use another one.',
+      severity: 'warning',
+      suggestions: workingManagers(entry),
+    };
     return;
   }
   const isInvented =
@@ -242,7 +319,9 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
   yield {
     range,
     message: `\`${entry.value.kind === 'atom' ? ':' : ''}${name}\` is no manager of Partisan, which fails at start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
-    ...(meant !== undefined && { fix: { title: `Use \`:${meant}\``, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
+    ...(meant === undefined
+      ? { suggestions: workingManagers(entry) }
+      : { fix: { title: `Use \`:${meant}\``, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
   };
 }
 
@@ -253,10 +332,17 @@ function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): 
   const isNowhere = context.project && !context.project.code.names('peer_service_manager') && !config.some(isMisnamedManager);
   const manager = setting ? valueName(setting) : isNowhere ? 'partisan_pluggable_peer_service_manager' : undefined;
   if (manager === undefined || !partisanManagers.has(manager) || manager.includes('hyparview')) return;
+  const hyparview = ':partisan_hyparview_peer_service_manager';
+  const added = isPair(file, entry) ? addItemAfter(file.text, entry.range, `peer_service_manager: ${hyparview}`) : undefined;
+  const switched = setting ? { path: setting.path, ...replace(setting.value.range, hyparview) } : added;
   yield {
     range: entry.keyRange,
     message: `These settings have no effect: the manager is \`:${manager}\`. Use \`:partisan_hyparview_peer_service_manager\`, or remove them.`,
     severity: 'info',
+    suggestions: [
+      ...suggestionOf('Use the HyParView manager (on every node at once)', [switched], file.path),
+      ...removed(file, entry, 'hyparview'),
+    ],
   };
 }
 

@@ -1,10 +1,14 @@
+import { replace } from '../../lint/fix';
+import { suggestionOf } from '../../lint/list-edits';
 import type { Rule } from '../../lint/rule';
+import type { Range, TextEdit } from '../../text/positions';
 
 export default {
   id: 'release-default-not-set',
   summary: 'A variable of the release gets its default only where it has a value already.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`[ ! -z "$RELEASE_NODE" ]\` and \`[ -n "$RELEASE_NODE" ]\` hold where the variable has a value. A default that is assigned below them is missing where it
     is needed, and takes the place of what somebody set. Nodes then start without the name that the others look for, or with another cookie, and each of
@@ -35,6 +39,13 @@ export default {
         if [ -z "$RELEASE_NODE" ]; then
           export RELEASE_NODE="shop@$POD_IP"
         fi`,
+      suggested: [
+        `
+          export RELEASE_DISTRIBUTION=name
+          if [ -z "$RELEASE_NODE" ]; then
+            export RELEASE_NODE="shop@$POD_IP"
+          fi`,
+      ],
     },
     {
       title: 'A variable that the name is taken from',
@@ -43,6 +54,11 @@ export default {
         [ -n "$DEPOT_NODE" ] && DEPOT_NODE="depot@$(hostname -i)"
         #                       ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         export RELEASE_NODE="$DEPOT_NODE"`,
+      suggested: [
+        `
+          [ -z "$DEPOT_NODE" ] && DEPOT_NODE="depot@$(hostname -i)"
+          export RELEASE_NODE="$DEPOT_NODE"`,
+      ],
     },
     {
       title: 'Another variable has a value, or this one is made longer',
@@ -58,6 +74,18 @@ export default {
           export RELEASE_COOKIE="$(cat /run/secrets/cookie)"
         fi`,
     },
+    {
+      title: 'With a second branch',
+      path: 'rel/env.sh.eex',
+      bad: `
+        if [ -n "$RELEASE_NODE" ]; then
+          export RELEASE_NODE="shop@$POD_IP"
+          #      ^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        else
+          export RELEASE_DISTRIBUTION=none
+        fi`,
+      suggested: [],
+    },
   ],
   triggers: { manifestWords: ['RELEASE_NODE', 'RELEASE_DISTRIBUTION', 'RELEASE_COOKIE', 'ERL_FLAGS'] },
 
@@ -70,7 +98,21 @@ export default {
         path,
         range,
         message: `\`${name}\` gets this default only where it has a value already, and is empty where it needs one. Test for that with \`-z\`.`,
+        suggestions: suggestionOf('Assign the default where the variable is empty', [
+          invertedTest(project.textOf(path) ?? '', range, name),
+        ]),
       };
     }
   },
 } satisfies Rule;
+
+/** With an `else`, the other branch would change its meaning too. */
+function invertedTest(text: string, { start, end }: Range, name: string): TextEdit | undefined {
+  const from = Math.max(0, start - 300);
+  const tests = [...text.slice(from, start).matchAll(/(-n|!\s+-z)\s+"?\$\{?(\w+)/g)];
+  const test = tests.filter(([, , variable]) => variable === name).at(-1);
+  if (!test?.[1]) return undefined;
+  const hasElse =
+    /\bthen\b/.test(text.slice(from + test.index, start)) && /(?:^|[\s;])(fi|else|elif)\b/.exec(text.slice(end))?.[1] !== 'fi';
+  return hasElse ? undefined : replace({ start: from + test.index, end: from + test.index + test[1].length }, '-z');
+}

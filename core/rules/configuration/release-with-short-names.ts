@@ -1,6 +1,7 @@
 import { textOf, type Value } from '../../analysis/evaluation/value';
 import type { Rule } from '../../lint/rule';
 import { baseNameOf, isSwitchedOn, isUnread, topologiesIn } from '../../project/topologies';
+import { withLongNames } from './shared/node-name-suggestion';
 
 const topology = `
   import Config
@@ -23,6 +24,7 @@ export default {
   summary: 'The cluster looks for nodes by their address, and the release starts them with short names.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     A release starts its node as \`shop@hostname\`, a short name, unless it is told otherwise. Strategies that ask DNS or Kubernetes connect to \`shop@10.0.0.7\`. Erlang refuses that between long and short names, so every node stays alone. Nothing fails: PubSub, Presence, \`:global\` and Horde work, each on its own node.
 
@@ -31,7 +33,9 @@ export default {
         export RELEASE_DISTRIBUTION=name
         export RELEASE_NODE=<%= @release.name %>@\${POD_IP}
 
-    Silent where any file sets the name or the kind of distribution, and where the platform gives the strategy its settings.`,
+    Silent where any file sets the name or the kind of distribution, and where the platform gives the strategy its settings.
+
+    The suggestion sets both in \`rel/env.sh.eex\` or, without that file, in the Kubernetes manifest. \`mix release.init\` creates the file.`,
   references: [
     'https://hexdocs.pm/mix/Mix.Tasks.Release.html#module-environment-variables',
     'https://hexdocs.pm/libcluster/Cluster.Strategy.Kubernetes.DNS.html',
@@ -40,7 +44,7 @@ export default {
     {
       title: 'Kubernetes, and a release as it comes',
       path: 'config/runtime.exs',
-      project: { ...reads, Dockerfile: image },
+      project: { ...reads, Dockerfile: image, 'rel/env.sh.eex': '#!/bin/sh\n' },
       bad: `
         import Config
 
@@ -52,6 +56,15 @@ export default {
               config: [service: "shop-headless", application_name: "shop"]
             ]
           ]`,
+      suggested: [
+        {
+          'rel/env.sh.eex': `
+          #!/bin/sh
+
+          export RELEASE_DISTRIBUTION=name
+          export RELEASE_NODE="shop@$(hostname -i)"`,
+        },
+      ],
     },
     {
       title: 'The release has a long name',
@@ -77,6 +90,57 @@ export default {
             ]
           ]`,
     },
+    {
+      title: 'A manifest, and no `env.sh`',
+      path: 'config/runtime.exs',
+      project: {
+        ...reads,
+        Dockerfile: image,
+        'deploy/shop.yaml': `
+          kind: Deployment
+          spec:
+            replicas: 3
+            template:
+              spec:
+                containers:
+                  - name: shop
+                    env:
+                      - name: PORT
+                        value: "4000"`,
+      },
+      bad: `
+        config :libcluster,
+          topologies: [
+            dns: [
+              strategy: Cluster.Strategy.DNSPoll,
+              #         ^^^^^^^^^^^^^^^^^^^^^^^^
+              config: [query: "shop-headless", node_basename: "shop"]
+            ]
+          ]`,
+      suggested: [
+        {
+          'deploy/shop.yaml': `
+          kind: Deployment
+          spec:
+            replicas: 3
+            template:
+              spec:
+                containers:
+                  - name: shop
+                    env:
+                      - name: NODE_POD_IP
+                        valueFrom:
+                          fieldRef:
+                            fieldPath: status.podIP
+                      - name: RELEASE_DISTRIBUTION
+                        value: name
+                      - name: RELEASE_NODE
+                        value: shop@$(NODE_POD_IP)
+                      - name: PORT
+                        value: "4000"`,
+        },
+      ],
+    },
   ],
   triggers: { words: ['Kubernetes', 'DNSPoll', 'DNSSRV', 'Rancher'] },
 
@@ -91,6 +155,7 @@ export default {
         message:
           'This needs long node names, and nothing in this project sets one: the nodes stay alone. Set `RELEASE_DISTRIBUTION=name` and `RELEASE_NODE`.',
         related: project.releaseImages.slice(0, 1).map((place) => ({ message: 'The release is built here.', ...place })),
+        suggestions: withLongNames(file, project, each),
       };
     }
   },

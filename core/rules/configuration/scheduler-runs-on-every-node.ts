@@ -1,18 +1,20 @@
 import { hasEffect } from '../../analysis/effects';
 import { findInFunction, placeOf, searchFor } from '../../analysis/linking';
 import { exprsAt, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
-import { descendants, type Expr, keywordPair, keywordValue } from '../../elixir/ir';
+import { descendants, keywordPair, keywordValue } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import type { Place } from '../../text/positions';
+import { onOneNode, strategyOf } from './shared/scheduler-suggestion';
 
 export default {
   id: 'scheduler-runs-on-every-node',
   summary: 'A Quantum scheduler runs on every node of the cluster, so that each job runs once per node.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Every node that starts a scheduler of Quantum has its own, and each fires every job: invoices go out once per node, and the day the
     cluster grows is the day customers notice. The option \`global: true\` was removed in Quantum 3.0 and is ignored since, without a word.
@@ -24,7 +26,10 @@ export default {
     \`Quantum.RunStrategy.Local\`, which each node is meant to do.
 
     To run jobs once, put the scheduler under \`Highlander\` with \`Quantum.RunStrategy.Local\`, or use Oban's cron; a
-    netsplit can still run them twice, so jobs have to bear it.`,
+    netsplit can still run them twice, so jobs have to bear it.
+
+    The suggestion does the former. It is withheld where a job has a run strategy other than \`Random\`, and where code calls the scheduler, which
+    the other nodes would no longer have.`,
   references: [
     'https://github.com/quantum-elixir/quantum-core/blob/main/CHANGELOG.md',
     'https://github.com/quantum-elixir/quantum-core/issues/478',
@@ -56,6 +61,39 @@ export default {
             Supervisor.start_link(children, strategy: :one_for_one)
           end
         end`,
+      suggested: [
+        {
+          'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                Shop.Repo,
+                {Highlander, Shop.Scheduler}
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
+          'config/config.exs': `
+          import Config
+
+          config :shop, Shop.Scheduler,
+            jobs: [{"@daily", {Shop.Invoices, :send, []}}],
+            run_strategy: Quantum.RunStrategy.Local`,
+          'mix.exs': `
+          defmodule Shop.MixProject do
+            use Mix.Project
+
+            def project,
+              do: [
+                app: :shop,
+                deps: [{:quantum, "~> 3.5"}, {:highlander, "~> 0.2"}, {:libcluster, "~> 3.5"}]
+              ]
+          end`,
+        },
+      ],
     },
     {
       title: 'An option that is ignored',
@@ -64,6 +102,8 @@ export default {
       project: {
         'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:quantum, "~> 3.5"}]]\nend\n',
         'lib/shop/scheduler.ex': 'defmodule Shop.Scheduler do\n  use Quantum, otp_app: :shop\nend\n',
+        'lib/shop/application.ex':
+          'defmodule Shop.Application do\n  def start(_, _), do: Supervisor.start_link([Shop.Scheduler], strategy: :one_for_one)\nend\n',
       },
       bad: `
         config :shop, Shop.Scheduler,
@@ -77,6 +117,26 @@ export default {
           jobs: [
             {"@daily", {Shop.Invoices, :send, []}}
           ]`,
+      suggested: [
+        {
+          'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            def start(_, _),
+              do: Supervisor.start_link([{Highlander, Shop.Scheduler}], strategy: :one_for_one)
+          end`,
+          'config/config.exs': `
+          config :shop, Shop.Scheduler,
+            run_strategy: Quantum.RunStrategy.Local,
+            jobs: [
+              {"@daily", {Shop.Invoices, :send, []}}
+            ]`,
+          'mix.exs': `
+          defmodule Shop.MixProject do
+            use Mix.Project
+            def project, do: [app: :shop, deps: [{:quantum, "~> 3.5"}, {:highlander, "~> 0.2"}]]
+          end`,
+        },
+      ],
     },
     {
       title: 'On one node of the cluster',
@@ -144,18 +204,41 @@ export default {
       },
       good: 'config :shop, Shop.Scheduler, global: true',
     },
+    {
+      title: 'Another job is meant for each node',
+      path: 'lib/shop/application.ex',
+      project: {
+        'mix.exs':
+          'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:quantum, "~> 3.5"}, {:libcluster, "~> 3.5"}]]\nend\n',
+        'lib/shop/scheduler.ex': 'defmodule Shop.Scheduler do\n  use Quantum, otp_app: :shop\nend\n',
+        'config/config.exs': `
+          config :shop, Shop.Scheduler,
+            jobs: [
+              bill: [schedule: "@daily", task: {Shop, :bill, []}, run_strategy: {Quantum.RunStrategy.Random, :cluster}],
+              rotate: [schedule: "@daily", task: {Shop, :rotate, []}, run_strategy: Quantum.RunStrategy.Local]
+            ]`,
+      },
+      bad: `
+        def start(_type, _args) do
+          Supervisor.start_link([Shop.Scheduler], strategy: :one_for_one)
+          #                      ^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { words: ['global', 'Supervisor', 'Application'], when: (_, { dependencies }) => dependencies.has('quantum') },
 
   *check(file, { project }) {
     const schedulers = project && schedulersOf(project);
     if (!schedulers || schedulers.size === 0 || compareVersions(versionOf(project, 'quantum') ?? '0', '3') < 0) return;
-    yield* ignoredOptions(file, schedulers);
+    yield* ignoredOptions(file, project, schedulers);
     if (project.signs.length === 0) return;
     for (const scheduler of schedulers) {
       const places = (project.children.get(scheduler) ?? []).filter((place) => place.path === file.path && !isSingle(file, project, place));
       const job = places.length > 0 ? jobForOne(project, scheduler) : undefined;
-      if (job) for (const { range } of places) yield { range, message: onEachNode, related: [job] };
+      if (job)
+        for (const { range } of places)
+          yield { range, message: onEachNode, related: [job], suggestions: onOneNode(project, scheduler, file.path) };
     }
   },
 } satisfies Rule;
@@ -197,12 +280,6 @@ function jobForOne(project: ProjectFacts, scheduler: string): Related | undefine
   return undefined;
 }
 
-/** `Module` or `{Module, options}`. */
-function strategyOf(e: Expr | undefined): string | undefined {
-  const module = e?.kind === 'tuple' ? e.items[0] : e;
-  return module?.kind === 'alias' ? module.name : undefined;
-}
-
 /** Whether something makes the scheduler run on one node, or decides whether it runs at all. */
 function isSingle(file: FileFacts, project: ProjectFacts, place: Place): boolean {
   if (isOnOneNode(project, place)) return true;
@@ -216,16 +293,18 @@ function isSingle(file: FileFacts, project: ProjectFacts, place: Place): boolean
 }
 
 /** `global: true` in the configuration of a scheduler, or where it is defined. */
-function* ignoredOptions(file: FileFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
+function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
   const message = 'Quantum ignores `global` since version 3.0: every node runs the jobs. Remove it, and start the scheduler on one node.';
   for (const { keys, range } of configIn(file)) {
     if (keys.length !== 2 || keys[1] !== 'global' || !schedulers.has(keys[0] ?? '')) continue;
-    yield { range, message, severity: 'error' };
+    yield { range, message, severity: 'error', suggestions: onOneNode(project, keys[0] ?? '', file.path, { path: file.path, range }) };
   }
   for (const { name, uses } of file.modules) {
     for (const { options } of schedulers.has(name) ? uses : []) {
       const pair = keywordPair(options, 'global');
-      if (pair) yield { range: pair.range, message, severity: 'error' };
+      if (!pair) continue;
+      const { range } = pair;
+      yield { range, message, severity: 'error', suggestions: onOneNode(project, name, file.path, { path: file.path, range }) };
     }
   }
 }

@@ -10,6 +10,7 @@ import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
+import { withSamlySession, withSharedStore } from './shared/session-suggestion';
 
 const clustered =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n';
@@ -21,6 +22,7 @@ export default {
   summary: 'A session or a login code is known to one node only, and the next request may reach another.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Some libraries keep sessions in ETS unless they are told otherwise, which is the memory of one node. With a second replica behind the load balancer
     users are signed out at random, and all of them by every deployment.
@@ -34,7 +36,10 @@ export default {
 
     Reported where the project shows signs of a cluster, or is deployed in several replicas. No defect where the load balancer sends each user to the same node, but for the deployments. Then turn the rule off with a comment that says so.
 
-    Seen in Samly, where a request that reached another host found no assertion.`,
+    Seen in Samly, where a request that reached another host found no assertion.
+
+    The suggestions switch the library's store. A store that the project has written itself gets none: it has to move to a database or another
+    shared service.`,
   references: [
     'https://github.com/handnot2/samly/pull/24',
     'https://hexdocs.pm/plug/Plug.Session.ETS.html',
@@ -61,6 +66,20 @@ export default {
           @session [store: :cookie, key: "_shop", signing_salt: "k3p"]
           plug Plug.Session, @session
         end`,
+      suggested: [
+        `
+          defmodule ShopWeb.Endpoint do
+            use Phoenix.Endpoint, otp_app: :shop
+
+            @session [
+              store: :cookie,
+              key: "_shop",
+              signing_salt: "session signing",
+              encryption_salt: "session encryption"
+            ]
+            plug Plug.Session, @session
+          end`,
+      ],
     },
     {
       title: 'Pow as it comes, in an umbrella',
@@ -98,7 +117,10 @@ export default {
     {
       title: 'Assertions of Samly',
       path: 'lib/shop/application.ex',
-      project: { 'mix.exs': clustered },
+      project: {
+        'mix.exs': clustered,
+        'config/config.exs': 'import Config\n\nconfig :samly, Samly.Provider, idp_id_from: :path_segment\n',
+      },
       bad: `
         defmodule Shop.Application do
           use Application
@@ -108,6 +130,16 @@ export default {
             #                                        ^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        {
+          'config/config.exs': `
+          import Config
+
+          config :samly, Samly.Provider, idp_id_from: :path_segment
+
+          config :samly, Samly.State, store: Samly.State.Session`,
+        },
+      ],
     },
     {
       title: 'A code that the next request brings back',
@@ -133,6 +165,62 @@ export default {
           def take(phone), do: Redix.command!(:redis, ["GETDEL", phone])
         end`,
     },
+    {
+      title: 'Pow in an application that connects its nodes',
+      path: 'lib/shop_web/endpoint.ex',
+      project: {
+        'mix.exs': clustered.replace('\nend', '\n  def application, do: [extra_applications: [:logger]]\nend'),
+        'config/config.exs': 'import Config\n\nconfig :shop, :pow, repo: Shop.Repo\n',
+        'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                {Cluster.Supervisor, [Shop.topologies()]},
+                ShopWeb.Endpoint
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
+      },
+      bad: `
+        defmodule ShopWeb.Endpoint do
+          use Phoenix.Endpoint, otp_app: :shop
+          plug Pow.Plug.Session, otp_app: :shop
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        {
+          'config/config.exs': `
+          import Config
+
+          config :shop, :pow, repo: Shop.Repo, cache_store_backend: Pow.Store.Backend.MnesiaCache`,
+          'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                {Cluster.Supervisor, [Shop.topologies()]},
+                {Pow.Store.Backend.MnesiaCache, extra_db_nodes: {Node, :list, []}},
+                Pow.Store.Backend.MnesiaCache.Unsplit,
+                ShopWeb.Endpoint
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
+          'mix.exs': `
+          defmodule Shop.MixProject do
+            use Mix.Project
+            def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]
+            def application, do: [extra_applications: [:mnesia, :logger]]
+          end`,
+        },
+      ],
+    },
   ],
   triggers: {
     words: [...namesOf([...stores.keys()]), ...cacheTriggers.words],
@@ -144,12 +232,16 @@ export default {
     if (!project || !hasSeveralNodes(project)) return;
     yield* leftByRequests(file, project);
     for (const e of file.exprs) {
-      const advice = e.kind === 'call' && e.name === 'plug' ? adviceFor(file, e, project) : undefined;
-      if (advice !== undefined) yield inMemory(e, advice);
+      if (e.kind !== 'call' || e.name !== 'plug') continue;
+      const advice = adviceFor(file, e, project);
+      if (advice !== undefined) yield { ...inMemory(e, advice), suggestions: withSharedStore(file, project, e) };
     }
     for (const [child, { store, unless, below, advice }] of stores) {
       if (store || unless?.some((key) => isSet(project, key, below))) continue;
-      for (const start of project.children.get(child) ?? []) if (start.path === file.path) yield inMemory(start, advice);
+      for (const start of project.children.get(child) ?? []) {
+        if (start.path !== file.path) continue;
+        yield { ...inMemory(start, advice), suggestions: child === 'Samly.Provider' ? withSamlySession(file, project) : [] };
+      }
     }
   },
 } satisfies Rule;

@@ -1,7 +1,10 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { textOf } from '../../analysis/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
+import { replace } from '../../lint/fix';
+import { addConfigAfter, addSettingAfter, suggestionOf } from '../../lint/list-edits';
 import type { Context, Finding, Rule } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
@@ -14,6 +17,7 @@ export default {
   summary: 'The quorum of Swarm’s `StaticQuorumRing` is not a majority of the cluster.',
   category: 'consistency',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     \`Swarm.Distribution.StaticQuorumRing\` runs processes on a part of the cluster that has at least \`static_quorum_size\` nodes. The default is
     2. In a cluster of four or more two parts can have two nodes each; both run every process, which is what the strategy was chosen to
@@ -23,7 +27,7 @@ export default {
     size that is too small for the nodes or replicas that the project says it runs, or larger than all of them; a size that Swarm refuses.
     Silent where the size is read from the environment.
 
-    There is no fix: the number is that of the machines.`,
+    The suggestion sets a majority of the nodes that the project says it runs, or leaves their number for you to fill in.`,
   references: [
     'https://hexdocs.pm/swarm/Swarm.Distribution.StaticQuorumRing.html',
     'https://github.com/bitwalker/swarm#consistent-hashing-strategies',
@@ -34,8 +38,18 @@ export default {
       path: 'config/prod.exs',
       project: { 'mix.exs': 'defmodule Shop.MixProject do\nend' },
       bad: `
+        import Config
+
         config :swarm, distribution_strategy: Swarm.Distribution.StaticQuorumRing
         #                                     ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^`,
+      suggested: [
+        `
+          import Config
+
+          config :swarm,
+            distribution_strategy: Swarm.Distribution.StaticQuorumRing,
+            static_quorum_size: div(5, 2) + 1`,
+      ],
     },
     {
       title: 'Seven replicas need four',
@@ -59,6 +73,12 @@ export default {
           distribution_strategy: Swarm.Distribution.StaticQuorumRing,
           static_quorum_size: 3
           #                   ^`,
+      suggested: [
+        `
+          config :swarm,
+            distribution_strategy: Swarm.Distribution.StaticQuorumRing,
+            static_quorum_size: 4`,
+      ],
     },
     {
       title: 'A size that Swarm refuses',
@@ -122,8 +142,11 @@ function hasStrategy(file: FileFacts, { project }: Context): boolean {
 
 function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
   if (!isQuorumRing(entry) || !project || project.code.names('static_quorum_size') || (nodes && nodes.count < 2 * byDefault)) return;
+  const pair = `static_quorum_size: ${majorityCode(nodes)}`;
+  const edit = addSettingAfter(project, entry, pair) ?? addConfigAfter(project, entry, `config :swarm, ${pair}`);
   yield {
     range: entry.value.range,
+    suggestions: suggestionOf(titleFor(nodes), [edit], entry.path),
     message: `Without \`static_quorum_size\` two nodes are a quorum: in a cluster of four both halves run everything. Set it to ${nodes ? majority(nodes.count) : 'a majority of the nodes'}.`,
     ...(nodes && { related: [{ message: `${nodes.count} nodes run.`, path: nodes.path, range: nodes.range }] }),
   };
@@ -131,14 +154,20 @@ function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | u
 
 const majority = (count: number): number => Math.floor(count / 2) + 1;
 
+const majorityCode = (nodes: Nodes | undefined): string => (nodes ? `${majority(nodes.count)}` : `div(${tabStop('5')}, 2) + 1`);
+
+const titleFor = (nodes: Nodes | undefined): string =>
+  nodes ? `Require ${majority(nodes.count)} of ${nodes.count} nodes` : 'Require a majority (set the cluster size)';
+
 function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
   const value = evaluate(file, entry.value);
   const size = value.kind === 'number' ? value.value : Number.parseInt(textOf(value) ?? '', 10);
   const isKnown = value.kind === 'number' || (value.kind === 'text' && textOf(value) !== undefined);
   const range = entry.value.range;
   if (!isKnown) return;
+  const suggestions = suggestionOf(titleFor(nodes), [replace(range, majorityCode(nodes))]);
   if (!Number.isInteger(size) || size < 1) {
-    yield { range, message: 'Swarm does not start with this size. Use a positive whole number, a majority of the nodes.' };
+    yield { range, message: 'Swarm does not start with this size. Use a positive whole number, a majority of the nodes.', suggestions };
     return;
   }
   if (!nodes || (nodes.count <= 2 * size - 1 && nodes.count >= size)) return;
@@ -150,5 +179,6 @@ function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefine
         ? `There are never ${size} nodes, so nothing is ever started. Set it to ${majority(nodes.count)}.`
         : `Of ${nodes.count} nodes two parts can have ${size} each, and both run everything. Set it to ${majority(nodes.count)}.`,
     related,
+    suggestions,
   };
 }

@@ -8,6 +8,7 @@ export default {
   category: 'correctness',
   severity: 'warning',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     A comment that outlives its finding hides the next one. The code was fixed, or moved away from under the comment, or the name of
     the rule was mistyped: in each case the comment says that a danger was weighed here, and none was.
@@ -17,7 +18,9 @@ export default {
     cannot be read is reported too, as it turns nothing off.
 
     The fix takes the rule's name out, and the whole comment when no rule is left. For a mistyped name it puts the nearest one, which
-    is unsafe: that rule will be turned off from then on.`,
+    is unsafe: that rule will be turned off from then on.
+
+    A comment that cannot be read, and cannot be corrected, gets a suggestion that removes it.`,
   references: [],
   examples: [
     {
@@ -53,6 +56,21 @@ export default {
         defmodule Stock do
         end`,
     },
+    {
+      title: 'A comment that names no rule',
+      bad: `
+        def stock(sku) do
+          # netsplit:disable-for-next-line
+          #^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          Stock.count(sku)
+        end`,
+      suggested: [
+        `
+        def stock(sku) do
+          Stock.count(sku)
+        end`,
+      ],
+    },
   ],
   triggers: { words: ['netsplit'] },
   last: true,
@@ -61,7 +79,8 @@ export default {
     for (const suppression of suppressions) {
       if (suppression.error) {
         const { message, range, instead } = suppression.error;
-        yield { range, message, ...(instead !== undefined && { fix: replaceBy(range, instead) }) };
+        const remove = { title: 'Remove this comment', edits: [{ range: wholeComment(file.text, suppression.range), newText: '' }] };
+        yield { range, message, ...(instead === undefined ? { suggestions: [remove] } : { fix: replaceBy(range, instead) }) };
       }
       for (const rule of suppression.rules) yield* findingFor(file, suppression, rule);
     }

@@ -1,0 +1,86 @@
+/** Suggestions that give a release the node names that its cluster strategy looks for. */
+
+import { evaluate } from '../../../analysis/evaluation/evaluate';
+import { type Entry, keyOf, lookUp, textOf } from '../../../analysis/evaluation/value';
+import type { FileFacts } from '../../../elixir/facts';
+import { insertAt, replace } from '../../../lint/fix';
+import { editIn, suggestionOf } from '../../../lint/list-edits';
+import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import { baseNameOf, type TopologyExpr } from '../../../project/topologies';
+
+/** Changes the strategy's name where the nodes have one fixed name, or the nodes' name where a release file sets it. */
+export function withSameName(
+  file: FileFacts,
+  project: ProjectFacts,
+  option: Entry,
+  names: readonly string[],
+  wanted: string,
+): readonly Suggestion[] {
+  const [name = ''] = names;
+  const isFixed = new Set(names).size === 1 && /^[\w-]+$/.test(name) && option.expr.kind === 'pair' && !wanted.startsWith('$');
+  const renames = project.release
+    .filter((setting) => setting.name === 'RELEASE_NODE' || setting.name === '-name')
+    .map(({ path, valueRange }) =>
+      editIn(project, path, (text) => {
+        const length = valueRange ? text.slice(valueRange.start, valueRange.end).search(/(?<!<%=\s*)@/) : -1;
+        const isExpanded = !wanted.startsWith('$') || path.includes('env.sh');
+        if (!valueRange || length < 0 || !isExpanded) return undefined;
+        const range = { start: valueRange.start, end: valueRange.start + length };
+        // A quote that opens in the name may close behind it.
+        return /["']/.test(text.slice(range.start, range.end)) ? undefined : replace(range, wanted.replace(/^\$(\w+)$/, '$${$1}'));
+      }),
+    );
+  const value = option.expr.kind === 'pair' && option.expr.value.kind === 'string' ? option.expr.value : option.value.expr;
+  return [
+    ...suggestionOf(`Look for nodes named \`${name}\``, isFixed && value.kind === 'string' ? [replace(value.range, `"${name}"`)] : []),
+    ...suggestionOf(`Name the nodes \`${wanted}\``, renames, file.path),
+  ];
+}
+
+/** Sets long names in `rel/env.sh.eex`, or else in the Kubernetes manifest. */
+export function withLongNames(file: FileFacts, project: ProjectFacts, topology: TopologyExpr): readonly Suggestion[] {
+  const base = baseNameOf(file, topology)?.value;
+  const fixed = textOf(base);
+  const variable =
+    base?.kind === 'unknown' &&
+    base.source?.kind === 'variable' &&
+    textOf(base.fallback) &&
+    `\${${base.source.name}:-${textOf(base.fallback)}}`;
+  const mode = topology.config && lookUp(evaluate(file, topology.config.value), 'mode');
+  const byHostname = topology.strategyName?.endsWith('DNSSRV') || (mode && keyOf(mode) === 'hostname');
+  if (!(fixed || variable) || (mode && !byHostname && keyOf(mode) !== 'ip')) return [];
+  const isFly = project.textOf('fly.toml') !== undefined && !topology.strategyName?.includes('Kubernetes');
+  const host = isFly ? `\${FLY_PRIVATE_IP}` : `$(hostname ${byHostname ? '-f' : '-i'})`;
+  const needsIpv6 = isFly && !project.release.some(({ name }) => name === '-proto_dist');
+  const lines = [
+    ...(needsIpv6 ? [`export ERL_AFLAGS="\${ERL_AFLAGS} -proto_dist inet6_tcp"`] : []),
+    'export RELEASE_DISTRIBUTION=name',
+    `export RELEASE_NODE="${fixed || variable}@${tabStop(host)}"`,
+  ];
+  const script = editIn(project, 'rel/env.sh.eex', (text) => insertAt(text.trimEnd().length, `\n\n${lines.join('\n')}`));
+  if (script) return suggestionOf('Set long node names in `rel/env.sh.eex` (check the address)', [script]);
+  return suggestionOf('Name each node after the IP address of its pod', fixed && !byHostname ? [podVariables(project, fixed)] : []);
+}
+
+/** Only where the project has one workload, with one list of variables. */
+function podVariables(project: ProjectFacts, name: string): SuggestedEdit | undefined {
+  const [workload, ...others] = project.replicas.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
+  if (!workload || others.length > 0) return undefined;
+  return editIn(project, workload.path, (text) => {
+    const [list, ...more] = text.matchAll(/^ +env:(?=\r?\n( +)- )/gm);
+    if (!list || more.length > 0 || text.includes('NODE_POD_IP')) return undefined;
+    const lines = [
+      '- name: NODE_POD_IP',
+      '  valueFrom:',
+      '    fieldRef:',
+      '      fieldPath: status.podIP',
+      '- name: RELEASE_DISTRIBUTION',
+      '  value: name',
+      '- name: RELEASE_NODE',
+      `  value: ${name}@$(NODE_POD_IP)`,
+    ];
+    return insertAt(list.index + list[0].length, lines.map((line) => `\n${list[1]}${line}`).join(''));
+  });
+}
