@@ -5,7 +5,7 @@ import type { Call, Expr } from '../elixir/ir';
 import { summaryAround } from './linking';
 import { originsOf } from './origins';
 import { protectionOf } from './protection';
-import { definitionOf, dependenciesOf, dependsOn, precedes, resultsOf, sameValue } from './values';
+import { branchEndsOf, definitionOf, dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom, resultsOf, sameValue } from './values';
 import { namesProcess } from './words';
 
 export interface StoreAccess {
@@ -36,16 +36,37 @@ export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
     const inputs = dependenciesOf(file, value);
     const before = reads.get(clause)?.filter(({ call }) => inputs.has(call) && precedes(file, call, write.call));
     const read = before?.find((each) => samePlace(file, each, write) && isComputedFrom(file, value, each.call));
-    if (!read || isOwnKey(file, write.key) || protectionOf(file, write.call) || protectionOf(file, read.call)) return [];
-    return { read, write: { ...write, value } };
+    const update = read && { read, write: { ...write, value } };
+    return update && !isGuarded(file, update) ? update : [];
   });
 }
+
+/** Whether only one process at a time runs the read and the write for this key. */
+export const isGuarded = (file: FileFacts, { read, write }: LostUpdate): boolean =>
+  isOwnKey(file, write.key) || protectionOf(file, write.call) !== undefined || protectionOf(file, read.call) !== undefined;
+
+/** Whether the value is a changed form of what was read: not that again, a part of it, or a default in its place. */
+export function changesValue(file: FileFacts, value: Expr, read: Call): boolean {
+  const passesOn = (e: Expr): boolean =>
+    e.kind === 'variable' || e.kind === 'field' || branchEndsOf(e) !== undefined || (e.kind === 'binary' && e.operator === '||');
+  const ends = reachedFrom([value], (e) => (passesOn(e) ? inputsOf(file, e) : []));
+  return [...ends].some((e) => e !== read && !passesOn(e) && dependsOn(file, e, read));
+}
+
+/** Whether the value adds to or subtracts from what was read: a counter or a balance. */
+export const isSumOf = (file: FileFacts, value: Expr, read: Call): boolean =>
+  [...dependenciesOf(file, value)].some((e) => isSum(e) && dependsOn(file, e, read));
+
+const isSum = (e: Expr): boolean =>
+  e.kind === 'binary'
+    ? /^[-+]$/.test(e.operator)
+    : e.kind === 'call' && /^(?:Decimal|Money|Kernel)\.(?:add|sub|subtract|[-+])!?$/.test(`${e.module}.${e.name}`);
 
 function samePlace(file: FileFacts, a: StoreAccess, b: StoreAccess): boolean {
   return sameOrAbsent(file, a.store, b.store) && sameOrAbsent(file, a.key, b.key);
 }
 
-function sameOrAbsent(file: FileFacts, a: Expr | undefined, b: Expr | undefined): boolean {
+export function sameOrAbsent(file: FileFacts, a: Expr | undefined, b: Expr | undefined): boolean {
   return a && b ? sameValue(file, a, b) : a === b;
 }
 

@@ -1,12 +1,13 @@
 import { type Binding, bindingOf, usesOf } from '../../analysis/bindings';
-import { type LostUpdate, lostUpdates } from '../../analysis/stores';
-import { definitionOf } from '../../analysis/values';
+import { codeAround } from '../../analysis/code';
+import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
 import type { TextEdit } from '../../text/positions';
+import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
 import { etsApi, isWritableByMany } from './shared/stores';
 import { unlessOneWriter } from './shared/writers';
 
@@ -14,9 +15,9 @@ export default {
   id: 'ets-read-modify-write',
   summary: 'A value is looked up in an ETS table, changed and inserted again while other processes do the same.',
   category: 'consistency',
-  severity: 'info',
-  strict: true,
+  severity: 'warning',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     Each ETS operation is atomic, two of them are not. When two processes look up 41 and both insert 42, one increment is gone; a rate limiter
     lets too much through, a quota is never reached, a balance is wrong. It happens under load only, so tests pass.
@@ -25,8 +26,10 @@ export default {
     processes: it is public, or it is named and the function can be called by anybody. Silent inside callbacks of the one process that owns
     the table, under a lock, and for memoisation, where the inserted value does not depend on the old one.
 
-    The fix uses \`:ets.update_counter\` where the change is an addition and nobody looks at the answer. For other changes use
-    \`:ets.select_replace/2\` with the old value in the pattern, or let one process do all writes.`,
+    A counter or balance is a warning. Other changes, such as a list that grows, are reported in the strict profile only.
+
+    The fix uses \`:ets.update_counter\` where a constant is added and the result of the insert is not used. Otherwise the suggestion is
+    \`:ets.update_counter\` where the code only adds, or a lock on this node around the lookup and the insert.`,
   references: ['https://www.erlang.org/doc/apps/stdlib/ets.html#update_counter/4', 'https://github.com/ExHammer/hammer/issues/129'],
   examples: [
     {
@@ -73,6 +76,8 @@ export default {
     },
     {
       title: 'A list that grows',
+      severity: 'info',
+      strict: true,
       bad: `
         def subscribe(topic, pid) do
           pids =
@@ -84,6 +89,36 @@ export default {
           :ets.insert(:subscribers, {topic, [pid | pids]})
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+    },
+    {
+      title: 'An amount that is not a constant',
+      bad: `
+        def add(page, views) do
+          count = :ets.lookup_element(:hits, page, 2)
+          :ets.insert(:hits, {page, count + views})
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          :ok
+        end`,
+      suggested: [
+        `
+        def add(page, views) do
+          :ets.update_counter(:hits, page, {2, views})
+          :ok
+        end`,
+        `
+        def add(page, views) do
+          :global.trans(
+            {{:hits, page}, self()},
+            fn ->
+              count = :ets.lookup_element(:hits, page, 2)
+              :ets.insert(:hits, {page, count + views})
+            end,
+            [node()]
+          )
+
+          :ok
+        end`,
+      ],
     },
     {
       title: 'Memoisation: the value does not depend on the old one',
@@ -150,11 +185,13 @@ export default {
       if (reported.has(write.call.id) || !write.store || !isWritableByMany(file, write.store)) continue;
       reported.add(write.call.id);
       const fix = useUpdateCounter(file, update);
+      const isSum = updates.some((each) => each.write.call === write.call && isSumOf(file, each.write.value, each.read.call));
       yield {
         range: write.call.range,
-        message: `Two processes can look this row up before either inserts it, and one update is lost. ${additionOf(definitionOf(file, write.value)) ? 'Use `:ets.update_counter/4`, or let' : 'Let'} one process write.`,
+        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. ${isSum ? 'Use `:ets.update_counter/4`, or let' : 'Let'} one process write.`,
+        ...(!isSum && { severity: 'info', strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: lostUpdateSuggestions(codeAround(file, project), file, update, updates) }),
         ...unlessOneWriter(file, write.call, project),
       };
     }

@@ -1,39 +1,55 @@
-import { spotOf } from '../../analysis/linking';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { mayBeCallback } from '../../analysis/processes';
-import { type LostUpdate, lostUpdates } from '../../analysis/stores';
-import { dependsOn } from '../../analysis/values';
-import type { FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { functionsWhere, libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
-import type { Context, Finding, Rule } from '../../lint/rule';
-import { agentApi, libraryStores, overwriting, ownStores } from './shared/stores';
+import { agentUpdates } from '../../analysis/agent-updates';
+import { codeAround } from '../../analysis/code';
+import { runnersOf } from '../../analysis/linking';
+import { isNamed, namedUpdates } from '../../analysis/named-updates';
+import { isOneOff, mayBeCallback } from '../../analysis/processes';
+import { privateModules, writeVerbs } from '../../analysis/store-operations';
+import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores';
+import { precedes } from '../../analysis/values';
+import { namesLock } from '../../analysis/words';
+import { exprsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { stringValue } from '../../elixir/ir';
+import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import type { Rule } from '../../lint/rule';
+import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
+import { libraryStores, overwriting, redisCommandOf } from './shared/stores';
+import { unlessOneWriter } from './shared/writers';
 
-/** A write to something that is named like a store, or may be renamed by an alias. */
-const writesOwn = /(?:Store|Storage|Cache|Agent)\.(?:put|update|cast|dirty)|\bas: [A-Z]|@\w+\.put/;
-const writesStore = new RegExp([writesOwn.source, ...overwriting.map((name) => name.split('.').slice(-2).join('\\.'))].join('|'));
+const write = String.raw`(?:${writeVerbs})(?:_\w+)?!?`;
 
-/** Modules that keep something. */
-const keeping = new Set(['Agent', 'GenServer', '?', ...(['reads rows', 'fills cache', 'writes store'] as const).flatMap(modulesThat)]);
+/** A write to a library's store, to any module that may be one, or as a message or command. */
+const writesStore = new RegExp(
+  [
+    String.raw`\.(?<!\b(?:${[...privateModules, 'Repo', 'Multi'].filter((name) => /^\w+$/.test(name)).join('|')})\.)${write}[( ]`,
+    String.raw`\bdefp? ${write}\(|[{,]\s*:${write},|\b${write}\(.* [-+] |Agent\.cast|"(?:H?SET|SETEX|h?set|setex)"`,
+    ...overwriting.map((name) => name.split('.').slice(-2).join('\\.')),
+  ].join('|'),
+);
 
 export default {
   id: 'kv-get-then-put',
   summary: 'A value is read from a shared store, changed and written back, and updates made in between are lost.',
   category: 'consistency',
-  severity: 'info',
+  severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Two processes, or two nodes, read the same value, both compute their change, both write: the later write wipes out the other one. Stock
     is sold twice, a counter stays behind, a settings map loses the key that a colleague just added. The store does nothing wrong; it was
     asked for two unrelated operations.
 
-    Reported for \`Agent\`, \`Cachex\`, \`ConCache\`, Redis through \`Redix\`, \`:persistent_term\`, \`CubDB\`, registry metadata, and for a project's
-    own \`…Store\`, \`…Storage\` or \`…Cache\`: read with \`get\` and written with \`put\`
-    under the same key, the new value computed from the old one. Filling a cache (the value does not depend on what was read), code inside a
-    transaction or lock of the store, callbacks of the one process that owns it, a storage module's table that is handed in (it
-    is mostly the affair of one process), and pure data structures are left alone.
+    Reported where the written value is computed from the value read under the same key. The store may be an \`Agent\`, \`Cachex\`,
+    \`ConCache\`, Nebulex, Redis, \`:persistent_term\`, \`:counters\`, \`:atomics\`, \`CubDB\` or registry metadata; a server that is sent
+    \`{:get, key}\` and then \`{:put, key, value}\`; a module called through \`:rpc\` or \`:erpc\`; a \`:ra\` query followed by a command; or any
+    module with a pair such as \`get\` and \`put\`, \`read\` and \`write\`, \`load\` and \`save\`, \`balance\` and \`set_balance\`.
 
-    There is no automatic fix, because the store must offer one: an atomic update, a transaction, or a compare-and-set with a version and a
-    retry. Or let one process, or one \`:ra\` machine, decide.`,
+    Not reported: filling a cache (the value does not depend on what was read), code under a transaction or lock, callbacks of the one process
+    that owns the value, a table that is handed in, files, the process dictionary and pure data structures. In a Mix task or a data migration
+    it is only information.
+
+    The suggestion is the store's own atomic operation where one is known. Otherwise there are two. A compare-and-set with a retry needs the
+    store to supply that function, and is withheld where a retry would repeat a side effect. A \`:global.trans\` lock works with any store,
+    but only if every writer takes it, and each side of a partition gets its own lock; it is withheld around calls to a database or another
+    service, which both sides can still reach.`,
   references: [
     'https://hexdocs.pm/elixir/Agent.html#get_and_update/3',
     'https://hexdocs.pm/cachex/Cachex.html#get_and_update/4',
@@ -52,6 +68,43 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Inventory.Stock do
+          alias Inventory.Storage
+
+          def decrement(key) do
+            value = Storage.get(key)
+            # Must return {:error, :conflict} if the stored value is no longer \`value\`.
+            case Storage.compare_and_set(key, value, value - 1) do
+              {:error, :conflict} -> decrement(key)
+              result -> result
+            end
+          end
+        end`,
+        `
+        defmodule Inventory.Stock do
+          alias Inventory.Storage
+
+          def decrement(key) do
+            :global.trans({{Storage, key}, self()}, fn ->
+              value = Storage.get(key)
+              Storage.put(key, value - 1)
+            end)
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'A retry would send the mail again, and both sides of a partition would get a lock',
+      bad: `
+        def charge(id, mail) do
+          credit = Store.get(id)
+          Mailer.deliver(mail)
+          Store.put(id, credit - 1)
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
     },
     {
       title: 'A cache',
@@ -61,6 +114,15 @@ export default {
           Cachex.put(:counts, key, (n || 0) + 1)
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def bump(key) do
+          Cachex.transaction!(:counts, [key], fn _cache ->
+            {:ok, n} = Cachex.get(:counts, key)
+            Cachex.put(:counts, key, (n || 0) + 1)
+          end)
+        end`,
+      ],
     },
     {
       title: 'An agent, twice asked',
@@ -70,6 +132,12 @@ export default {
           Agent.update(agent, fn _ -> n + 1 end)
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def next(agent) do
+          Agent.update(agent, fn n -> n + 1 end)
+        end`,
+      ],
     },
     {
       title: 'Redis',
@@ -79,6 +147,14 @@ export default {
           Redix.command(conn, ["SET", "visits:#{id}", String.to_integer(n) + 1])
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def visit(conn, id) do
+          with {:ok, _count} <- Redix.command(conn, ["INCRBY", "visits:#{id}", 1]) do
+            {:ok, "OK"}
+          end
+        end`,
+      ],
     },
     { title: 'One atomic update', good: 'Cachex.get_and_update(:counts, key, fn n -> {:commit, (n || 0) + 1} end)' },
     {
@@ -141,66 +217,46 @@ export default {
   triggers: {
     calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwriting],
     pattern: writesStore,
-    parts: ['store', 'storage', 'cache'],
+    parts: writeVerbs.split('|'),
   },
 
-  *check(file, context) {
-    for (const update of libraryStores(file).flatMap((api) => lostUpdates(file, api))) {
-      const { atomic, settled } = libraryFunctionOf(update.write.call) ?? {};
-      if (atomic && !(settled && mayBeCallback(file, update.write.call))) yield* findings(file, context, [update], atomic);
-    }
-    yield* findings(
-      file,
-      context,
-      lostUpdates(file, agentApi(file)).filter((update) => !isOwnAgent(file, update)),
-      '`Agent.update/2` with a function of the current value',
-    );
-    for (const [module, api] of ownStores(file)) {
-      if (context.project?.code.defines(module) && context.project.code.gatherAt(module, onlyComputes).includes(true)) continue;
-      const updates = lostUpdates(file, api).filter((update) => !isConditional(file, update) && !isOfOneProcess(file, update));
-      yield* findings(file, context, updates, 'one atomic update, or a write that fails when the version has changed');
+  *check(file, { project }) {
+    const code = codeAround(file, project);
+    const known = libraryStores(file)
+      .flatMap((api) => lostUpdates(file, api))
+      .filter(({ read, write }) => changesValue(file, write.value, read.call))
+      .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
+    const updates = [...known, ...agentUpdates(file), ...namedUpdates(code, file)].filter((update) => !takesOwnLock(file, update));
+    for (const update of updates) {
+      const { read, write } = update;
+      const [got, put] = isNamed(update)
+        ? [update.reading.name, update.writing.name]
+        : [read, write].map(({ call }) => redisCommandOf(file, call)?.verb ?? call.name);
+      const remedy = write.call.module === 'Agent' ? '`Agent.get_and_update/3`' : libraryFunctionOf(write.call)?.atomic;
+      const defect = `Lost update: \`${got}\` followed by \`${put}\` is not atomic.`;
+      yield {
+        range: write.call.range,
+        message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
+        related: [{ message: 'The value is read here.', range: read.call.range }],
+        suggestions: lostUpdateSuggestions(code, file, update, updates),
+        ...(isOneOff(file, write.call) && { severity: 'info' }),
+        ...unlessOneWriter(file, write.call, project),
+      };
     }
   },
 } satisfies Rule;
 
-function* findings(file: FileFacts, { project }: Context, updates: readonly LostUpdate[], instead: string): Iterable<Finding> {
-  const reported = new Set<number>();
-  for (const { read, write } of updates) {
-    if (reported.has(write.call.id)) continue;
-    reported.add(write.call.id);
-    const call = project && spotOf(file, write.call);
-    yield {
-      ...(call && { unless: [{ unless: 'its callers hold a lock', call }] }),
-      range: write.call.range,
-      message: `What another process writes between \`${read.call.name}\` and \`${write.call.name}\` is lost. Use ${instead}.`,
-      related: [{ message: 'The value is read here.', range: read.call.range }],
-    };
-  }
-}
-
-/** An agent that the function itself has started. */
-function isOwnAgent(file: FileFacts, { write: { store } }: LostUpdate): boolean {
+/** `Lock.acquire(key)` or Redis's `WATCH` or `SET … NX` before the read, or `Mutex.under(…)` around it. */
+function takesOwnLock(file: FileFacts, { read }: LostUpdate): boolean {
+  const clause = functionClauseOf(file, read.call);
+  const earlier = clause ? exprsIn(file, clause).filter((e) => e.id < read.call.id) : [];
   return (
-    store !== undefined &&
-    allOrigins(originsOf(file, store), (o) => o.kind === 'call' && /^Agent\.start(?:_link)?$/.test(`${o.at.module}.${o.at.name}`))
+    runnersOf(file, read.call).some(namesLock) ||
+    earlier.some(
+      (e) =>
+        (e.kind === 'call'
+          ? e.module !== ':global' && namesLock(e.local ? e.name : `${e.module}.${e.name}`)
+          : /^(?:WATCH|NX|SETNX)$/i.test(stringValue(e) ?? '')) && precedes(file, e, read.call),
+    )
   );
-}
-
-/** Whether a file keeps nothing: it calls no store, process or file. */
-function onlyComputes({ calls, modules }: FileFacts): readonly boolean[] {
-  const keeps = [...calls.keys()].some((name) => keeping.has(libraryModuleOf(splitName(name).module)));
-  return [!keeps && !modules.some((m) => m.behaviours.length > 0 || m.uses.length > 0)];
-}
-
-/** A table or state that is handed in is mostly the affair of the process that handed it. */
-const isOfOneProcess = (file: FileFacts, { write: { store } }: LostUpdate): boolean => store !== undefined && isHandedIn(file, store);
-
-function isHandedIn(file: FileFacts, store: Expr): boolean {
-  return originsOf(file, store).some((o) => o.kind === 'parameter' || o.kind === 'field');
-}
-
-/** A write that says what it expects to find is a compare-and-set: it is given another value of the same read. */
-function isConditional(file: FileFacts, { read, write }: LostUpdate): boolean {
-  const { call, key, store, value } = write;
-  return call.args.some((arg) => arg !== key && arg !== store && arg !== value && dependsOn(file, arg, read.call));
 }

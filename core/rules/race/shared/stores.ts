@@ -4,7 +4,7 @@ import { constantOf, evaluate } from '../../../analysis/evaluation/evaluate';
 import { listOf } from '../../../analysis/evaluation/value';
 import type { Api } from '../../../analysis/stores';
 import { definitionOf, resultsOf } from '../../../analysis/values';
-import { ancestorsOf, callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
+import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, stringValue } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../../libraries/functions';
 
@@ -44,51 +44,28 @@ export const overwriting = functionsWhere(({ atomic }) => atomic);
 const keyed = functionsWhere(({ does, key, atomic }) => atomic || (does.startsWith('reads') && key !== undefined));
 
 /** The stores of libraries and of OTP that hold values under keys, beside ETS and Mnesia. */
-export const libraryStores = (file: FileFacts): readonly Api[] =>
-  [...groupBy(callsTo(file, keyed), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy));
+export const libraryStores = (file: FileFacts): readonly Api[] => [
+  ...[...groupBy(callsTo(file, keyed), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy)),
+  [...file.calls].flatMap(([name, calls]) => (/command!?$/.test(name) ? calls.flatMap((call) => redisAccess(file, call)) : [])),
+];
 
 function accessBy(call: Call): Api {
-  const [store, value] = [argumentOf(call, 'store'), argumentOf(call, 'value')];
-  const commands = libraryFunctionOf(call)?.commands;
-  if (!commands) return [{ call, store, key: argumentOf(call, 'key'), value }];
-  const words = value?.kind === 'list' ? value.items : [];
-  const verb = stringValue(words[0])?.toUpperCase() ?? '';
-  const written = words[commands.writes[verb] ?? -1];
-  return written || commands.reads.includes(verb) ? [{ call, store, key: words[1], value: written }] : [];
+  if (libraryFunctionOf(call)?.commands) return [];
+  return [{ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key'), value: argumentOf(call, 'value') }];
 }
 
-/** `Agent.get` → `Agent.update(agent, fn _ -> value end)`: the function ignores what the agent holds by then. */
-export function agentApi(file: FileFacts): Api {
-  return callsTo(file, ['Agent.get/2', 'Agent.get/3', 'Agent.update', 'Agent.cast']).flatMap((call): Api => {
-    const [store, fun] = call.args;
-    if (call.name === 'get') return [{ call, store }];
-    const clause = fun?.kind === 'fn' && fun.clauses.length === 1 ? fun.clauses[0] : undefined;
-    const held = clause?.patterns[0];
-    return held?.kind === 'variable' && held.name.startsWith('_') ? [{ call, store, value: clause?.body }] : [];
-  });
+/** The words of a Redis command that is given to Redix, or to the project's wrapper of it. */
+export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb: string; readonly words: readonly Expr[] } | undefined {
+  const list = args.map((arg) => definitionOf(file, arg)).find((arg) => arg.kind === 'list');
+  const verb = list?.kind === 'list' ? stringValue(list.items[0])?.toUpperCase() : undefined;
+  return list?.kind === 'list' && verb ? { verb, words: list.items } : undefined;
 }
 
-const storeNames = /(?:Store|Storage|Cache)\.(?:get|put)$/;
-
-/** Modules of a project's own (or of an unknown library) that are read by key and written by key. */
-export function ownStores(file: FileFacts): ReadonlyMap<string, Api> {
-  const calls = [...file.calls].flatMap(([name, each]) => (storeNames.test(name) ? each : []));
-  const accesses = calls.flatMap((call): Api => {
-    if (call.local || libraryFunctionOf(call)?.key !== undefined || (call.name === 'put' && isPureUpdate(file, call))) return [];
-    const at = (store: Expr | undefined, [key, value]: readonly Expr[]) => ({ call, store, key, ...(call.name === 'put' && { value }) });
-    const more = call.args.length - (call.name === 'put' ? 2 : 1);
-    // One more argument is the store in front, or a default or options behind.
-    if (more === 1) return [at(call.args[0], call.args.slice(1)), at(undefined, call.args)];
-    return more === 0 ? [at(undefined, call.args)] : [];
-  });
-  return groupBy(accesses, ({ call }) => call.module ?? '');
-}
-
-/** `cache = Cache.put(cache, key, value)`: a data structure, whose new version is the result. */
-function isPureUpdate(file: FileFacts, call: Call): boolean {
-  const first = call.args[0];
-  if (call.args.length < 3 || first?.kind !== 'variable') return call.piped && first?.kind === 'call' && first.module === call.module;
-  const parent = [...ancestorsOf(file, call)][0];
-  if (parent?.kind === 'match') return parent.pattern.kind === 'variable' || parent.pattern.kind === 'map';
-  return parent?.kind === 'call' || parent?.kind === 'tuple' || parent?.kind === 'pair';
+/** The field of a hash counts as the key, and the hash as its store. */
+function redisAccess(file: FileFacts, call: Call): Api {
+  const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
+  const commands = libraryFunctionOf({ module: 'Redix', name: 'command' })?.commands;
+  const value = words[commands?.writes[verb] ?? -1];
+  if (!value && !commands?.reads.includes(verb)) return [];
+  return [verb.startsWith('H') ? { call, store: words[1], key: words[2], value } : { call, key: words[1], value }];
 }

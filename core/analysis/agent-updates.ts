@@ -1,0 +1,67 @@
+/** `Agent.get`, then an `Agent.update` that overwrites the state, or one key of it, with what was computed in between. */
+
+import { callsTo, type FileFacts } from '../elixir/facts';
+import type { Call, Clause, Expr, Variable } from '../elixir/ir';
+import { bindingOf } from './bindings';
+import { allOrigins, originsOf } from './origins';
+import { changesValue, isGuarded, type LostUpdate, sameOrAbsent } from './stores';
+import { dependenciesOf, sameValue } from './values';
+
+export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
+  return callsTo(file, ['Agent.update', 'Agent.cast']).flatMap((call) => {
+    const [store, fun] = call.args;
+    const clause = onlyClauseOf(fun);
+    if (!store || !clause || isStartedHere(file, store)) return [];
+    for (const { key, value } of overwrittenBy(file, clause)) {
+      const inputs = [...dependenciesOf(file, value)];
+      const read = inputs.find(
+        (e): e is Call =>
+          e.kind === 'call' &&
+          `${e.module}.${e.name}` === 'Agent.get' &&
+          sameOrAbsent(file, e.args[0], store) &&
+          changesValue(file, value, e) &&
+          (!key || inputs.some((input) => selects(file, input, key))),
+      );
+      const update = read && { read: { call: read, store, key }, write: { call, store, key, value } };
+      if (update && !isGuarded(file, update)) return update;
+    }
+    return [];
+  });
+}
+
+export const onlyClauseOf = (fun: Expr | undefined): Clause | undefined =>
+  fun?.kind === 'fn' && fun.clauses.length === 1 && !fun.clauses[0]?.guard ? fun.clauses[0] : undefined;
+
+/** Whether the variable is the argument of the anonymous function with this clause, or a part of it. */
+export function isArgumentOf(file: FileFacts, e: Expr, clause: Clause): e is Variable {
+  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  return source?.from === 'argument' && source.fn.clauses[0] === clause;
+}
+
+/** What the function sets without looking at the current state: all of it, or keys. */
+function overwrittenBy(file: FileFacts, clause: Clause): readonly { readonly key?: Expr; readonly value: Expr }[] {
+  const isBlind = (value: Expr): boolean => ![...dependenciesOf(file, value)].some((e) => isArgumentOf(file, e, clause));
+  const { body } = clause;
+  const [, key, value] = body.kind === 'call' && /^(?:put|replace!?|put_in)$/.test(body.name) ? body.args : [];
+  if (isBlind(body)) return [{ value: body }];
+  if (body.kind === 'map') return body.pairs.filter((pair) => isBlind(pair.value));
+  if (!key || !value || !isBlind(value)) return [];
+  return [{ key: (body.kind === 'call' && body.name === 'put_in' && key.kind === 'list' && key.items.at(-1)) || key, value }];
+}
+
+/** Whether the expression takes this key out of a map. */
+function selects(file: FileFacts, e: Expr, key: Expr): boolean {
+  const name = key.kind === 'atom' ? key.value : undefined;
+  if (e.kind === 'field') return e.name === name;
+  if (e.kind === 'access') return sameValue(file, e.key, key);
+  if (e.kind === 'call') return /^(?:get|fetch!?|get_in)$/.test(e.name) && e.args[1] !== undefined && isKeyIn(file, e.args[1], key);
+  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  return source !== undefined && 'path' in source && source.path.some((step) => step.step === 'key' && step.key === name);
+}
+
+const isKeyIn = (file: FileFacts, path: Expr, key: Expr): boolean =>
+  sameValue(file, (path.kind === 'list' && path.items.at(-1)) || path, key);
+
+/** An agent that the function itself has started. */
+const isStartedHere = (file: FileFacts, agent: Expr): boolean =>
+  allOrigins(originsOf(file, agent), (o) => o.kind === 'call' && /^Agent\.start(?:_link)?$/.test(`${o.at.module}.${o.at.name}`));

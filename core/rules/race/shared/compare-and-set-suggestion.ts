@@ -1,0 +1,126 @@
+/** An optimistic write that the function retries on a conflict. */
+
+import { bindingAt } from '../../../analysis/bindings';
+import type { Code } from '../../../analysis/code';
+import type { NamedUpdate } from '../../../analysis/named-updates';
+import { isPureCall } from '../../../analysis/store-backing';
+import { precedes, resultsOf } from '../../../analysis/values';
+import { ancestorsOf, callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/fix';
+import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { contains, type TextEdit } from '../../../text/positions';
+
+export function compareAndSetSuggestion(code: Code, file: FileFacts, update: NamedUpdate, defined?: string): Suggestion | undefined {
+  const { read, write, reading, writing, place } = update;
+  const clause = functionClauseOf(file, write.call);
+  const parent = parentOf(file, write.call);
+  const statement = parent?.kind === 'match' ? parent : write.call;
+  const rest = statementsAfter(file, statement);
+  if (!clause || statementOf(file, write.call) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
+  // A default in place of a missing key would never equal what is stored, and a retry repeats whatever ran before the write.
+  if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
+  const others = callsIn(file, clause).filter((call) => call !== read.call && call !== write.call);
+  if (others.some((call) => !isPureCall(code, call) && (precedes(file, call, write.call) || isAlternative(call, write.call, rest))))
+    return undefined;
+  const retry = retryOf(file, clause);
+  const bound = boundValueOf(file, read.call);
+  const expected = bound ?? freshName(file, read.call, 'current');
+  const reads = statementOf(file, read.call);
+  const around = [...ancestorsOf(file, read.call)].filter((e) => contains(reads.range, e.range));
+  // What a pattern takes apart may be `{:ok, value}`, which is not the stored value.
+  const isHoistable = around.every(
+    (e) => /^(?:call|binary)$/.test(e.kind) || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
+  );
+  if (!retry || (bound ? isBoundTwice(file, clause, bound) : !isHoistable)) return undefined;
+
+  const hoisted = bound ? [] : [replace(read.call.range, expected)];
+  const attempt = attemptOf(
+    file,
+    update,
+    tabStop(defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set')),
+    expected,
+    reads === statement ? hoisted : [],
+  );
+  if (!attempt) return undefined;
+  const last = rest.at(-1) ?? statement;
+  const result = freshName(file, statement, 'result');
+  const pattern = statement.kind === 'match' ? codeOf(file, statement.pattern.range) : undefined;
+  const after = codeOf(file, { start: statement.range.end, end: last.range.end }).trimStart();
+  const success =
+    rest.length > 0
+      ? `${pattern ?? '_'} ->\n  ${after.replace(/\n(?=.)/g, '\n  ')}`
+      : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
+  const conflict = defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}';
+  const written = elixir`
+    # Must return {:error, :conflict} if the stored value is no longer ${`\`${expected}\``}.
+    case ${attempt} do
+      ${writing.via === 'raft' ? `{:ok, ${conflict}, _leader}` : conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}
+      ${success}
+    end`;
+  const binding = bound ? '' : `${expected} = ${codeOf(file, read.call.range)}\n`;
+  const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
+  const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
+  const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
+  const edits = bound
+    ? [inner]
+    : [replaceCode(file, whole, binding + codeOf(file, whole, [inner, ...(reads === statement ? [] : hoisted)]))];
+  const supplier = writing.via === 'message' ? 'server' : writing.via === 'raft' ? 'state machine' : 'store';
+  const title = defined
+    ? `Write with \`${defined}\` and retry on a conflict (check what it returns for one)`
+    : `Write with a compare-and-set and retry on a conflict (the ${supplier} must supply it)`;
+  return { title, edits };
+}
+
+/** Another write of the same kind, in a branch that would stay unconditional. */
+const isAlternative = (call: Call, write: Call, rest: readonly Expr[]): boolean =>
+  call.module === write.module && call.name === write.name && !rest.some((e) => contains(e.range, call.range));
+
+function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
+  const isResult = resultsOf(clause.body).some((result) => contains(e.range, result.range));
+  return isResult && ![...ancestorsOf(file, e)].some(({ kind }) => kind === 'try');
+}
+
+const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
+  exprsIn(file, clause).filter((e) => e.kind === 'variable' && e.name === name && bindingAt(file, e)).length > 1;
+
+/** The call of the function with its own arguments. */
+function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
+  const args = own.clause.patterns.map((pattern) => {
+    const named = (pattern.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).find((e) => e.kind === 'variable');
+    return named && !named.name.startsWith('_') && !isBoundTwice(file, own, named.name) ? named.name : undefined;
+  });
+  return args.includes(undefined) ? undefined : `${own.def.name}(${args.join(', ')})`;
+}
+
+/** The variable that holds the stored value: `value = read` or `{:ok, value} = read`. */
+function boundValueOf(file: FileFacts, read: Call): string | undefined {
+  const parent = parentOf(file, read);
+  const patterns =
+    parent?.kind === 'case' ? parent.clauses.flatMap((c) => c.patterns) : parent && 'pattern' in parent ? [parent.pattern] : [];
+  const held = patterns.find((pattern) => tagOf(pattern) === 'ok') ?? patterns.at(-1);
+  if (held?.kind === 'tuple' && held.items.length !== (read.module === ':ra' ? 3 : 2)) return undefined;
+  const value = held?.kind === 'tuple' && tagOf(held) === 'ok' ? held.items[1] : held;
+  const named = value?.kind === 'match' ? [value.pattern, value.value].find((e) => e.kind === 'variable') : value;
+  return named?.kind === 'variable' && !named.name.startsWith('_') ? named.name : undefined;
+}
+
+/** The write under another name, with the expected value before the new one. */
+function attemptOf(
+  file: FileFacts,
+  { writing, write }: NamedUpdate,
+  name: string,
+  expected: string,
+  edits: readonly TextEdit[],
+): string | undefined {
+  const { call, via } = writing;
+  const [, message, fun] = call.args;
+  const named = via === 'function' ? undefined : via === 'rpc' ? fun : message?.kind === 'tuple' ? message.items[0] : undefined;
+  const isInline = contains({ start: call.callee.end, end: call.range.end }, write.value.range);
+  if (!isInline || call.applied || (via !== 'function' && (!named || !/^(?:call|cast|process_command)$/.test(call.name)))) return undefined;
+  const callee = { start: call.callee.end - call.name.length, end: call.callee.end };
+  const renamed = named ? [replace(named.range, `:${name}`), replace(callee, call.name.replace('cast', 'call'))] : [replace(callee, name)];
+  return codeOf(file, call.range, [...renamed, insertAt(write.value.range.start, `${expected}, `), ...edits]);
+}

@@ -1,0 +1,122 @@
+/** The statements from a read to the write that depends on it, and suggestions that run them under a lock. */
+
+import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
+import type { Code } from '../../../analysis/code';
+import { hasEffect } from '../../../analysis/effects';
+import { findIn, searchFor } from '../../../analysis/linking';
+import { isInTask } from '../../../analysis/processes';
+import { calledFunction } from '../../../analysis/values';
+import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
+import type { Suggestion } from '../../../lint/rule';
+import { contains, type Range, type TextEdit } from '../../../text/positions';
+
+export interface Section {
+  readonly statements: readonly Expr[];
+  readonly range: Range;
+  /** Variables that it binds and later code uses. */
+  readonly exports: readonly string[];
+}
+
+/** From the first to the last of the calls. Undefined where they run in different processes. */
+export function sectionOf(file: FileFacts, calls: readonly Call[]): Section | undefined {
+  const [first] = calls;
+  if (!first || calls.some((call) => isInTask(file, call) !== isInTask(file, first))) return undefined;
+  const holds = (e: Expr) => (call: Call) => contains(e.range, call.range);
+  const common = [first, ...ancestorsOf(file, first)].find((e) => calls.every(holds(e)));
+  if (common?.kind !== 'block') return common && sectionWith(file, [statementOf(file, common)]);
+  const indexes = common.body.flatMap((statement, at) => (calls.some(holds(statement)) ? at : []));
+  return sectionWith(file, common.body.slice(indexes[0], (indexes.at(-1) ?? 0) + 1));
+}
+
+function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
+  const range = { start: statements[0]?.range.start ?? 0, end: statements.at(-1)?.range.end ?? 0 };
+  const exports = exprsOf({ statements }).flatMap((e) => {
+    const binding = e.kind === 'variable' && bindingAt(file, e);
+    return binding && usesOf(file, binding).some((use) => !contains(range, use.range)) ? binding.name : [];
+  });
+  return { statements, range, exports };
+}
+
+export const exprsOf = ({ statements }: Pick<Section, 'statements'>): readonly Expr[] => statements.flatMap((e) => [...descendants(e)]);
+
+/** With the block's result, where that only returns the section's variables: `{:ok, balance}`. */
+export function withResult(file: FileFacts, section: Section): Section {
+  const [result, ...more] = statementsAfter(file, section.statements.at(-1) as Expr);
+  const isPlain = result && more.length === 0 && [...descendants(result)].every((e) => e.kind !== 'call' && e.kind !== 'apply');
+  return isPlain && section.exports.length > 0 ? sectionWith(file, [...section.statements, result]) : section;
+}
+
+export const exportsOf = ({ exports }: Section): string => (exports.length === 1 ? exports.join() : `{${exports.join(', ')}}`);
+
+/** Whether the expression can be evaluated before the section starts. */
+export const isKnownBefore = (file: FileFacts, e: Expr, { range }: Section): boolean =>
+  [...descendants(e)].every((each) => {
+    const at = each.kind === 'variable' ? bindingOf(file, each)?.at : undefined;
+    return !at || !contains(range, at.range) || contains(e.range, at.range);
+  });
+
+/** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */
+export function wrap(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
+  const section = withResult(file, given);
+  const { statements, range } = section;
+  const last = statements.at(-1) as Expr;
+  if (section.exports.length > 0) {
+    const body = [codeOf(file, range), lastStep ?? [], exportsOf(section)].flat().join('\n');
+    return replaceCode(file, range, `${exportsOf(section)} =\n  ${around(body).replace(/\n(?=.)/g, '\n  ')}`);
+  }
+  if (!lastStep) return replaceCode(file, range, around(codeOf(file, range)));
+  const isCast = last.kind === 'call' && last.name === 'cast';
+  const isPlain = [...descendants(last)].every((e) => e.kind !== 'call');
+  const result = freshName(file, last, 'result');
+  const [before, after] = isCast
+    ? ['', `\n${lastStep}\n:ok`]
+    : isPlain
+      ? [`${lastStep}\n`, '']
+      : [`${result} = `, `\n${lastStep}\n${result}`];
+  return replaceCode(file, range, around(codeOf(file, range, [replaceCode(file, last.range, before + codeOf(file, last.range) + after)])));
+}
+
+export interface Lock {
+  /** Code for what is locked. */
+  readonly resource: string;
+  /** The store is memory of this node. */
+  readonly isLocal: boolean;
+  /** A call that returns once an asynchronous write has been applied. */
+  readonly barrier?: Call | undefined;
+}
+
+const effects = searchFor(/./, (_, step) => hasEffect(step) || /^(?:File\.(?:write|rm|rename|cp)|System\.(?:cmd|shell))/.test(step.calls));
+
+/** Withheld where a partition would let both sides reach a database or service, and where the function would call itself with the lock held. */
+export function lockSuggestion(
+  code: Code,
+  file: FileFacts,
+  section: Section,
+  { resource, isLocal, barrier }: Lock,
+): Suggestion | undefined {
+  const own = section.statements[0] && functionClauseOf(file, section.statements[0])?.def;
+  if (exprsOf(section).some((e) => e.kind === 'call' && own && calledFunction(file, e) === own)) return undefined;
+  if (!isLocal && section.statements.some((statement) => findIn(effects, code, file, statement, 1))) return undefined;
+  if (barrier && !isKnownBefore(file, barrier, section)) return undefined;
+  const lastStep = barrier && `# Wait for the cast to be handled before the lock is released.\n_ = ${codeOf(file, barrier.range)}`;
+  const inCluster = (body: string) => elixir`
+    :global.trans({${resource}, self()}, fn ->
+      ${body}
+    end)`;
+  const onNode = (body: string) => elixir`
+    :global.trans(
+      {${resource}, self()},
+      fn ->
+        ${body}
+      end,
+      [node()]
+    )`;
+  return {
+    title: isLocal
+      ? 'Read and write under a lock on this node (every writer must take it)'
+      : 'Read and write under a `:global.trans` lock (every writer must take it; it does not hold across a partition)',
+    edits: [wrap(file, section, isLocal ? onNode : inCluster, lastStep)],
+  };
+}

@@ -1,0 +1,212 @@
+/** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set and a lock. */
+
+import type { Code } from '../../../analysis/code';
+import { isNamed, type NamedUpdate } from '../../../analysis/named-updates';
+import { backingOf } from '../../../analysis/store-backing';
+import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores';
+import { definitionOf } from '../../../analysis/values';
+import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { replace } from '../../../lint/fix';
+import { codeOf, elixir } from '../../../lint/rewrite';
+import type { Suggestion } from '../../../lint/rule';
+import { compareAndSetSuggestion } from './compare-and-set-suggestion';
+import { exprsOf, isKnownBefore, lockSuggestion, type Section, sectionOf, wrap } from './critical-section';
+import { type Increment, incrementSuggestion } from './increment-suggestion';
+import { redisCommandOf } from './stores';
+import { agentFunctions, updateFunctionSuggestion } from './update-function-suggestion';
+
+interface Subject {
+  readonly code: Code;
+  readonly file: FileFacts;
+  readonly update: LostUpdate;
+  readonly section: Section;
+}
+
+/** `all` are the lost updates of the file: those that overlap, as in a transfer between two keys, need one lock together. */
+export function lostUpdateSuggestions(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): readonly Suggestion[] {
+  const overlaps = ({ read, write }: LostUpdate) => read.call.id < update.write.call.id && update.read.call.id < write.call.id;
+  const together = all.filter(overlaps);
+  const section = sectionOf(
+    file,
+    together.flatMap(({ read, write }) => [read.call, write.call]),
+  );
+  if (!section) return [];
+  const subject = { code, file, update, section };
+  const isAlone = together.length === 1;
+  const atomic = isAlone ? atomicSuggestion(subject) : undefined;
+  if (atomic && !atomic.title.endsWith(')')) return [atomic];
+  const lock = lockFor(
+    subject,
+    together.every(({ write }) => sameOrAbsent(file, write.key, update.write.key)),
+  );
+  if (!isAlone || !isNamed(update) || /^(?::(?:counters|atomics|dets)|Application)$/.test(update.writing.module)) {
+    return [atomic, lock].flatMap((each) => each ?? []);
+  }
+  const { module, via } = update.writing;
+  const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
+  const optimistic = compareAndSetSuggestion(code, file, update, defined?.name);
+  // Where the project shows that the store has no such function yet, what works at once comes first.
+  const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || update.write.call.local));
+  return [atomic, ...(isMissing ? [lock, optimistic] : [optimistic, lock])].flatMap((each) => each ?? []);
+}
+
+/** The module as the call names it, with its dot. */
+const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
+
+function lockFor({ code, file, update, section }: Subject, isOneKey: boolean): Suggestion | undefined {
+  const { read, write } = update;
+  const { call } = write;
+  const isCast = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length }).has('cast');
+  // A lock orders neither a stale read nor a write that may still be on its way.
+  if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
+  const isFunction = isNamed(update) && update.writing.via === 'function';
+  const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
+  const owner = isFunction && !call.local ? prefixOf(file, call).slice(0, -1) : '__MODULE__';
+  const isServer = isNamed(update) ? /^(?:message|raft)$/.test(update.writing.via) : call.module === 'Agent' || call.module === ':ets';
+  const store = isServer ? write.store : isNamed(update) && update.writing.via === 'rpc' ? call.args[1] : undefined;
+  const known = (e: Expr | undefined) => (e && isKnownBefore(file, e, section) ? codeOf(file, e.range) : undefined);
+  const key = isOneKey ? known(write.key) : undefined;
+  const resource = key === undefined ? (known(store) ?? owner) : `{${known(store) ?? owner}, ${key}}`;
+  return lockSuggestion(code, file, section, { resource, isLocal, barrier: isCast ? read.call : undefined });
+}
+
+/** A title that ends in a parenthesis asks the user to check something. */
+function atomicSuggestion(subject: Subject): Suggestion | undefined {
+  const { code, file, update, section } = subject;
+  const { read, write } = update;
+  const { call } = write;
+  const [store, key] = [write.store, write.key].map((e) => e && codeOf(file, e.range));
+  if ([write.store, write.key].some((e) => e && call.module !== 'Agent' && !isKnownBefore(file, e, section))) return undefined;
+  const increment = (build: Parameters<typeof incrementSuggestion>[3]) => incrementSuggestion(file, update, section, build);
+  const within = (name: string, head: string, tail = ')'): Suggestion => ({
+    title: `Read and write in one \`${name}\``,
+    edits: [wrap(file, section, (body) => `${name}(${head} ->\n  ${body.replace(/\n(?=.)/g, '\n  ')}\nend${tail}`)],
+  });
+  switch (call.module) {
+    case 'Agent':
+      return updateFunctionSuggestion(code, file, update, section, agentFunctions(file, update));
+    case 'Cachex':
+      return (
+        increment(({ subtracts, amount, sum, isResultUsed }) => {
+          const name = `Cachex.${subtracts ? 'decr' : 'incr'}`;
+          if (isResultUsed || call.args.length > 3) return undefined;
+          return { title: `Use \`${name}\``, code: `{:ok, ${sum ?? '_'}} = ${name}(${store}, ${key}, ${amount})` };
+        }) ??
+        // Another process runs the transaction.
+        (exprsOf(section).some((e) => e.kind === 'call' && e.name === 'self')
+          ? undefined
+          : within('Cachex.transaction!', `${store}, [${key}], fn _cache`))
+      );
+    case 'ConCache':
+      return within('ConCache.isolated', `${store}, ${key}, fn`);
+    case 'CubDB': {
+      const fallback = read.call.args[2] && codeOf(file, read.call.args[2].range);
+      if (code.versions?.('cubdb', '2.0.0') || read.call.name !== 'get') return undefined;
+      return updateFunctionSuggestion(code, file, update, section, {
+        ...plainValue(file, update, call.args.slice(0, 2)),
+        getAndUpdate: 'CubDB.get_and_update',
+        ...(fallback && { read: (current) => `if(is_nil(${current}), do: ${fallback}, else: ${current})` }),
+      });
+    }
+    case ':atomics':
+    case ':counters':
+      return increment(({ subtracts, amount, sum }) => {
+        const name = `${call.module}.${subtracts ? 'sub' : 'add'}${sum ? '_get' : ''}`;
+        if (sum && call.module === ':counters') return undefined;
+        return { title: `Use \`${name}\``, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
+      });
+    case ':ets':
+      return increment(({ signed, hasDefault, sum, isResultUsed }) => {
+        const row = call.args[1] && definitionOf(file, call.args[1]);
+        if (row?.kind !== 'tuple' || row.items.length !== 2) return undefined;
+        const counted = `:ets.update_counter(${store}, ${key}, {2, ${signed}}${hasDefault || read.call.args[3] ? `, {${key}, 0}` : ''})`;
+        const title = `Use \`:ets.update_counter\`${/^-?\d+$/.test(signed) ? '' : ' (integers only)'}`;
+        return { title, code: `${sum ? `${sum} = ` : ''}${counted}${isResultUsed ? '\ntrue' : ''}` };
+      });
+  }
+  if (!isNamed(update)) return increment((by) => redisIncrement(file, call, by));
+  if (update.writing.via !== 'function') return undefined;
+  if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache')) return ownFunction(subject, update);
+  const prefix = prefixOf(file, call);
+  if (code.versions?.('nebulex', '3.0.0')) return within(`${prefix}transaction`, `[keys: [${key}]], fn`);
+  const transaction = (body: string) => elixir`
+    with {:ok, result} <-
+           ${prefix}transaction(
+             fn ->
+               ${body}
+             end,
+             keys: [${key ?? ''}]
+           ) do
+      result
+    end`;
+  return { title: `Read and write in one \`${prefix}transaction\``, edits: [wrap(file, section, transaction)] };
+}
+
+const plainValue = (file: FileFacts, { write }: LostUpdate, place: readonly Expr[]) => ({
+  place,
+  argument: 'current',
+  read: (current: string) => current,
+  written: () => codeOf(file, write.value.range),
+});
+
+function redisIncrement(file: FileFacts, call: Call, { subtracts, amount, signed, sum, isResultUsed }: Increment) {
+  const { verb, words = [] } = redisCommandOf(file, call) ?? {};
+  const list = call.args.find(({ kind }) => kind === 'list');
+  // More words are an expiry or a condition.
+  if (!list || call.name.startsWith('noreply') || words.length !== (verb === 'SET' ? 3 : verb === 'HSET' && !isResultUsed ? 4 : 0))
+    return undefined;
+  const [name, by] = verb === 'HSET' ? ['HINCRBY', signed] : [subtracts ? 'DECRBY' : 'INCRBY', amount];
+  const place = words.slice(1, -1).map(({ range }) => codeOf(file, range));
+  const command = codeOf(file, call.range, [replace(list.range, `["${name}", ${place.join(', ')}, ${by}]`)]);
+  const raising = `${sum ? `${sum} = ` : ''}${command}${isResultUsed ? '\n"OK"' : ''}`;
+  const returning = isResultUsed ? `with {:ok, _count} <- ${command} do\n  {:ok, "OK"}\nend` : `{:ok, ${sum ?? '_count'}} = ${command}`;
+  return { title: `Use \`${name}\``, code: call.name.endsWith('!') ? raising : returning };
+}
+
+/** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
+function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Suggestion | undefined {
+  const { reading, writing, place } = update;
+  if (writing.args.length !== place.length + 1 || reading.args.length !== place.length || writing.name.includes('_')) return undefined;
+  const own = functionClauseOf(file, writing.call)?.def;
+  const defined = (names: RegExp, extra = 1): string | undefined => {
+    const found = code.functionsOf(writing.module).find(({ name, minArity, arity, isPrivate, steps }) => {
+      const isCallable = (!isPrivate || writing.call.local) && minArity <= place.length + extra && place.length + extra <= arity;
+      const isRacy = steps.some(
+        ({ calls, under }) => under.length === 0 && (calls === `${writing.module}.${writing.call.name}` || calls === ':ets.insert'),
+      );
+      return (
+        names.test(name) && name !== writing.name && isCallable && !isRacy && !(own?.name === name && own.module.name === writing.module)
+      );
+    });
+    return found && prefixOf(file, writing.call) + found.name;
+  };
+  const note = ' (check that it is atomic, and what it returns)';
+  const takesFunction = code.gatherAt(writing.module, functionsTakingFunction);
+  const [plain, returning] = ['update', 'get_and_update'].map((name) =>
+    takesFunction.includes(name) ? defined(new RegExp(`^${name}$`)) : undefined,
+  );
+  return (
+    incrementSuggestion(file, update, section, ({ subtracts, amount, signed, sum }) => {
+      const exact = subtracts ? /^decr(?:ement)?$/ : /^incr(?:ement)?$/;
+      const [byOne, byAmount] = [amount === '1' ? defined(exact, 0) : undefined, defined(exact)];
+      const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
+      const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
+      return name && !sum ? { title: `Use \`${name}\`${note}`, code: `${name}(${args.join(', ')})` } : undefined;
+    }) ??
+    updateFunctionSuggestion(code, file, update, section, {
+      ...plainValue(file, update, place),
+      update: plain,
+      getAndUpdate: returning,
+      note,
+    })
+  );
+}
+
+const functionsTakingFunction = ({ modules }: FileFacts): readonly string[] =>
+  modules.flatMap(({ functions }) =>
+    functions.flatMap(({ name, clauses }) => {
+      const last = clauses[0]?.clause.patterns.at(-1);
+      return last?.kind === 'variable' && /^(?:f|\w*(?:fun|func|function|fn)|updater|callback)$/.test(last.name) ? name : [];
+    }),
+  );

@@ -1,0 +1,252 @@
+/** Ordinary ways to write a lost update. Each is a warning with an edit, and its fixed twin is silent. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { lint } from '../../core/lint/linter';
+import { createPrefilter } from '../../core/lint/prefilter';
+import { rules } from '../../core/rules';
+import { applyEdits, dedent } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
+import { resultsOfSuggestions } from '../support/suggestions';
+
+const server = `
+  defmodule Kv do
+    def get(key), do: GenServer.call({:global, Kv}, {:get, key})
+    def put(key, value), do: GenServer.call({:global, Kv}, {:put, key, value})
+    def set(key, value), do: GenServer.cast({:global, Kv}, {:put, key, value})
+  end`;
+
+const updating = server.replace('def set', 'def update(key, fun), do: GenServer.call({:global, Kv}, {:update, key, fun})\n    def set');
+const nebulex = 'defmodule Shop.Cache do\n  use Nebulex.Cache, otp_app: :shop, adapter: Nebulex.Adapters.Partitioned\nend';
+
+/** `bad` and `fixed` are bodies of `run(key, amount)`; `offers` is in the first edit; `other` is another file of the project. */
+const spellings: Record<string, { bad: string; fixed: string; offers: string; other?: string }> = {
+  'get and put': {
+    bad: 'value = Storage.get(key)\nStorage.put(key, value - amount)',
+    fixed: 'Storage.update(key, &(&1 - amount))',
+    offers: 'Storage.compare_and_set(key, value, value - amount)',
+  },
+  'in one expression': {
+    bad: 'Inventory.set(key, (Inventory.get(key) || 0) - amount)',
+    fixed: 'Inventory.add(key, -amount)',
+    offers: 'Inventory.compare_and_set(key, current, (current || 0) - amount)',
+  },
+  'in a pipe': {
+    bad: 'key |> Store.get() |> Kernel.+(amount) |> then(&Store.put(key, &1))',
+    fixed: ':global.trans({key, self()}, fn -> key |> Store.get() |> Kernel.+(amount) |> then(&Store.put(key, &1)) end)',
+    offers: ':global.trans({{Store, key}, self()}',
+  },
+  'read and write under a condition': {
+    bad: 'balance = KV.read(key)\nif balance >= amount, do: KV.write(key, balance - amount), else: {:error, :insufficient}',
+    fixed: 'balance = KV.read(key)\nif balance >= amount, do: KV.write(key, balance - amount, expected: balance), else: {:error, :low}',
+    offers: '{:error, :conflict} -> run(key, amount)',
+  },
+  'fetch and set in with': {
+    bad: 'with {:ok, left} <- Seats.fetch(key),\n     :ok <- Seats.set(key, left - amount) do\n  {:ok, left - amount}\nend',
+    fixed: 'with {:ok, left} <- Seats.fetch(key), do: Seats.compare_and_swap(key, left, left - amount)',
+    offers: ':global.trans({{Seats, key}, self()}',
+  },
+  'lookup and insert in case': {
+    bad: 'case Tally.lookup(key) do\n  {:ok, count} -> Tally.insert(key, count + amount)\n  :error -> Tally.insert(key, amount)\nend',
+    fixed: 'Tally.transaction(fn -> with {:ok, count} <- Tally.lookup(key), do: Tally.insert(key, count + amount) end)',
+    offers: ':global.trans({{Tally, key}, self()}',
+  },
+  'load and save of a record': {
+    bad: '{:ok, account} = Accounts.load(key)\nAccounts.save(%{account | balance: account.balance - amount})',
+    fixed: '{:ok, account} = Accounts.load(key)\nAccounts.save(%{account | balance: account.balance - amount}, account.version)',
+    offers: ':global.trans({{Accounts, key}, self()}',
+  },
+  'a list that grows': {
+    bad: 'items = Carts.load(key)\n:ok = Carts.store(key, [amount | items])\n{:ok, length(items) + 1}',
+    fixed: 'Carts.update(key, fn items -> [amount | items] end)',
+    offers: 'Carts.compare_and_set(key, items, [amount | items])',
+  },
+  'a getter and a setter': {
+    bad: 'left = Bank.balance(key) - amount\nBank.set_balance(key, left)\nleft',
+    fixed: 'Lock.acquire(key)\nBank.set_balance(key, Bank.balance(key) - amount)\nLock.release(key)',
+    offers: 'current = Bank.balance(key)',
+  },
+  'without a key': {
+    bad: 'next = Sequence.value() + amount\nSequence.set(next)\nAudit.log(key, next)',
+    fixed: 'Audit.log(key, Sequence.increment(amount))',
+    offers: 'Sequence.compare_and_set(current, next)',
+  },
+  'a transfer between two keys': {
+    bad: 'from = Store.get(key)\nto = Store.get(:bank)\nStore.put(key, from - amount)\nStore.put(:bank, to + amount)',
+    fixed: 'Store.transfer(key, :bank, amount)',
+    offers: ':global.trans({Store, self()}',
+  },
+  'a field of an agent': {
+    bad: 'ticket = Agent.get(key, & &1.last) + amount\nAgent.update(key, &%{&1 | last: ticket})\nticket',
+    fixed: 'Agent.get_and_update(key, &{&1.last + amount, %{&1 | last: &1.last + amount}})',
+    offers: '{ticket, %{state | last: ticket}}',
+  },
+  'a key of an agent under a condition': {
+    bad: `
+      left = Agent.get(Stock, &Map.get(&1, key, 0))
+
+      if left >= amount do
+        Agent.update(Stock, fn stock -> Map.put(stock, key, left - amount) end)
+        {:ok, left - amount}
+      else
+        {:error, :sold_out}
+      end`,
+    fixed: 'limit = Agent.get(Stock, & &1.limit)\nAgent.update(Stock, &Map.put(&1, key, limit - amount))',
+    offers: '{{:error, :sold_out}, state}',
+  },
+  'the whole state of an agent': {
+    bad: 'stock = Agent.get(Stock, & &1)\nAgent.update(Stock, fn _ -> Map.put(stock, key, amount) end)',
+    fixed: 'Agent.update(Stock, &Map.put(&1, key, amount))',
+    offers: 'Agent.update(Stock, fn stock -> Map.put(stock, key, amount) end)',
+  },
+  'two calls of a server': {
+    bad: 'count = GenServer.call(Counter, {:get, key})\nGenServer.call(Counter, {:put, key, count + amount})',
+    fixed: 'GenServer.call(Counter, {:add, key, amount})',
+    offers: ':global.trans(',
+  },
+  'a call and a cast': {
+    bad: 'count = GenServer.call(key, :get)\nGenServer.cast(key, {:set, count + amount})',
+    fixed: 'GenServer.cast(key, {:add, amount})',
+    offers: '_ = GenServer.call(key, :get)',
+  },
+  'client functions': {
+    other: server,
+    bad: 'Kv.put(key, Kv.get(key) + amount)',
+    fixed: 'Kv.put(key, Kv.get(:base) + amount)',
+    offers: ':global.trans({{Kv, key}, self()}',
+  },
+  'a client function that casts': {
+    other: server,
+    bad: 'Kv.set(key, Kv.get(key) + amount)',
+    fixed: 'Kv.set(key, Kv.get(key) || amount)',
+    offers: '_ = Kv.get(key)',
+  },
+  'a store that has an update function': {
+    other: updating,
+    bad: 'count = Kv.get(key)\nKv.put(key, count * amount)',
+    fixed: 'Kv.update(key, &(&1 * amount))',
+    offers: 'Kv.update(key, fn count -> count * amount end)',
+  },
+  erpc: {
+    bad: 'count = :erpc.call(:a@b, Store, :get, [key], 500)\n:erpc.call(:a@b, Store, :put, [key, count + amount], 500)',
+    fixed: ':erpc.call(:a@b, Store, :increment, [key, amount], 500)',
+    offers: ':compare_and_set, [key, count, count + amount]',
+  },
+  'ETS on another node': {
+    bad: '[{_, n}] = :rpc.call(:a@b, :ets, :lookup, [:hits, key], 500)\n:rpc.call(:a@b, :ets, :insert, [:hits, {key, n + amount}], 500)',
+    fixed: ':rpc.call(:a@b, :ets, :update_counter, [:hits, key, amount], 500)',
+    offers: ':global.trans(',
+  },
+  'a Raft query and command': {
+    bad: '{:ok, left, _} = :ra.consistent_query(Stock, &Map.get(&1, key))\n:ra.process_command(Stock, {:put, key, left - amount})',
+    fixed: ':ra.process_command(Stock, {:take, key, amount})',
+    offers: '{:compare_and_set, key, left, left - amount}',
+  },
+  persistent_term: {
+    bad: ':persistent_term.put(key, :persistent_term.get(key, 0) + amount)',
+    fixed: ':counters.add(:persistent_term.get(key), 1, amount)',
+    offers: '[node()]',
+  },
+  atomics: {
+    bad: 'left = :atomics.get(key, 1) - amount\n:atomics.put(key, 1, left)\n{:ok, left}',
+    fixed: '{:ok, :atomics.sub_get(key, 1, amount)}',
+    offers: 'left = :atomics.sub_get(key, 1, amount)',
+  },
+  ETS: {
+    bad: 'case :ets.lookup(:hits, key) do\n  [{_, n}] -> :ets.insert(:hits, {key, n + amount})\n  [] -> :ets.insert(:hits, {key, amount})\nend',
+    fixed: ':ets.update_counter(:hits, key, amount, {key, 0})',
+    offers: ':ets.update_counter(:hits, key, {2, amount}, {key, 0})',
+  },
+  Redis: {
+    bad: '{:ok, raw} = Redix.command(:redis, ["GET", key])\nleft = String.to_integer(raw || "0") - amount\nRedix.command(:redis, ["SET", key, left])\nleft',
+    fixed:
+      'Redix.command!(:redis, ["WATCH", key])\nn = Redix.command!(:redis, ["GET", key])\nRedix.command!(:redis, ["MULTI"])\nRedix.command!(:redis, ["SET", key, n - amount])\nRedix.command!(:redis, ["EXEC"])',
+    offers: '{:ok, left} = Redix.command(:redis, ["DECRBY", key, amount])',
+  },
+  'a hash in Redis, through a wrapper': {
+    bad: 'n = Redis.command!(["HGET", "stock", key])\nRedis.command!(["HSET", "stock", key, String.to_integer(n) - amount])\n:ok',
+    fixed: 'n = Redis.command!(["HGET", "stock", "limit"])\nRedis.command!(["HSET", "stock", key, String.to_integer(n) - amount])',
+    offers: '["HINCRBY", "stock", key, -amount]',
+  },
+  ConCache: {
+    bad: 'ConCache.put(:carts, key, [amount | ConCache.get(:carts, key)])',
+    fixed: 'ConCache.update(:carts, key, &{:ok, [amount | &1]})',
+    offers: 'ConCache.isolated(:carts, key, fn ->',
+  },
+  CubDB: {
+    bad: 'count = CubDB.get(Db, key)\nCubDB.put(Db, key, count + amount)',
+    fixed: 'CubDB.update(Db, key, amount, &(&1 + amount))',
+    offers: 'CubDB.get_and_update(Db, key, fn count -> {:ok, count + amount} end)',
+  },
+  Nebulex: {
+    other: nebulex,
+    bad: 'Shop.Cache.put(key, Shop.Cache.get!(key) + amount)',
+    fixed: 'Shop.Cache.incr(key, amount)',
+    offers: 'Shop.Cache.transaction(',
+  },
+};
+
+const noStores: Record<string, { body: string; other?: string }> = {
+  'a map': { body: 'Map.put(key, :n, Map.get(key, :n) + amount)' },
+  'the process dictionary': { body: 'Process.put(key, Process.get(key) + amount)' },
+  'a file': { body: 'File.write!(key, File.read!(key) <> amount)' },
+  'a session': { body: 'conn = key\nput_session(conn, :n, get_session(conn, :n) + amount)' },
+  'a changeset': { body: 'changeset = key\nput_change(changeset, :n, get_change(changeset, :n) + amount)' },
+  'a structure of a library': { body: 'Vector.set(key, 0, Vector.get(key, 0) + amount)' },
+  'a structure of the project': {
+    other: 'defmodule Store do\n  def get(store), do: store.n\n  def put(store, n), do: %{store | n: n}\nend',
+    body: 'Store.put(key, Store.get(key) + amount)',
+  },
+  'a module over files': {
+    other:
+      'defmodule Store do\n  def load(path), do: Jason.decode!(File.read!(path))\n  def save(path, n), do: File.write!(path, Jason.encode!(n))\nend',
+    body: 'Store.save(key, Store.load(key) + amount)',
+  },
+  'a module over the process dictionary': {
+    other: 'defmodule Store do\n  def get(key), do: Process.get(key)\n  def put(key, n), do: Process.put(key, n)\nend',
+    body: 'Store.put(key, Store.get(key) + amount)',
+  },
+  'two servers': { body: 'GenServer.call(Backup, {:put, key, GenServer.call(Primary, {:get, key}) + amount})' },
+};
+
+const extract = await createExtractor();
+const defaults = rules.filter(({ strict }) => !strict);
+const prefilter = createPrefilter(defaults);
+const moduleWith = (body: string) =>
+  `defmodule Shop do\n  def run(key, amount) do\n${dedent(body).replace(/^(?=.)/gm, '    ')}\n  end\nend\n`;
+
+function findingsIn(text: string, other = '') {
+  const file = extract('lib/example.ex', text);
+  const context = { rpcWrappers: [], project: parsedProject({ facts: [file, extract('lib/other.ex', dedent(other))] }) };
+  const { findings, failures } = lint(file, { rules: defaults, candidates: prefilter(text), context, levelOf: ({ severity }) => severity });
+  assert.deepEqual(failures, []);
+  return findings;
+}
+
+const isLostUpdate = ({ message }: { message: string }) => message.startsWith('Lost update');
+
+for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
+  test(`a lost update: ${name}`, () => {
+    const text = moduleWith(bad);
+    const before = findingsIn(text, other);
+    const finding = before.find(isLostUpdate);
+    assert.equal(finding?.severity, 'warning');
+    const suggested = resultsOfSuggestions(finding, {}, text).map(({ files }) => files?.['lib/example.ex'] ?? text);
+    const results = finding.fix ? [applyEdits(text, finding.fix.edits)] : suggested;
+    assert.ok(results[0]?.includes(offers), results[0]);
+    const unrelated = new Set(before.filter((each) => !isLostUpdate(each)).map(({ rule }) => rule));
+    for (const result of results) {
+      const left = findingsIn(result, other).filter(({ rule }) => !unrelated.has(rule));
+      assert.deepEqual(
+        left.map(({ message }) => message),
+        [],
+        result,
+      );
+    }
+    assert.deepEqual(findingsIn(moduleWith(fixed), other).filter(isLostUpdate), []);
+  });
+}
+
+for (const [name, { body, other }] of Object.entries(noStores)) {
+  test(`no lost update: ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));
+}
