@@ -9,13 +9,17 @@ import type { Disk } from '../../server/src/disk.node';
 import { relativePath } from './paths';
 
 /** Each sign of a cluster with its place, and what follows from them for the rules that only matter in one; lines for stderr. */
-export function explainProject(project: ProjectFacts, cwd: string, disk: Disk): string {
+export function explainProject(project: ProjectFacts, declared: boolean | undefined, cwd: string, disk: Disk): string {
   const name = relativePath(cwd, project.root);
   const shown = name === '.' ? 'the project in the working directory' : `the project \`${name}\``;
   const place = (at: Place): string => placeOf(project, at, cwd, disk);
   const signs = project.signs.map((sign) => `  ${place(sign)}: ${sign.what}`);
   const only = rules.filter((rule) => rule.onlyInCluster).map((rule) => `  ${rule.id}`);
   const kept = 'rules that only matter in a cluster keep their severity';
+  if (declared !== undefined) {
+    const effect = declared ? kept : 'rules that only matter in a cluster report `info`';
+    return [`The configuration of ${shown} has \`"cluster": ${declared}\`, so ${effect}.`, ...sizes(project, place)].join('\n');
+  }
   switch (evidenceOf(project)) {
     case 'signs':
       return [`${shown} is clustered, so ${kept}. Signs of a cluster:`, ...signs, ...sizes(project, place)].join('\n');

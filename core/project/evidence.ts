@@ -1,3 +1,4 @@
+import { onceFor } from '../elixir/facts';
 import { distributionModules } from '../libraries/functions';
 import type { ProjectFacts } from './project';
 
@@ -8,6 +9,18 @@ export function evidenceOf(project: Pick<ProjectFacts, 'signs' | 'package' | 're
   if (project.signs.length > 0 && !runsAlone(project)) return 'signs';
   return project.package ? 'package' : 'none';
 }
+
+/** The project as its configuration declares it: `"cluster": true` is a sign, and overrules manifests with one instance. */
+export function asDeclared(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
+  return cluster && evidenceOf(project) !== 'signs' ? asCluster(project) : project;
+}
+
+const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
+  const declared = { what: '"cluster": true', path: '.netsplit.json', range: { start: 0, end: 0 } };
+  const replicas = runsAlone(project) ? [] : project.replicas;
+  // Some facts are computed when they are first read, so they are inherited, not copied.
+  return Object.create(project, { signs: { value: [declared, ...project.signs] }, replicas: { value: replicas } });
+});
 
 /** Whether the deployment asks for exactly one instance. What `fly.toml` says is the least that runs. */
 export const runsAlone = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean =>

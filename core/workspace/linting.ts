@@ -3,6 +3,7 @@ import type { FileFacts } from '../elixir/facts';
 import { type LintOptions, type LintResult, lint, lintManifest, lintProject, type ProjectResult } from '../lint/linter';
 import { createManifestPrefilter, createPrefilter, speakingIn } from '../lint/prefilter';
 import type { Rule } from '../lint/rule';
+import { asDeclared } from '../project/evidence';
 import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import type { FileSettings, Workspace } from './workspace';
@@ -38,7 +39,8 @@ const nothing: LintResult = { findings: [], suppressed: [], failures: [], settle
 export function createLinter(rules: readonly Rule[], { projects }: Workspace): Linter {
   const prefilters = { elixir: createPrefilter(rules), manifest: createManifestPrefilter(rules) };
 
-  const candidates: Linter['candidates'] = ({ root, path, subject, levelOf }, text, project) => {
+  const candidates: Linter['candidates'] = ({ root, path, subject, levelOf, cluster }, text, found) => {
+    const project = found && asDeclared(found, cluster);
     const isOn = (rule: Rule): boolean => levelOf(rule) !== 'off';
     const triggered = subject && rules.some(isOn) ? prefilters[subject](text).filter(isOn) : [];
     return subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered;
@@ -53,14 +55,14 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   }
 
   function lintManifestAt(
-    { root = '', path }: FileSettings,
+    { root = '', path, cluster }: FileSettings,
     text: string,
     project: ProjectFacts | undefined,
     options: LintOptions,
   ): LintResult {
     // The text need not be the one that the project was read with.
     const current = projects.textOf(root, path) === text ? project : project && projects.withText(root, path, text);
-    const answer = current && saidOf(current);
+    const answer = current && saidOf(asDeclared(current, cluster));
     const result = lintManifest({ path, text }, answer, options);
     return { ...result, failures: [...result.failures, ...(answer?.failures ?? [])] };
   }
@@ -71,8 +73,9 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
   return {
     candidates,
     isBroken: (settings, text) => factsOf(settings, text).broken,
-    lint(settings, text, project, speaking = candidates(settings, text, project), previous = undefined) {
+    lint(settings, text, found, speaking = candidates(settings, text, found), previous = undefined) {
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
+      const project = found && asDeclared(found, cluster);
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };

@@ -272,7 +272,8 @@ async function explainProjects(targets: readonly Target[], { workspace, disk }: 
   for (const root of new Set(targets.map(({ settings }) => settings.root))) {
     const own = targets.filter(({ settings }) => settings.root === root).map(({ file }) => file);
     const project = root === undefined ? undefined : await workspace.projects.factsOf(root, own);
-    if (project) host.note(explainProject(project, host.cwd, disk));
+    const cluster = targets.find(({ settings }) => settings.root === root)?.settings.cluster;
+    if (project) host.note(explainProject(project, cluster, host.cwd, disk));
     else host.note(`${count(own.length, 'file')} outside any Mix project: rules that only matter in a cluster keep their severity.`);
   }
 }
