@@ -41,7 +41,7 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'coryodaniel/bonny',
         rule: 'clock-wall-lease',
-        says: 'info',
+        says: 'warning',
         code: 'def vacant?(lease), do: DateTime.compare(DateTime.utc_now(), lease.expiration) == :gt',
       },
       {
@@ -208,8 +208,31 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'coryodaniel/bonny',
         rule: 'clock-wall-lease',
-        says: 'info',
+        says: 'warning',
         code: 'def vacant?(lease), do: System.os_time(:second) > lease.expiration',
+      },
+    ],
+  },
+  livenessWords: {
+    stays: 'there is no API for it',
+    cases: [
+      {
+        rule: 'clock-wall-elapsed-state',
+        says: 'warning',
+        code: `
+          def heartbeat(link), do: %{link | at: System.os_time(:second)}
+          def late?(link), do: System.os_time(:second) - link.at > 5`,
+      },
+    ],
+  },
+  waitingWords: {
+    stays: 'it keeps a warning off a plain timeout',
+    cases: [
+      {
+        rule: 'clock-wall-lease',
+        says: 'nothing',
+        module: 'Lock',
+        code: 'def await(key, deadline), do: System.os_time(:second) < deadline and take(key)',
       },
     ],
   },

@@ -1,31 +1,33 @@
 import { clockReads } from '../../analysis/known-functions';
-import { type FileFacts, moduleOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import type { Finding, Rule } from '../../lint/rule';
-import { clockField, differencesIn, differenceText, fieldReads, isReading, leaves, readingOf } from './shared/clocks';
-import { leaseWordsAround } from './shared/lease-words';
-import { livesInThisRun } from './shared/persisted-fields';
-import { type Purpose, purposeOf } from './shared/purposes';
+import type { Rule } from '../../lint/rule';
+import { differenceText, fieldReads } from './shared/clocks';
+import { decidesLiveness } from './shared/lease-words';
+import { localChecksIn, recordedAt } from './shared/local-checks';
+import { monotonicSuggestions } from './shared/monotonic-suggestion';
+import { purposeOf } from './shared/purposes';
 
 export default {
   id: 'clock-wall-elapsed-state',
-  summary: 'A field of a process or struct keeps a wall-clock reading to measure elapsed time with.',
+  summary: 'A process or struct stores a wall-clock reading to measure elapsed time with.',
   category: 'time',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     When the wall clock is stepped between the two readings, the heartbeat looks hours old and the connection is torn down, or it looks younger than
     zero and is never checked again. Both readings are made by the same process, so monotonic time serves it better.
 
-    Reported when every place of the module that sets the field sets it to a wall-clock reading, and nothing sends, stores or shows the
-    field: then the date itself is wanted, and a second, monotonic field is the way. A time that only ends in a log line, a text or a metric is
-    for the strict profile. Silent where the struct begins with a number, for names that a schema of the project declares, which are dates of the database, and, outside of processes, for fields
-    that other modules set, too.
+    Reported when the module itself records the time, in the state of a process, a field, a map, a tuple, an Agent or an ETS table, and does not
+    send it to another node or persist it. It is a warning where it decides whether a peer is dead. A time that only ends in a log line, a text or a
+    metric is for the strict profile. Silent for names that a schema of the project declares, which are dates of the database, and, outside of
+    processes, for fields that other modules set, too.
 
-    There is no fix: whoever else reads the field has to change with it.`,
+    The suggestion changes the readings that record the time together with those that check it. Where the date is also shown or returned, it
+    records monotonic time in a second field.`,
   references: ['https://hexdocs.pm/elixir/System.html#module-time', 'https://www.erlang.org/doc/apps/erts/time_correction.html'],
   examples: [
     {
       title: 'A connection keeps its last heartbeat',
+      severity: 'warning',
       bad: `
         defmodule Connection do
           use GenServer
@@ -63,6 +65,26 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Connection do
+          use GenServer
+
+          def init(_), do: {:ok, %{last_seen: System.monotonic_time(:second)}}
+
+          def handle_cast(:heartbeat, state) do
+            {:noreply, %{state | last_seen: System.monotonic_time(:second)}}
+          end
+
+          def handle_info(:tick, state) do
+            if System.monotonic_time(:second) - state.last_seen > 30 do
+              {:stop, :timeout, state}
+            else
+              {:noreply, state}
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'Bound by a pattern, set with assign',
@@ -128,43 +150,22 @@ export default {
   ],
   triggers: { calls: clockReads.wall, pattern: differenceText },
 
-  *check(file, context) {
-    const reported = new Set<number>();
-    for (const { expr, left, right } of differencesIn(file)) {
-      for (const [now, then] of [
-        [left, right],
-        [right, left],
-      ] as const) {
-        if (reported.has(expr.id) || moduleOf(file, expr)?.schema) continue;
-        if (!isReading(file, now, 'wall') && !clockField(file, now, 'wall', false)) continue;
-        const field = clockField(file, then, 'wall', false);
-        if (!field || leaseWordsAround(file, expr, then) || !livesInThisRun(file, then, field.name, context.project)) continue;
-        const reads = fieldReads(file, then, field.name);
-        if (reads.some((read) => leaves(file, read)) || !startsEmpty(file, then, field.name)) continue;
-        reported.add(expr.id);
-        yield {
-          range: expr.range,
-          ...weight([expr, ...reads].map((e) => purposeOf(file, e))),
-          message: message(field.name),
-          related: field.writes
-            .slice(0, 3)
-            .map((w) => ({ message: `\`${field.name}\` is set here.`, range: readingOf(file, w)?.range ?? w.range })),
-        };
-      }
+  *check(file, { project }) {
+    for (const check of localChecksIn(file, project)) {
+      const { expr, time, trace } = check;
+      if (!check.isDifference || trace.shifts.size > 0) continue;
+      const isLiveness = decidesLiveness(file, check);
+      const uses = [expr, ...[...trace.fields.keys()].flatMap((name) => fieldReads(file, time, name))];
+      yield {
+        range: expr.range,
+        message: isLiveness
+          ? 'Liveness measured with the wall clock: a clock step makes live peers look dead, or dead ones alive. Use `System.monotonic_time/1`.'
+          : 'Elapsed time measured with the wall clock: a clock step makes it negative or far too long. Use `System.monotonic_time/1`.',
+        ...(isLiveness && { severity: 'warning' }),
+        ...(uses.every((e) => purposeOf(file, e) === 'shown') && { strict: true }),
+        related: recordedAt(check),
+        suggestions: monotonicSuggestions(file, check, project),
+      };
     }
   },
 } satisfies Rule;
-
-/** Whether the struct begins without a time: a default of 0 is long ago for the wall clock, and may be in the future of the monotonic one. */
-function startsEmpty(file: FileFacts, e: Expr, name: string): boolean {
-  const initial = moduleOf(file, e)?.struct?.get(name);
-  return initial === undefined || (initial.kind === 'atom' && initial.value === 'nil');
-}
-
-/** Only for the strict profile where all is shown to people. */
-const weight = (purposes: readonly (Purpose | undefined)[]): Pick<Finding, 'strict'> =>
-  purposes.every((purpose) => purpose === 'shown') ? { strict: true } : {};
-
-function message(fields: string): string {
-  return `If the clock jumps, this elapsed time is wrong. Measure it with \`System.monotonic_time/1\`, not with the date in \`${fields}\`.`;
-}

@@ -14,8 +14,11 @@ import {
   readersOf,
   readingOf,
 } from './shared/clocks';
+import { elapsedSuggestions } from './shared/elapsed-suggestion';
+import { decidesLease, decidesLiveness } from './shared/lease-words';
 import { useMonotonicTime } from './shared/monotonic-fix';
 import { purposeOf } from './shared/purposes';
+import { timeChecksIn } from './shared/time-checks';
 
 const message = 'When the clock is set between these two readings, this elapsed time is wrong. Measure with `System.monotonic_time/1`.';
 
@@ -222,16 +225,20 @@ export default {
       if (!isWallElapsed(file, difference) || isMidpoint(file, difference)) continue;
       const fix = useMonotonicTime(file, difference);
       const purpose = purposeOf(file, difference.expr);
+      const check = timeChecksIn(file).find(({ expr }) => expr === difference.expr);
+      const isCritical = purpose === 'decides' && check !== undefined && (decidesLease(file, check) || decidesLiveness(file, check));
       const started = readingOf(file, difference.right);
       const related: Related[] =
         started && started.range.start < difference.expr.range.start ? [{ message: 'The first reading.', range: started.range }] : [];
       yield {
         range: difference.expr.range,
         message: messageFor(file, difference),
-        ...((isTimeOfDay(difference) || (purpose === 'decides' && jumps && readsClocks(file, difference))) && { severity: 'warning' }),
+        ...((isCritical || isTimeOfDay(difference) || (purpose === 'decides' && jumps && readsClocks(file, difference))) && {
+          severity: 'warning',
+        }),
         ...(purpose === 'shown' && { strict: true }),
         ...(related.length > 0 && { related }),
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: elapsedSuggestions(file, difference, context.project) }),
       };
     }
     yield* sharedHelpers(file, context);

@@ -1,21 +1,26 @@
 import { clockReads } from '../../analysis/known-functions';
 import { dependenciesOf } from '../../analysis/values';
-import { type FileFacts, moduleOf } from '../../elixir/facts';
+import { wordsOf } from '../../analysis/words';
+import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
-import { comparisonsIn, differencesIn, isReading } from './shared/clocks';
-import { leaseWordsAround, namesOf, outsideWords } from './shared/lease-words';
+import type { ProjectFacts } from '../../project/project';
+import { isReading } from './shared/clocks';
+import { decidesLease } from './shared/lease-words';
+import { monotonicSuggestions } from './shared/monotonic-suggestion';
+import { isStoredByProject } from './shared/persisted-fields';
 import { purposeOf } from './shared/purposes';
-
-/** Names of a point in time until which something holds. */
-const untilWords = /expir|until|deadline|renew/;
+import { skewSuggestions } from './shared/skew-suggestion';
+import { isShared, type TimeCheck, timeChecksIn } from './shared/time-checks';
+import { traceAll } from './shared/time-flow';
 
 export default {
   id: 'clock-wall-lease',
   summary: 'Whether a lease, lock or leadership still holds is decided by the wall clock.',
   category: 'time',
-  severity: 'info',
+  severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     A lease promises that nobody else acts until it has run out, and where the wall clock decides that, one NTP step breaks the promise. Stepped
     back, a holder goes on believing in a lease that the others have given away: two leaders. Stepped forward, a healthy leader loses its lease in
@@ -28,7 +33,12 @@ export default {
     Tokens, sessions and the accounts of users expire on dates that somebody else sets; those are not leases and not reported. Nor
     is a comparison that only chooses what people are shown.
 
-    There is no fix: it depends on who reads the lease. Monotonic time means nothing in one that several nodes share.`,
+    This is a warning unless the code shows that the deadline is stored, shared or set by somebody else. The suggestion changes the readings that
+    set the deadline together with those that check it: a monotonic reading compared with a wall-clock deadline never expires. Where the deadline
+    is set in another file, it reads a new field, such as \`expiry_monotonic\`, and raises until that field is set.
+
+    A lease that several nodes read has to stay in wall-clock time, and is reported as information. The suggestions there add a margin for clock
+    skew, which helps only while the clocks stay within it. A shared lease that has such a margin is not reported.`,
   references: [
     'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html',
     'https://hexdocs.pm/elixir/System.html#module-time',
@@ -59,6 +69,64 @@ export default {
             now < lease.expiry
           end
         end`,
+      suggested: [
+        `
+        defmodule Inventory.Lease do
+          def grant(holder, ttl) do
+            %{holder: holder, expiry: System.monotonic_time(:millisecond) + ttl}
+          end
+
+          def valid?(lease) do
+            now = System.monotonic_time(:millisecond)
+            now < lease.expiry
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'The expiry is set elsewhere',
+      bad: `
+        defmodule Lease do
+          def valid?(lease) do
+            now = System.system_time(:millisecond)
+            now < lease.expiry
+          # ^^^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [
+        `
+        defmodule Lease do
+          def valid?(lease) do
+            now = System.monotonic_time(:millisecond)
+            # Set expiry_monotonic on this node: System.monotonic_time(:millisecond) + ttl
+            now < lease.expiry_monotonic
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'A lease in Mnesia needs the wall clock, and a margin',
+      severity: 'info',
+      bad: `
+        def lease_held?(name) do
+          [{:lease, ^name, expiry}] = :mnesia.dirty_read(:lease, name)
+          System.os_time(:millisecond) < expiry
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+        def lease_held?(name) do
+          [{:lease, ^name, expiry}] = :mnesia.dirty_read(:lease, name)
+          max_clock_skew_ms = 1_000
+          System.os_time(:millisecond) + max_clock_skew_ms < expiry
+        end`,
+        `
+        def lease_held?(name) do
+          [{:lease, ^name, expiry}] = :mnesia.dirty_read(:lease, name)
+          max_clock_skew_ms = 1_000
+          System.os_time(:millisecond) - max_clock_skew_ms < expiry
+        end`,
+      ],
     },
     {
       title: 'Named by the value',
@@ -89,6 +157,7 @@ export default {
     },
     {
       title: 'Renewed by another node, whose clock it bears',
+      severity: 'info',
       bad: `
         def lease_held?(lease) do
           {:ok, renewed_at, 0} = DateTime.from_iso8601(lease["renewTime"])
@@ -107,35 +176,35 @@ export default {
   ],
   triggers: {
     calls: clockReads.wall,
-    pattern: [untilWords, /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|ship)?(?![a-z])/],
+    pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|ship)?(?![a-z])/,
   },
 
-  *check(file) {
-    for (const { expr, left, right } of [
-      ...comparisonsIn(file),
-      ...differencesIn(file).filter((d) => !isReading(file, d.left, 'wall') || !isReading(file, d.right, 'wall')),
-    ]) {
-      const [now, until] = isReading(file, left, 'wall') ? [left, right] : isReading(file, right, 'wall') ? [right, left] : [];
-      if (!now || !until || isReading(file, until, 'wall') || moduleOf(file, expr)?.schema) continue;
-      if (!leaseWordsAround(file, expr, until) || outsideWords(file, until) || !namesTime(file, until) || inDatabase(file)) continue;
-      if (purposeOf(file, expr) === 'shown') continue;
-      yield { range: expr.range, message: isSetElsewhere(file, until) ? foreignMessage : ownMessage };
+  *check(file, { project }) {
+    const reported = new Set<Expr>();
+    for (const check of timeChecksIn(file)) {
+      const { expr, time } = check;
+      if (isReading(file, time, 'wall') || !decidesLease(file, check) || inDatabase(file) || purposeOf(file, expr) === 'shown') continue;
+      const inputs = [...dependenciesOf(file, expr)];
+      if (inputs.some((e) => reported.has(e))) continue;
+      reported.add(expr);
+      if (!needsWallClock(file, check, project)) {
+        yield { range: expr.range, message: localMessage, suggestions: monotonicSuggestions(file, check, project) };
+      } else if (![...wordsOf(...inputs)].some((word) => word === 'skew' || word === 'drift')) {
+        yield { range: expr.range, severity: 'info', message: sharedMessage, suggestions: skewSuggestions(file, check) };
+      }
     }
   },
 } satisfies Rule;
 
-const ownMessage =
-  'When a clock jumps, two nodes can hold this lease at once. Let the holder compare `System.monotonic_time/1`, and fence its writes with a number.';
-const foreignMessage =
-  "Here the holder's clock is compared with this node's: if they differ, two hold the lease. Take it over once it has not changed for its duration.";
+const localMessage =
+  'Lease checked against the wall clock: after a clock step it outlives its term, and two nodes can hold it. Use `System.monotonic_time/1`.';
+const sharedMessage =
+  'Shared lease checked against the local wall clock: with clock skew two nodes can hold it. Allow a margin for skew, and use a fencing token.';
 
-/** Whether the time was read from text, and so written by somebody else. */
-function isSetElsewhere(file: FileFacts, until: Expr): boolean {
-  return [...dependenciesOf(file, until)].some((e) => e.kind === 'call' && e.name === 'from_iso8601' && /DateTime$/.test(e.module ?? ''));
-}
-
-function namesTime(file: FileFacts, e: Expr): boolean {
-  return namesOf(file, e).some((name) => untilWords.test(name));
+/** Whether the deadline is stored, shared or comes from outside. */
+function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
+  if (trace.isExternal || isShared(file, trace) || traceAll(file, [...trace.fields.values()]).isExternal) return true;
+  return isStoredByProject(file, expr, [...trace.fields.keys()], project);
 }
 
 /** A lease kept in a database is compared with the clock of the database's clients: another matter, and often the only clock there is. */

@@ -1,27 +1,26 @@
-import { bindingOf } from '../../analysis/bindings';
 import { clockReads } from '../../analysis/known-functions';
-import { fieldName, originsOf } from '../../analysis/origins';
-import { sameValue } from '../../analysis/values';
-import { callsTo, type FileFacts, moduleOf, onceFor } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { sinksIn } from '../../project/usage/sinks';
-import { clockField, comparisonsIn, fieldReads, isReading, isShiftedReading, leaves, readingOf } from './shared/clocks';
-import { leaseWordsAround, outsideWords } from './shared/lease-words';
+import { decidesLiveness, outsideWords } from './shared/lease-words';
+import { localChecksIn, recordedAt } from './shared/local-checks';
+import { monotonicSuggestions } from './shared/monotonic-suggestion';
+import { purposeOf } from './shared/purposes';
 
 export default {
   id: 'clock-wall-local-deadline',
   summary: 'A deadline that only this VM uses is kept in wall-clock time.',
   category: 'time',
   severity: 'info',
-  strict: true,
+  hasSuggestions: true,
   rationale: `
     When the wall clock is stepped forward every entry expires at once, when it is stepped back nothing expires until it has caught up. Monotonic
     time has neither problem.
 
-    Reported for a local variable, a field of the process's state, or a column of an ETS table of the module, when it is set from the wall
-    clock plus something and compared with the wall clock. A deadline that leaves the VM (another node, a database, a cookie) must stay in
-    wall-clock time, and so must one that somebody else computed, like the expiry of a token.`,
+    Reported for a time that the module itself records and later compares with the wall clock: in a variable, an argument, the state of a process,
+    a map, an Agent or an ETS table. It is a warning where it decides whether a peer is dead. A deadline that leaves the VM (another node, a database, a cookie) must stay in
+    wall-clock time, and so must one that somebody else computed, like the expiry of a token.
+
+    The suggestion changes the readings that set the deadline together with those that check it. Where the date is also shown or returned, it
+    records monotonic time in a second field.`,
   references: ['https://hexdocs.pm/elixir/System.html#module-time'],
   examples: [
     {
@@ -51,6 +50,20 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Retry do
+          def run(fun), do: loop(fun, System.monotonic_time(:millisecond) + 5_000)
+
+          defp loop(fun, deadline) do
+            if System.monotonic_time(:millisecond) < deadline do
+              fun.() || loop(fun, deadline)
+            else
+              :timeout
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'A column of a local table',
@@ -93,67 +106,23 @@ export default {
   triggers: {
     calls: clockReads.wall,
     pattern:
-      /\.(?:compare|after\?|before\?)|(?:system|os)_time|to_unix|:(?:os|erlang|calendar)\.|now(?:\(\))? *[<>]|[<>]=? *(?:\w+\.)?\w*now/,
+      /\.(?:diff|compare|after\?|before\?)|(?:system|os)_time|to_unix|:(?:os|erlang|calendar)\.|now(?:\(\))? *[<>]|[<>]=? *(?:\w+\.)?\w*now/,
   },
 
-  *check(file) {
-    for (const { expr, left, right } of comparisonsIn(file)) {
-      const [now, deadline] = isReading(file, left, 'wall') ? [left, right] : isReading(file, right, 'wall') ? [right, left] : [];
-      if (!now || !deadline || moduleOf(file, expr)?.schema || outsideWords(file, deadline) || leaseWordsAround(file, expr, deadline))
-        continue;
-      const set = settersOf(file, deadline);
-      if (set.length === 0) continue;
+  *check(file, { project }) {
+    for (const check of localChecksIn(file, project)) {
+      if ((check.isDifference && check.trace.shifts.size === 0) || outsideWords(file, check.time)) continue;
+      const isLiveness = decidesLiveness(file, check);
       yield {
-        range: expr.range,
-        message:
-          'This deadline stays in this VM but is kept in wall-clock time: a clock step expires it early, or never. Use `System.monotonic_time/1`.',
-        related: set.slice(0, 3).map((e) => ({ message: 'The deadline is set here.', range: e.range })),
+        range: check.expr.range,
+        message: isLiveness
+          ? 'Liveness checked against the wall clock: a clock step makes live peers look dead, or dead ones alive. Use `System.monotonic_time/1`.'
+          : 'Local deadline in wall-clock time: a clock step makes it expire early or late. Use `System.monotonic_time/1`.',
+        ...(isLiveness && { severity: 'warning' }),
+        ...(purposeOf(file, check.expr) === 'shown' && { strict: true }),
+        related: recordedAt(check),
+        suggestions: monotonicSuggestions(file, check, project),
       };
     }
   },
 } satisfies Rule;
-
-/** The expressions that set the deadline, when all of them are the wall clock plus something and none leaves the VM. */
-function settersOf(file: FileFacts, deadline: Expr): readonly Expr[] {
-  if (isShiftedReading(file, deadline, 'wall')) {
-    const reading = readingOf(file, deadline);
-    return reading && !leavesVm(file) ? [reading] : [];
-  }
-  const field = clockField(file, deadline, 'wall', true);
-  if (field) return leavesVm(file) || fieldReads(file, deadline, field.name).some((read) => leaves(file, read)) ? [] : field.writes;
-  const column = columnOf(file, deadline);
-  return column && fieldName(originsOf(file, deadline)) === undefined && !leavesVm(file) ? insertedInto(file, column) : [];
-}
-
-/** A file that hands times to other nodes or stores them may hand over this one. */
-const leavesVm = onceFor((file: FileFacts): boolean => sinksIn(file).length > 0);
-
-interface Column {
-  readonly table: Expr;
-  readonly index: number;
-  readonly size: number;
-}
-
-/** The position in the table's tuples from which the variable was looked up. */
-function columnOf(file: FileFacts, e: Expr): Column | undefined {
-  if (e.kind !== 'variable') return undefined;
-  const source = bindingOf(file, e)?.source;
-  if (source?.from !== 'value' || source.expr.kind !== 'call') return undefined;
-  const { expr, path } = source;
-  const [list, tuple] = path;
-  const table = expr.args[0];
-  if (`${expr.module}.${expr.name}` !== ':ets.lookup' || list?.step !== 'list' || tuple?.step !== 'tuple' || path.length !== 2 || !table)
-    return undefined;
-  return { table, index: tuple.index, size: tuple.size };
-}
-
-const insertsIn = onceFor((file: FileFacts) => callsTo(file, [':ets.insert/2']));
-
-function insertedInto(file: FileFacts, column: Column): readonly Expr[] {
-  const inserts = insertsIn(file).filter((call) => call.args[0] && sameValue(file, call.args[0], column.table));
-  const values = inserts.map((call: Call) => {
-    const tuple = call.args[1];
-    return tuple?.kind === 'tuple' && tuple.items.length === column.size ? tuple.items[column.index] : undefined;
-  });
-  return values.every((v): v is Expr => v !== undefined && isShiftedReading(file, v, 'wall')) ? (values as Expr[]) : [];
-}

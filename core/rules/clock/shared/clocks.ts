@@ -1,9 +1,9 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
-import { fieldWrites, patternIds } from '../../../analysis/field-writes';
+import { patternIds } from '../../../analysis/field-writes';
 import { type Clock, clockOf } from '../../../analysis/known-functions';
-import { allOrigins, fieldName, type Origin, originsOf } from '../../../analysis/origins';
+import { allOrigins, type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf, sameValue } from '../../../analysis/values';
 import {
   ancestorsOf,
@@ -100,37 +100,6 @@ function isPassedReading(file: FileFacts, e: Expr): boolean {
   const origins = originsOf(file, e);
   const isWall = (o: Origin): boolean => o.kind === 'clock' && o.clock === 'wall' && !o.shifted;
   return origins.some(isWall) && origins.every((o) => isWall(o) || o.kind === 'parameter' || o.kind === 'message');
-}
-
-/**
- * The name of the state field that the value is, and every place of the module that sets it to something, when each of them is a
- * reading of the clock (`nil` apart); undefined otherwise.
- */
-export function clockField(
-  file: FileFacts,
-  e: Expr,
-  clock: Clock,
-  shifted: boolean,
-): { readonly name: string; readonly writes: readonly Expr[] } | undefined {
-  const name = fieldName(originsOf(file, e));
-  const module = moduleOf(file, e);
-  if (name === undefined || !module) return undefined;
-  const known = clockFields(module);
-  const key = `${name} ${clock} ${shifted}`;
-  if (!known.has(key)) {
-    const writes = fieldWrites(file, e, name).filter((w) => !(w.kind === 'atom' && w.value === 'nil') && !keepsField(file, w, name));
-    const fits = (w: Expr): boolean => (shifted ? isShiftedReading(file, w, clock) : isReading(file, w, clock));
-    known.set(key, writes.length > 0 && writes.every(fits) ? { name, writes } : undefined);
-  }
-  return known.get(key);
-}
-
-/** What is known of the fields of a module, by name, clock and whether something was added. */
-const clockFields = onceFor((_: ModuleDef) => new Map<string, { readonly name: string; readonly writes: readonly Expr[] } | undefined>());
-
-/** `%{new | field: old.field}` sets nothing new. */
-function keepsField(file: FileFacts, write: Expr, name: string): boolean {
-  return write.kind !== 'call' && fieldName(originsOf(file, write)) === name;
 }
 
 /** The clock reading that the expression is: written right here, or bound whole to the variable that it is. */

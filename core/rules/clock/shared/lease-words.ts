@@ -3,9 +3,12 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { originsOf } from '../../../analysis/origins';
 import { reachedFrom } from '../../../analysis/values';
-import { namesLease, wordsIn } from '../../../analysis/words';
+import { functionWords, namesLease, wordsIn } from '../../../analysis/words';
 import { type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import { type Expr, stringValue, tagOf } from '../../../elixir/ir';
+import { purposeOf } from './purposes';
+import type { TimeCheck } from './time-checks';
+import { isRecorded } from './time-flow';
 
 /** Expiries of which somebody outside decides, in wall-clock time: credentials and accounts. */
 const outside = /^(?:jwks|tokens?|sessions?|users?)$/;
@@ -22,7 +25,40 @@ export function outsideWords(file: FileFacts, e: Expr): boolean {
 export function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
   const clause = functionClauseOf(file, at);
   const module = moduleOf(file, at)?.name.split('.').at(-1) ?? '';
-  return [...namesOf(file, e), clause?.def.name ?? '', module].some(namesLease);
+  return [...namesOf(file, e), clause?.def.name ?? '', module.replace(/Locks$/, 'Lock')].some(namesLease);
+}
+
+/** Names of a point in time until which something holds, or at which it was granted. */
+const untilWords = /expir|until|deadline|renew|acquired|granted|obtained/;
+const waitingWords = /^(?:acquire|a?wait|retry|try|poll)$/;
+
+/** A comparison decides something unless it is only shown; a difference has to be compared. */
+const decides = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
+  isDifference ? purposeOf(file, expr) === 'decides' : purposeOf(file, expr) !== 'shown';
+
+/** Whether the check decides that a lease, a lock or leadership still holds; how long to wait for one is another question. */
+export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
+  const { expr, time, trace } = check;
+  if (!leaseWordsAround(file, expr, time) || outsideWords(file, time)) return false;
+  const names = namesOf(file, time);
+  if (names.some(namesLease))
+    return isRecorded(trace) || names.some((name) => untilWords.test(name) || /(?<!inserted|updated)_at$/.test(name));
+  if (!trace.isStored && [...functionWords(file, expr)].some((word) => waitingWords.test(word))) return false;
+  return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
+}
+
+const livenessWords = /^(?:heartbeats?|beats?|pongs?|alive|dead|liveness|peers?|suspect(?:ed|s)?|unreachable|failover|nodes?)$/;
+
+/** Whether the check decides that a peer is dead, by the names around it and around the readings. */
+export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
+  const { expr, time, trace } = check;
+  const heads = [expr, ...trace.readings].flatMap((e) => {
+    const own = functionClauseOf(file, e);
+    const [message] = own?.clause.patterns ?? [];
+    return [own?.def.name ?? '', tagOf(message) ?? (message?.kind === 'atom' ? message.value : '')];
+  });
+  const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
+  return decides(file, check) && names.flatMap(wordsIn).some((word) => livenessWords.test(word));
 }
 
 /** The names by which a value is reached: `lease.expiry` is `lease` and `expiry`, of a variable also what it was taken out of. */
@@ -45,7 +81,7 @@ function partsNamedIn(file: FileFacts, e: Expr, names: Set<string>): readonly Ex
       names.add(e.name);
       return [e.subject];
     case 'access':
-      if (e.key.kind === 'atom') names.add(e.key.value);
+      names.add(e.key.kind === 'atom' ? e.key.value : (stringValue(e.key) ?? ''));
       return [e.subject];
     case 'call': {
       const looksUp = e.name === 'get' || e.name === 'fetch!';

@@ -111,7 +111,7 @@ function monotonic(file: FileFacts, reading: Call, unit: string): string | undef
 }
 
 /** A difference may stand where a call stood, in parentheses where an operator or a pipe would take it apart. */
-function parenthesised(file: FileFacts, e: Expr, text: string): string {
+export function parenthesised(file: FileFacts, e: Expr, text: string): string {
   const parent = parentOf(file, e);
   const tight =
     (parent?.kind === 'binary' && !/^(?:[<>]=?|[=!]==?|=~|and|or|&&|\|\||in|not in)$/.test(parent.operator)) ||

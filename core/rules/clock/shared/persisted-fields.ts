@@ -2,7 +2,7 @@
 
 import { writersOf } from '../../../analysis/field-writes';
 import { originsOf } from '../../../analysis/origins';
-import { type FileFacts, isProcess, moduleOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
@@ -17,6 +17,28 @@ export function livesInThisRun(file: FileFacts, read: Expr, name: string, projec
   if (!project) return true;
   if (project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name)) return false;
   return writersOf(project.code, name).every((writer) => writer.module === module.name);
+}
+
+/** Whether the project stores a lease: a schema or table of that name has the field, or a caller of the function uses a database or a store. */
+export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly string[], project: ProjectFacts | undefined): boolean {
+  const def = functionClauseOf(file, read)?.def;
+  if (!project || !def) return false;
+  if (
+    fields.some((name) => project.code.gather([`:${name}`, /field|attribute/, /[Ll](?:ease|eader|ock)|[Mm]utex/], columnsIn).includes(name))
+  ) {
+    return true;
+  }
+  const name = `${def.module.name}.${def.name}`;
+  return project.code.gatherCalling(name, callsWithExternalValues).includes(name);
+}
+
+/** The functions to which a file passes what a database, a store or another node returned. */
+function callsWithExternalValues(file: FileFacts): readonly string[] {
+  const isExternal = (e: Expr): boolean =>
+    originsOf(file, e).some(
+      (o) => o.kind === 'remote' || (o.kind === 'call' && /(?:Repo|Redix|:mnesia|:dets|:khepri|File|Jason|JSON)$/.test(o.at.module ?? '')),
+    );
+  return [...file.calls].flatMap(([name, calls]) => (calls.some(({ args }) => args.some(isExternal)) ? [name] : []));
 }
 
 /** Columns that `timestamps()` adds. */

@@ -1,0 +1,202 @@
+/** Suggestions that move a recorded time to the monotonic clock. Changing only the reader would leave a deadline that never passes. */
+
+import { bindingOf, usesOf } from '../../../analysis/bindings';
+import { fieldWritesIn, patternIds } from '../../../analysis/field-writes';
+import { calledFunction, callSitesOf, definitionOf } from '../../../analysis/values';
+import { exprsIn, type FileFacts, functionClauseOf, isProcess, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { insertAt } from '../../../lint/fix';
+import { statementOf } from '../../../lint/rewrite';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import { indentationAt, type TextEdit } from '../../../text/positions';
+import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
+import { exposedReadings, type Operation, operationsIn, type TimeCheck } from './time-checks';
+import { isDuration, isRecorded, shiftedTime, type Trace, traceOf, wallReadingIn } from './time-flow';
+
+/** Both ends where the module owns them, else a monotonic field beside the date. Not for a time that is shared. */
+export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const suggestion = switchBothEnds(file, check, project) ?? readMonotonicField(file, check);
+  return suggestion ? [suggestion] : [];
+}
+
+/** Changes every reading that meets this operation, directly or through another one. */
+export function switchBothEnds(file: FileFacts, start: Operation, project: ProjectFacts | undefined): Suggestion | undefined {
+  const module = moduleOf(file, start.expr);
+  if (!module) return undefined;
+  const { operations, traces } = connectedTo(file, module, start);
+  if (!traces.every(isRecorded) || traces.some((trace) => isUsedElsewhere(file, module, trace, project))) return undefined;
+  const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
+  const [first] = readings;
+  const exposed = exposedReadings(module, file);
+  if (!first || [...readings].some((reading) => exposed.has(reading))) return undefined;
+  const rewrite = new MonotonicRewrite(file, operations, new Set(traces.flatMap(({ shifts }) => [...shifts])));
+  for (const reading of readings) {
+    const helper = calledFunction(file, reading);
+    const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).every((call) => readings.has(call));
+    rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
+  }
+  // Monotonic time is usually negative, so 0 would lie in the future.
+  for (const zero of traces.flatMap(({ defaults }) => [...defaults])) {
+    const unit = integerUnitOf(file, first);
+    if (textOf(file, zero.range) !== '0' || unit === undefined || !functionClauseOf(file, zero) || matchesZero(file, module))
+      return undefined;
+    rewrite.set(zero, `-System.time_offset(${unit})`);
+  }
+  const title = 'Use monotonic time where this time is recorded and where it is checked';
+  return rewrite.isComplete ? { title, edits: rewrite.edits() } : undefined;
+}
+
+function connectedTo(file: FileFacts, module: ModuleDef, start: Operation) {
+  const tracesOf = ({ left, right }: Operation) => [traceOf(file, left), traceOf(file, right)];
+  const isShift = ({ expr, right }: Operation) => expr.kind === 'binary' && expr.operator === '-' && isDuration(file, right);
+  const others = new Set(
+    operationsIn(file).filter((other) => other.expr !== start.expr && moduleOf(file, other.expr) === module && !isShift(other)),
+  );
+  const operations = [start];
+  for (const operation of operations) {
+    const readings = tracesOf(operation).flatMap((trace) => [...trace.readings]);
+    for (const other of others) {
+      if (!tracesOf(other).some((trace) => readings.some((reading) => trace.readings.has(reading)))) continue;
+      others.delete(other);
+      operations.push(other);
+    }
+  }
+  return { operations, traces: operations.flatMap(tracesOf) };
+}
+
+const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
+  exprsIn(file, module).some((e) => e.kind === 'integer' && e.value === 0 && patternIds(file).has(e.id));
+
+/** Whether other files pass such a time in, or name a field that holds it. */
+function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
+  if (!project) return false;
+  const name = module.name.split('.').at(-1) ?? '';
+  const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : trace.fields.keys())];
+  return words.some((word) => project.code.filesWith([name, word]).some(({ path }) => path !== file.path));
+}
+
+/** The time that an operand moves by durations, through variables, and the shifts on the way. */
+function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
+  const value = e.kind === 'variable' && soleUse(file, e) ? definitionOf(file, e, 1) : e;
+  const time = shiftedTime(file, value);
+  if (!time) return value;
+  shifts.push(value);
+  return baseOf(file, time, shifts);
+}
+
+function soleUse(file: FileFacts, e: Expr): boolean {
+  const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
+  return binding !== undefined && usesOf(file, binding).length === 1;
+}
+
+/**
+ * Reads `expiry_monotonic` in place of `expiry`, and sets it where the module sets that. Where others set it, the code raises until they set the
+ * new field too.
+ */
+function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | undefined {
+  const module = moduleOf(file, check.expr);
+  const shifts: Expr[] = [];
+  const [now, time] = [baseOf(file, check.now, shifts), baseOf(file, check.time, shifts)];
+  const { readings, shifts: moved } = traceOf(file, now);
+  const [reading] = readings;
+  const isInGuard = statementOf(file, check.expr).kind === 'clause';
+  if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && (isInGuard || soleUse(file, now)))) return undefined;
+  const name = fieldNameOf(file, time);
+  const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
+  const besides = writes.map((write) => ({ write, ...recordedAs(file, write) }));
+  const setsAll =
+    isRecorded(check.trace) && besides.length > 0 && besides.every(({ write, base }) => base && parentOf(file, write)?.kind === 'pair');
+  const rewrite = new MonotonicRewrite(file, [check], shifts);
+  const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
+  const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).length === 1;
+  rewrite.set((isOnlyForThis && wallReadingIn(file, now)) || now, rewrite.clock(reading));
+  const field = `${name}_monotonic`;
+  const edits: TextEdit[] = [];
+  if (!renameRead(file, rewrite, time, setsAll ? field : tabStop(field), edits) || !rewrite.isComplete) return undefined;
+  if (name !== undefined && module.struct?.has(name)) {
+    const declared = declarationOf(file, module, name);
+    if (!declared) return undefined;
+    edits.push(insertAt(declared.range.end, declared.kind === 'pair' ? `, ${field}: nil` : `, :${field}`));
+    // A number is less than `nil`: only arithmetic raises while the field is not set.
+    if (!check.isDifference && !rewrite.compareByDifference(check)) return undefined;
+  }
+  if (setsAll) {
+    for (const { write, base, shift } of besides) {
+      const value = base?.kind === 'call' ? rewrite.shifted(rewrite.clock(reading), shift) : 'nil';
+      edits.push(insertAt(write.range.end, `, ${field}: ${value}`));
+    }
+    return rewrite.isComplete
+      ? { title: `Record monotonic time in \`${field}\` beside the date, and check that`, edits: [...rewrite.edits(), ...edits] }
+      : undefined;
+  }
+  const value = `${rewrite.clock(reading)}${shifts.length === 0 && /expir|until|deadline|end/.test(name ?? textOf(file, time.range)) ? ' + ttl' : ''}`;
+  const [title, comment] =
+    name === undefined
+      ? ['Take a monotonic time (change the callers)', `Callers on this node pass {:monotonic, ${value}}.`]
+      : [`Compare monotonic time (set \`${field}\` where \`${name}\` is set)`, `Set ${field} on this node: ${value}`];
+  return { title, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
+}
+
+/** A comment above the line on which the statement around `e` begins. */
+export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdit {
+  const { start } = statementOf(file, e).range;
+  const indentation = indentationAt(file.text, start);
+  return insertAt(file.text.lastIndexOf('\n', start - 1) + 1, `${indentation}# ${comment}\n`);
+}
+
+/** A write as a reading or `nil`, and the one shift of it. */
+function recordedAs(file: FileFacts, write: Expr): { readonly base?: Expr; readonly shift?: Expr } {
+  const value = write.kind === 'variable' ? definitionOf(file, write, 1) : write;
+  const time = shiftedTime(file, value);
+  const base = definitionOf(file, time ?? value);
+  if (!wallReadingIn(file, base) && !(base.kind === 'atom' && base.value === 'nil')) return {};
+  return { base, ...(time && { shift: value }) };
+}
+
+/** The atom that names the field which `e` reads: in `lease[:expiry]`, `Map.get(lease, :expiry)` or the pattern that binds it. */
+function keyOf(file: FileFacts, e: Expr): Expr | undefined {
+  if (e.kind === 'access') return e.key;
+  if (e.kind === 'call') return e.module === 'Map' && /^(?:get|fetch!)$/.test(e.name) ? e.args[1] : undefined;
+  const bound = e.kind === 'variable' ? bindingOf(file, e)?.at : undefined;
+  const pair = bound && parentOf(file, bound);
+  return pair?.kind === 'pair' ? pair.key : undefined;
+}
+
+function fieldNameOf(file: FileFacts, e: Expr): string | undefined {
+  const key = keyOf(file, e);
+  return e.kind === 'field' ? e.name : key?.kind === 'atom' ? key.value : undefined;
+}
+
+/** Makes `time` read the new field in a way that raises where it is missing. */
+function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, field: string, edits: TextEdit[]): boolean {
+  const name = fieldNameOf(file, time);
+  const holder = time.kind === 'call' ? time.args[0] : 'subject' in time ? time.subject : undefined;
+  if (holder && name !== undefined) {
+    rewrite.set(time, `${textOf(file, holder.range)}.${field}`);
+    return holder.kind === 'variable' || holder.kind === 'field';
+  }
+  const binding = time.kind === 'variable' && soleUse(file, time) ? bindingOf(file, time) : undefined;
+  if (!binding) return false;
+  const pair = parentOf(file, binding.at);
+  if (pair?.kind === 'pair' && name !== undefined) {
+    const map = parentOf(file, pair);
+    rewrite.set(pair, `${field}: ${binding.name}`);
+    return map?.kind === 'map' && (!map.struct || (map.struct.kind === 'alias' && map.struct.name === moduleOf(file, time)?.name));
+  }
+  const { source } = binding;
+  if (source.from !== 'parameter' || source.path.length > 0 || callSitesOf(file, source.clause.def).length > 0) return false;
+  edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
+  return source.clause.def.clauses.length === 1 && source.clause.def.callback === undefined;
+}
+
+/** The entry of `defstruct` for a field. */
+function declarationOf(file: FileFacts, module: ModuleDef, name: string): Expr | undefined {
+  const start = file.text.indexOf('defstruct', module.range.start);
+  const entry = exprsIn(file, module).find(
+    (e) => e.kind === 'atom' && e.value === name && e.range.start > start && !functionClauseOf(file, e),
+  );
+  const pair = entry && parentOf(file, entry);
+  return pair?.kind === 'pair' ? pair : entry;
+}

@@ -1,0 +1,128 @@
+/** Where a module checks a time against the wall clock, what depends on that, and where else its readings go. */
+
+import { patternIds } from '../../../analysis/field-writes';
+import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
+import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { sinksIn } from '../../../project/usage/sinks';
+import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
+import { everything, type Part, resultParts, unnamed } from './containers';
+import { placeRead, rowsOf, storedBy } from './places';
+import { isDuration, isRecorded, isStandard, type Trace, traceAll, traceOf } from './time-flow';
+
+/** Two values that are compared or subtracted. */
+export interface Operation {
+  readonly expr: Expr;
+  readonly left: Expr;
+  readonly right: Expr;
+  readonly isDifference: boolean;
+}
+
+/** An operation of which one side is the current wall-clock time, possibly moved by a duration. */
+export interface TimeCheck extends Operation {
+  readonly now: Expr;
+  readonly time: Expr;
+  /** Of `time`. */
+  readonly trace: Trace;
+}
+
+/** Differences first. The guards of ETS match specifications, `{:<, :"$1", cutoff}`, are comparisons too. */
+export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
+  ...differencesIn(file).map((difference) => ({ ...difference, isDifference: true })),
+  ...comparisonsIn(file).map((comparison) => ({ ...comparison, isDifference: false })),
+  ...file.exprs.flatMap((expr) => {
+    const [, left, right] = expr.kind === 'tuple' && /^(?:<|>|=<|>=)$/.test(tagOf(expr) ?? '') ? expr.items : [];
+    return left && right ? [{ expr, left, right, isDifference: false }] : [];
+  }),
+]);
+
+export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
+  const checks = new Map<Expr, TimeCheck>();
+  for (const operation of operationsIn(file)) {
+    const { expr, left, right, isDifference } = operation;
+    if (checks.has(expr) || moduleOf(file, expr)?.schema) continue;
+    const [ofLeft, ofRight] = [freshness(file, left), freshness(file, right)];
+    const [now, time] = ofLeft >= ofRight ? [left, right] : [right, left];
+    if (Math.max(ofLeft, ofRight) === 0 || isDuration(file, time) || (ofLeft === ofRight && !isDifference)) continue;
+    checks.set(expr, { ...operation, now, time, trace: traceOf(file, time) });
+  }
+  return [...checks.values()];
+});
+
+/** 2 for a reading that was not stored, 1 for one that is moved by a duration, 0 for anything else. */
+function freshness(file: FileFacts, e: Expr): number {
+  if (isReading(file, e, 'wall')) return 2;
+  if (isShiftedReading(file, e, 'wall')) return 1;
+  if (e.kind !== 'variable' && e.kind !== 'binary') return 0;
+  const trace = traceOf(file, e);
+  return !isRecorded(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
+}
+
+/** Functions of other modules that, by their name, store or send what they are given. */
+const storing =
+  /^(?:put|set|insert|update|upsert|create|write|save|store|persist|patch|broadcast|publish|encode|abcast|multi_call)(?:_|!|$)/;
+
+/** The readings that are sent to another node, or written to something that outlives the VM. */
+const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
+  const stores = file.exprs.filter(
+    (e): e is Call => e.kind === 'call' && storing.test(e.name) && !isStandard(e) && !calledFunction(file, e) && !doesAny(e, 'sets field'),
+  );
+  const data = [...sinksIn(file).flatMap((sink) => sink.data), ...stores.flatMap(({ args }) => args)];
+  return traceAll(
+    file,
+    data.map((e): Part => [e, [everything]]),
+  ).readings;
+});
+
+export const isShared = (file: FileFacts, { readings }: Trace): boolean =>
+  [...readings].some((reading) => sharedReadings(file).has(reading));
+
+/** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
+export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
+  const operations = new Set(operationsIn(file).map(({ expr }) => expr));
+  const patterns = patternIds(file);
+  const uses = exprsIn(file, module).flatMap((e) => (operations.has(e) || patterns.has(e.id) ? [] : exposedBy(file, module, e)));
+  const results = module.functions
+    .filter(({ kind, callback }) => kind === 'def' && callback === undefined)
+    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => resultsOf(clause.body)));
+  const returned = results.flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
+  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...sharedReadings(file)]);
+});
+
+function exposedBy(file: FileFacts, module: ModuleDef, e: Expr): readonly Part[] {
+  const all = (exprs: readonly (Expr | string | undefined)[], depth = unnamed) =>
+    exprs.flatMap((part) => (typeof part === 'object' ? [[part, [depth]] as const] : []));
+  switch (e.kind) {
+    case 'string':
+      return all(e.parts);
+    case 'bitstring':
+      return all(e.items);
+    case 'apply':
+      return all(e.args);
+    case 'tuple':
+      return tagOf(e) === 'reply' ? all([e.items[1]]) : [];
+    case 'binary':
+      return /^(?:[*/]|[=!]==?)$/.test(e.operator) && !isAtom(e.right, 'nil') ? [e.left, e.right].map((side) => [side, []]) : [];
+    case 'call': {
+      const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
+      const def = calledFunction(file, e);
+      if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time', 'sets field') || (e.local && e.name === 'assign'))
+        return [];
+      if (e.module === ':ets')
+        return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, module, e, [unnamed]) : updated(e);
+      return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
+    }
+    default:
+      return [];
+  }
+}
+
+const updated = (call: Call): readonly Part[] => (call.name.startsWith('update') ? call.args.map((arg) => [arg, [unnamed]]) : []);
+
+function hasGuard(file: FileFacts, { args: [, spec] }: Call): boolean {
+  const range = spec && definitionOf(file, spec).range;
+  return operationsIn(file).some(
+    ({ expr }) => range && expr.kind === 'tuple' && range.start <= expr.range.start && expr.range.end <= range.end,
+  );
+}
