@@ -106,6 +106,7 @@ test('pipes count the left side, into calls, case, then and captures', () => {
   const [outer] = [facts('x |> f() |> case do\n  1 -> :one\nend').script];
   assert.equal(outer?.kind, 'case');
   assert.deepEqual(calls('Enum.each(nodes, &Node.connect(&1))'), ['Enum.each/2', 'Node.connect/1']);
+  assert.equal(facts('&(&1 > 5)').script.kind, 'fn');
   const capture = facts('Enum.map(xs, &:rpc.call/4)').captures.get(':rpc.call');
   assert.equal(capture?.[0]?.arity, 4);
 });

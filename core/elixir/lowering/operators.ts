@@ -67,7 +67,8 @@ export function unaryOperator(ir: IrBuilder, node: SyntaxNode, range: Range, sco
   if (!operand) return ir.unknown(node);
   const operator = ir.text.slice(node.start, operand.start).trim();
   if (operator === '@') return attribute(ir, operand, range, scope);
-  if (operator === '&') return capture(ir, operand, range, scope);
+  // The parentheses of `&(&1 + 1)` belong to the operator's node.
+  if (operator.startsWith('&')) return capture(ir, operand, range, scope);
   const inside = ir.value(operand, scope);
   if (operator === '-' && (inside.kind === 'integer' || inside.kind === 'float')) {
     return ir.add({ kind: inside.kind, value: -inside.value, range, id: ir.exprs.length });
