@@ -1,11 +1,15 @@
 import { bindingOf } from '../../analysis/bindings';
 import { originsOf } from '../../analysis/origins';
 import { definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
-import type { Related, Rule } from '../../lint/rule';
+import { replace } from '../../lint/fix';
+import { suggest } from '../../lint/rewrite';
+import type { Related, Rule, Suggestion } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
+import type { ProjectFacts } from '../../project/project';
 
 /** Functions that choose some of the nodes that they are given. */
 const choosing = [
@@ -30,6 +34,7 @@ export default {
   summary: 'Work can be given to a remote console or another node that is no member of the cluster.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     \`Node.list(:connected)\` also names hidden nodes: a remote console that somebody left open, a monitoring tool, a node of another system. They do not
     run your application, so the job that is given to them fails or waits for ever, once in a while, and only while somebody is looking.
@@ -39,7 +44,7 @@ export default {
     Also reported: \`{Quantum.RunStrategy.Random, :cluster}\`, which chooses any visible node. That leaves out consoles that are hidden, as \`bin/my_app remote\`
     makes them, but not \`iex --sname\` with the cookie of the cluster.
 
-    There is no fix: hidden nodes may be meant, such as the runtimes of Livebook.
+    The suggestion lists visible nodes only. It is no fix, because hidden nodes may be meant, such as the runtimes of Livebook.
 
     Seen in [Quantum](https://github.com/quantum-elixir/quantum-core/issues/312) and
     [Teiserver](https://github.com/beyond-all-reason/teiserver/commit/a86d2093).`,
@@ -76,6 +81,16 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule Reports do
+            def collect do
+              for node <- Node.list([:this, :visible]) do
+                :erpc.call(node, Reports.Local, :numbers, [], 5_000)
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'A job of Quantum on any node',
@@ -92,6 +107,19 @@ export default {
               task: {Shop.Invoices, :send, []}
             ]
           ]`,
+      suggested: [
+        `
+          import Config
+
+          config :shop, Shop.Scheduler,
+            jobs: [
+              invoices: [
+                schedule: "0 6 * * *",
+                run_strategy: {Quantum.RunStrategy.Random, [:"shop@host-1", :"shop@host-2"]},
+                task: {Shop.Invoices, :send, []}
+              ]
+            ]`,
+      ],
     },
     {
       title: 'Only those of the application',
@@ -111,10 +139,17 @@ export default {
           def connected?(node), do: node in Node.list(:connected)
         end`,
     },
+    {
+      title: 'Hidden nodes may be meant',
+      bad: `
+        def evaluate(code), do: Node.spawn(hd(Node.list(:hidden)), Runtime, :evaluate, [code])
+        #                                     ^^^^^^^^^^^^^^^^^^`,
+      suggested: [],
+    },
   ],
   triggers: { words: ['connected', 'hidden', 'Random'], pattern: /\bNode\b|\bnodes\b|:cluster\b/ },
 
-  *check(file) {
+  *check(file, { project }) {
     const found = new Map<Call, Related>();
     const add = (nodes: Expr | undefined, by: Call, message: string): void => {
       const asked = nodes && hiddenAmong(file, nodes);
@@ -128,6 +163,7 @@ export default {
         range: asked.range,
         message: 'A remote console is among these nodes, and may be given work that it cannot do. Use `Node.list/0`, without hidden nodes.',
         related: [related],
+        suggestions: visibleOnly(file, asked),
       };
     }
     const job = file.exprs.find(isOnAnyNode);
@@ -135,9 +171,25 @@ export default {
       yield {
         range: job.range,
         message: 'Any visible node may be chosen, also an `iex` that somebody connected: the job does not run then. Name the nodes.',
+        suggestions: namedNodes(file, job, project),
       };
   },
 } satisfies Rule;
+
+/** None for `:hidden` alone: then hidden nodes are meant. */
+function visibleOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {
+  const written = kinds ? textOf(file, kinds.range) : '';
+  if (!kinds || piped || !/:(?:connected|known|visible)/.test(written)) return [];
+  return suggest('Leave out hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
+}
+
+/** Only in configuration: elsewhere it may be the default of a library, which cannot know the nodes. */
+function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const nodes = strategy.kind === 'tuple' && file.path.endsWith('.exs') ? strategy.items[1] : undefined;
+  const app = /^config :(\w+)/m.exec(file.text)?.[1] ?? project?.apps[0]?.name ?? 'app';
+  const listed = tabStop(`[:"${app}@host-1", :"${app}@host-2"]`);
+  return suggest('List the nodes that may run the job (fill in their names)', nodes && replace(nodes.range, listed));
+}
 
 /** The list of which the node is an element: of `node` or `{name, node}`. */
 function collectionFor(file: FileFacts, target: Expr | undefined): Expr | undefined {

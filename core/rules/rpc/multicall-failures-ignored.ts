@@ -1,8 +1,10 @@
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, type Expr, type Fn, isAtom } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import { suggest } from '../../lint/rewrite';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
+import { logBadNodes } from './shared/timeout-suggestion';
 
 const multicalls = functionsWhere(({ failures }) => failures);
 
@@ -12,6 +14,7 @@ export default {
   category: 'availability',
   severity: 'info',
   strict: true,
+  hasSuggestions: true,
   rationale: `
     \`:rpc.multicall\` and \`GenServer.multi_call\` answer \`{replies, bad_nodes}\`, \`:erpc.multicall\` answers \`{:ok, value}\`, \`{:error, _}\`,
     \`{:exit, _}\` or \`{:throw, _}\` for each node, in order. Code that takes only what went well shows a total of half of the cluster, or believes
@@ -34,6 +37,16 @@ export default {
           #         ^^^^
           length(replies)
         end`,
+      suggested: [
+        `
+          require Logger
+
+          def flush(nodes) do
+            {replies, bad_nodes} = GenServer.multi_call(nodes, Cache, :flush, 5_000)
+            if bad_nodes != [], do: Logger.warning("No reply from #{inspect(bad_nodes)}")
+            length(replies)
+          end`,
+      ],
     },
     {
       title: 'Only the first element',
@@ -94,8 +107,13 @@ export default {
   *check(file) {
     for (const call of callsTo(file, multicalls)) {
       const range = ignoredAt(file, call);
-      if (range)
-        yield { range, message: 'Nodes that did not answer are left out without a word. Look at the failures too, if only to log them.' };
+      if (!range) continue;
+      yield {
+        range,
+        message: 'Nodes that did not answer are left out without a word. Look at the failures too, if only to log them.',
+        suggestions:
+          libraryFunctionOf(call)?.failures === 'pair' ? suggest('Log the nodes that do not reply', ...logBadNodes(file, call)) : [],
+      };
     }
   },
 } satisfies Rule;

@@ -5,13 +5,16 @@ import { isInTask } from '../../analysis/processes';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { tagOf } from '../../elixir/ir';
+import { spliceArguments, suggest } from '../../lint/rewrite';
 import type { Rule } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 
 export default {
   id: 'nested-call-same-timeout',
   summary: 'A timeout is caught in `handle_call` when the caller has given up already.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     When a process calls another one while it answers a call, both time limits, five seconds unless they are set, run from nearly the same moment,
     the outer one first. The inner timeout is caught, an answer is made of it, and nobody is there to take it: the first caller has exited, with the
@@ -55,6 +58,22 @@ export default {
             :exit, {:timeout, _} -> {:reply, {:error, :timeout}, state}
           end
         end`,
+      suggested: [
+        `
+          defmodule Game.Player do
+            use GenServer
+
+            def invite(player, friend), do: GenServer.call(player, {:invite, friend})
+
+            def init(_), do: {:ok, %{}}
+
+            def handle_call({:invite, friend}, _from, state) do
+              {:reply, GenServer.call(friend, :invited, 4_000), state}
+            catch
+              :exit, {:timeout, _} -> {:reply, {:error, :timeout}, state}
+            end
+          end`,
+      ],
     },
     {
       title: 'A gateway of an umbrella, which asks a server on another node',
@@ -153,6 +172,10 @@ export default {
         message:
           'Whoever waits for this answer gives up after 5 s, and so does this call: its timeout is caught too late. Give it a shorter one.',
         related: callers.slice(0, 1).map((caller) => ({ message: 'This caller has exited by then.', range: caller.callee })),
+        suggestions: suggest(
+          'Time out before the caller does (choose how long to wait)',
+          spliceArguments(file, call, 2, 1, [tabStop('4_000')]),
+        ),
       };
     }
   },

@@ -7,6 +7,7 @@ import { queries } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { isLocal } from '../../project/usage/remote';
+import { mfaSuggestions, mfaTupleSuggestions } from './shared/named-function-suggestion';
 
 /** Calls that are told what to run on another node. */
 const running = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];
@@ -18,6 +19,7 @@ export default {
   summary: 'An anonymous function is sent to another node, which must have the very same code to run it.',
   category: 'correctness',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     An anonymous function is a reference into one compiled version of its module. A node with another build of it, as every second node during a
     rolling deployment, answers \`:badfun\`; a node without the module at all answers so too. What the function closes over goes with it: a pid, an
@@ -27,7 +29,8 @@ export default {
     in \`consistent_query\` and \`leader_query\`, which is an error where that version is known: pass \`{module, function, arguments}\`, the state is
     added as the last argument.
 
-    There is no fix, because the function has to be given a name.`,
+    The suggestion sends the one call that the function makes, or moves its body into a new public function. A new function only exists on
+    nodes that run the new release, so deploy it before the code that calls it if every call has to succeed.`,
   references: [
     'https://www.erlang.org/doc/system/eff_guide_functions.html',
     'https://www.erlang.org/doc/apps/kernel/erpc.html#call/2',
@@ -41,6 +44,12 @@ export default {
           Node.spawn(node, fn -> Store.put(key, value) end)
           #                ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def put(node, key, value) do
+            Node.spawn(node, Store, :put, [key, value])
+          end`,
+      ],
     },
     {
       title: 'On all nodes',
@@ -58,6 +67,14 @@ export default {
           #                                   ^^^^^^^
           defp size, do: Queue.size()
         end`,
+      suggested: [
+        `
+          defmodule Sizes do
+            def all(node), do: :erpc.call(node, __MODULE__, :size, [], 5_000)
+            @doc false
+            def size, do: Queue.size()
+          end`,
+      ],
     },
     {
       title: 'A task on another node',
@@ -77,12 +94,88 @@ export default {
           :ra.consistent_query(server, fn state -> Map.get(state, sku) end)
           #                            ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def count(server, sku) do
+            :ra.consistent_query(server, {__MODULE__, :count_on_node, [sku]})
+          end
+
+          @doc false
+          def count_on_node(sku, state) do
+            Map.get(state, sku)
+          end`,
+      ],
     },
     { title: 'Module, function, arguments', good: 'Node.spawn(node, Store, :put, [key, value])' },
     { title: 'A name that can be sent', good: ':erpc.call(node, &Queue.size/0, 5_000)' },
     { title: 'This very node', good: ':erpc.call(node(), fn -> Queue.size() end, 5_000)' },
     { title: 'A supervisor of this node', good: 'Task.Supervisor.async(MyApp.Tasks, fn -> Job.run(job) end)' },
     { title: 'A query that ra 3 takes', good: ':ra.consistent_query(server, {Stock, :count, [sku]})' },
+    {
+      title: 'More than one call',
+      bad: `
+        defmodule Limits do
+          def collect(node, tenant, keys) do
+            Task.Supervisor.async({Limits.Tasks, node}, fn ->
+              #                                         ^^^^^
+              # Counters are local to each node.
+              for key <- keys, do: {tenant.id, node(), Counter.get(key)}
+            end)
+          end
+        end`,
+      suggested: [
+        `
+          defmodule Limits do
+            def collect(node, tenant, keys) do
+              Task.Supervisor.async({Limits.Tasks, node}, __MODULE__, :collect_on_node, [keys, tenant])
+            end
+
+            @doc false
+            def collect_on_node(keys, tenant) do
+              # Counters are local to each node.
+              for key <- keys, do: {tenant.id, node(), Counter.get(key)}
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'A ping, through a variable',
+      bad: `
+        def ping(node) do
+          ping = fn -> :ok end
+          :erpc.call(node, ping, 1_000)
+          #                ^^^^
+        end`,
+      suggested: [
+        `
+          def ping(node) do
+            :erpc.call(node, Function, :identity, [:ok], 1_000)
+          end`,
+      ],
+    },
+    {
+      title: 'Applied on the other node',
+      bad: `
+        defmodule Sizes do
+          def of(node, table) do
+            :rpc.call(node, :erlang, :apply, [fn t -> :ets.info(t, :size) end, [table]], 5_000)
+            #                                 ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [
+        `
+          defmodule Sizes do
+            def of(node, table) do
+              :rpc.call(node, __MODULE__, :of_on_node, [table], 5_000)
+            end
+
+            @doc false
+            def of_on_node(t) do
+              :ets.info(t, :size)
+            end
+          end`,
+      ],
+    },
   ],
   triggers: { calls: [...running, ...tasks, ...queries] },
 
@@ -93,6 +186,7 @@ export default {
         message:
           'The other node needs the same build of this module to run this. During a deployment it has another. Send module, function and arguments.',
         related: [{ message: 'Sent here.', range: call.callee }],
+        suggestions: mfaSuggestions(file, call, fn),
       };
     }
     for (const call of callsTo(file, queries)) {
@@ -105,6 +199,7 @@ export default {
         message: isRefused
           ? '`:ra` 3 takes no function here and raises. Pass `{module, function, arguments}`; the state is added as the last argument.'
           : 'The leader can only run this when it has the same build of this module. Pass `{module, function, arguments}`; `:ra` 3 takes nothing else.',
+        suggestions: mfaTupleSuggestions(file, call, call.args[1] as Expr),
       };
     }
   },

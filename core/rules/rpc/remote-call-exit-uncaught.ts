@@ -7,12 +7,14 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
+import { catchExitSuggestions, unlinkTaskSuggestions } from './shared/exit-suggestion';
 
 export default {
   id: 'remote-call-exit-uncaught',
   summary: 'A process asks another node, and ends when that node goes away.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     \`Node.list()\` says which nodes are connected, not which of them run the server that is called. While a release starts or stops, the node
     is there and the server is not; a moment later the node may be gone too. \`GenServer.call\` then exits with \`{:noproc, _}\` or
@@ -25,7 +27,8 @@ export default {
     A warning where the process waits for a task on the other node that is linked to it: \`Task.Supervisor.async/2\` with \`{supervisor, node}\`. When the
     node goes away the link ends the process, caught or not. \`async_nolink\` with \`Task.yield/2\` tells of it instead.
 
-    There is no fix: what the process does without the answer is for you to say. Mostly it tries another node, or later.`,
+    The suggestions log the failure and keep the process running. What it does without the reply is for you to choose: usually it retries later,
+    or on another node.`,
   references: [
     'https://hexdocs.pm/elixir/GenServer.html#call/3',
     'https://hexdocs.pm/elixir/Task.Supervisor.html#async_nolink/3',
@@ -52,6 +55,34 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Stock do
+            use GenServer
+
+            require Logger
+
+            def init(_), do: {:ok, %{}}
+
+            def handle_info(:sync, state) do
+              case Node.list() do
+                [] ->
+                  {:noreply, state}
+
+                nodes ->
+                  node = Enum.random(nodes)
+
+                  try do
+                    {:noreply, GenServer.call({__MODULE__, node}, :state)}
+                  catch
+                    :exit, reason ->
+                      Logger.warning("Call to another node failed: #{inspect(reason)}")
+                      {:noreply, state}
+                  end
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'A clause for errors does not take an exit',
@@ -95,6 +126,35 @@ export default {
             {:noreply, for({_task, {:ok, replica}} <- Task.yield_many(tasks, 2_000), do: replica)}
           end
         end`,
+      suggested: [
+        `
+          defmodule Store.Peers do
+            use GenServer
+
+            require Logger
+
+            def init(_), do: {:ok, []}
+
+            def handle_info({:nodedown, _node}, _state) do
+              tasks =
+                for node <- Node.list(),
+                  do: Task.Supervisor.async_nolink({Store.Tasks, node}, Store, :replica, [])
+
+              {:noreply, Enum.map(tasks, &await_remote/1)}
+            end
+
+            defp await_remote(task) do
+              case Task.yield(task, 5_000) || Task.shutdown(task) || {:exit, :timeout} do
+                {:ok, result} ->
+                  result
+
+                {:exit, reason} ->
+                  Logger.warning("Task on another node failed: #{inspect(reason)}")
+                  {:error, reason}
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'The exit is caught',
@@ -150,6 +210,7 @@ export default {
       yield {
         range: call.callee,
         message: `When that node is gone, or does not run the server, this exits, and the process with it in \`${waiter.callback}\`. Catch \`:exit\`.`,
+        suggestions: catchExitSuggestions(file, call),
       };
     }
     for (const call of callsTo(file, ['Task.Supervisor.async'])) {
@@ -161,6 +222,7 @@ export default {
         range: call.callee,
         severity: 'warning',
         message: `When that node goes away, the linked task ends this process too, in \`${waiter.callback}\`. Use \`async_nolink\` and \`Task.yield\`.`,
+        suggestions: unlinkTaskSuggestions(file, call),
       };
     }
   },

@@ -3,6 +3,7 @@ import { type Call, type Clause, descendants, type Expr, type Try } from '../../
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
+import { missingExitSuggestions } from './shared/exit-suggestion';
 
 /** How a call to a process of another node exits. */
 const reasons = ['noproc', 'nodedown', 'timeout'] as const;
@@ -15,6 +16,7 @@ export default {
   summary: 'Only some of the exits of a call to another node are caught.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     A call to a process of this node fails with \`{:noproc, _}\` or \`{:timeout, _}\`. A call to \`{name, node}\` or to a global name also exits with
     \`{{:nodedown, node}, _}\`, when the node cannot be reached or the connection breaks while it waits. Code that catches \`{:noproc, _}\` has thought
@@ -24,7 +26,8 @@ export default {
     Reported when the \`catch\` names some of these reasons, and neither \`:nodedown\` nor everything; or not \`:noproc\`. A \`catch\` that only names
     \`:timeout\` is taken to mean it.
 
-    There is no fix: what the caller answers then is for you to say. \`:exit, {reason, _call} -> {:error, reason}\` takes all of them.`,
+    The suggestion handles an unreachable node like a missing process. Check that this fits: behind a partition the process is still running.
+    \`:exit, {reason, _call} -> {:error, reason}\` catches every reason.`,
   references: ['https://hexdocs.pm/elixir/GenServer.html#call/3', 'https://www.erlang.org/doc/apps/stdlib/gen_server.html#call/3'],
   examples: [
     {
@@ -36,6 +39,15 @@ export default {
           :exit, {:noproc, _call} -> {:error, :not_running}
           #      ^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def status(node) do
+            GenServer.call({Cache, node}, :status)
+          catch
+            :exit, {:noproc, _call} -> {:error, :not_running}
+            :exit, {{:nodedown, _node}, _call} -> {:error, :not_running}
+          end`,
+      ],
     },
     {
       title: 'A server that callers name',
@@ -116,6 +128,7 @@ export default {
         range: pattern.range,
         message: `A call to another node also exits with ${missing.map((reason) => exits[reason]).join(' and ')}: this lets that through. Catch every reason.`,
         related: [{ message: 'The call.', range: call.callee }],
+        suggestions: missingExitSuggestions(file, exitClauses(e), named.has('noproc') ? 'nodedown' : 'noproc'),
       };
     }
   },

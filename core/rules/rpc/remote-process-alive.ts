@@ -11,6 +11,7 @@ import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
 import { clusterSourceOf, handedIn } from './shared/found-processes';
+import { onOwnNodeSuggestions } from './shared/remote-pid-suggestion';
 import { isSentProcess } from './shared/sent-processes';
 
 /** Functions that raise for a process of another node. */
@@ -30,6 +31,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     \`Process.alive?/1\`, \`Process.info/1,2\`, \`Process.register/2\` and their like only know processes of their own node: for any other pid they raise
     \`ArgumentError\`. \`DynamicSupervisor.terminate_child/2\` answers \`{:error, :not_found}\`, and the process goes on. On one machine, in development and
@@ -40,7 +42,7 @@ export default {
     registered for the whole cluster. Silent where the function asks for \`node(pid)\` anywhere, or rescues the error, where nothing tells from where the
     pid comes, and in tests.
 
-    To ask the node of the process raises when that node cannot be reached: decide what that means. Where you want to know when a process ends,
+    The suggestion asks the node of the process. An unreachable node counts as down there, and a slow one raises: check that this fits. Where you want to know when a process ends,
     \`Process.monitor/1\` works across nodes and also tells when the connection is lost.
 
     Seen in [Quantum](https://github.com/quantum-elixir/quantum-core/pull/179) and [Sentry](https://github.com/getsentry/sentry-elixir/pull/594).`,
@@ -63,6 +65,22 @@ export default {
           pid = :global.whereis_name(name)
           is_pid(pid) and :erpc.call(node(pid), Process, :alive?, [pid], 5_000)
         end`,
+      suggested: [
+        `
+          def running?(name) do
+            pid = :global.whereis_name(name)
+            is_pid(pid) and process_alive?(pid)
+          end
+
+          defp process_alive?(:undefined), do: false
+
+          defp process_alive?(pid) do
+            :erpc.call(node(pid), Process, :alive?, [pid], 5_000)
+          catch
+            # As with a monitor, a process on an unreachable node counts as down. It may still be running.
+            :error, {:erpc, :noconnection} -> false
+          end`,
+      ],
     },
     {
       title: 'An entry of a registry',
@@ -82,6 +100,19 @@ export default {
           Enum.filter(:pg.get_members(group), &Process.alive?/1)
           #                                   ^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def alive(group) do
+            Enum.filter(:pg.get_members(group), &process_alive?/1)
+          end
+
+          defp process_alive?(pid) do
+            :erpc.call(node(pid), Process, :alive?, [pid], 5_000)
+          catch
+            # As with a monitor, a process on an unreachable node counts as down. It may still be running.
+            :error, {:erpc, :noconnection} -> false
+          end`,
+      ],
     },
     {
       title: 'Subscribers of a process that every node can reach',
@@ -172,6 +203,15 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Rooms do
+            def close(id) do
+              pid = MyApp.Names.pid(id)
+              DynamicSupervisor.terminate_child({MyApp.RoomSupervisor, node(pid)}, pid)
+            end
+          end`,
+      ],
     },
     {
       title: 'Stopped by its own supervisor, wherever that is',
@@ -277,6 +317,7 @@ export default {
         message: message(call, call.args.length),
         ...weightOf(source),
         related: [evidence],
+        suggestions: onOwnNodeSuggestions(file, call),
       };
     }
     for (const capture of raising.flatMap((name) => file.captures.get(name) ?? [])) {
@@ -285,7 +326,13 @@ export default {
       const source =
         list && list !== capture && !runnersOf(file, capture).includes('rescue') ? clusterSourceOf(code, file, list) : undefined;
       if (source && !isLocal(source) && !tellsNodesApart(file, capture))
-        yield { range: capture.range, message: message(capture, capture.arity), ...weightOf(source), related: [found(source)] };
+        yield {
+          range: capture.range,
+          message: message(capture, capture.arity),
+          ...weightOf(source),
+          related: [found(source)],
+          suggestions: onOwnNodeSuggestions(file, capture),
+        };
     }
   },
 } satisfies Rule;

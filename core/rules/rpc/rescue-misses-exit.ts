@@ -6,6 +6,7 @@ import type { Call, Expr, Try } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
+import { rescueToCatchSuggestions } from './shared/exit-suggestion';
 
 export default {
   id: 'rescue-misses-exit',
@@ -13,6 +14,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     When the process that is called is gone, does not answer in time, or was on a node that is, \`GenServer.call\` exits. \`rescue\` takes exceptions,
     so the answer that was prepared for this moment is never given: the exit goes on and ends the caller instead. That shows only in a failure, and
@@ -22,7 +24,8 @@ export default {
     left to the strict profile where it is a server with a name. Silent where a
     \`catch\` stands beside the \`rescue\`, where certain exceptions are named, and where something else in the body may raise.
 
-    The fix takes the exit instead. It is unsafe because the code after it now runs for the first time.
+    The fix takes the exit instead. It is unsafe because the code after it now runs for the first time. Where the clause reads the exception,
+    a suggestion adapts it or adds a \`catch\` beside it.
 
     Seen in async-dataflow: a client could not reconnect when its old channel was on a node that had just died.`,
   references: ['https://hexdocs.pm/elixir/GenServer.html#call/3', 'https://hexdocs.pm/elixir/try-catch-and-rescue.html#exits'],
@@ -179,6 +182,46 @@ export default {
 
         defp fetch(sku), do: GenServer.call(Shop.Prices, {:price, sku})`,
     },
+    {
+      title: 'The exception is logged',
+      severity: 'info',
+      bad: `
+        def size(server) do
+          GenServer.call(server, :size)
+        # ^^^^^^^^^^^^^^
+        rescue
+          error -> {:error, Exception.message(error)}
+        end`,
+      suggested: [
+        `
+          def size(server) do
+            GenServer.call(server, :size)
+          catch
+            :exit, error -> {:error, Exception.format_exit(error)}
+          end`,
+      ],
+    },
+    {
+      title: 'The exception is taken apart',
+      severity: 'info',
+      bad: `
+        def size(server) do
+          GenServer.call(server, :size)
+        # ^^^^^^^^^^^^^^
+        rescue
+          error -> {:error, error.message}
+        end`,
+      suggested: [
+        `
+          def size(server) do
+            GenServer.call(server, :size)
+          rescue
+            error -> {:error, error.message}
+          catch
+            :exit, reason -> {:error, reason}
+          end`,
+      ],
+    },
   ],
   triggers: { words: ['rescue'], pattern: /(?:Gen|:gen_)\w{1,20}\.(?:call|stop)|Agent\.|Task\.await/ },
 
@@ -200,7 +243,7 @@ export default {
         range: call.callee,
         message: `When the process is gone or slow this exits, and \`rescue\` takes no exit: ${isProcess ? 'this process' : 'the caller'} ends too. Write \`catch :exit, _\`.`,
         ...(!isProcess && { severity: 'info' as const, strict: !isFound(call) }),
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: rescueToCatchSuggestions(file, e) }),
       };
     }
   },

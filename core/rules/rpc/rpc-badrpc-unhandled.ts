@@ -7,6 +7,7 @@ import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isLocal, isWrapper, type Use, usesOfValue } from '../../project/usage/remote';
+import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions } from './shared/badrpc-suggestion';
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
@@ -18,6 +19,7 @@ export default {
   summary: 'The answer of `:rpc.call` is used as if it could not be `{:badrpc, reason}`.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     When the node is down, cannot be reached, or the function crashes there, \`:rpc.call\` does not raise: it answers \`{:badrpc, reason}\`. Used as
     a number, a list or a struct this crashes far from the cause, and where the value is only stored the tuple ends up in the data.
@@ -28,7 +30,9 @@ export default {
     among the bad ones.
 
     Answers that are returned, compared, tested with a guard, or only passed to a function of the project are left alone, so are
-    tests.`,
+    tests.
+
+    The suggestions add a clause for the failure, or switch to \`:erpc.call\`, which raises at the call with the real reason.`,
   references: ['https://www.erlang.org/doc/apps/kernel/rpc.html#call/5'],
   examples: [
     {
@@ -39,6 +43,12 @@ export default {
           :rpc.call(node, Queue, :size, [], 5_000) + 1
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def total(node) do
+            :erpc.call(node, Queue, :size, [], 5_000) + 1
+          end`,
+      ],
     },
     {
       title: 'As a list',
@@ -62,6 +72,16 @@ export default {
             :error -> nil
           end
         end`,
+      suggested: [
+        `
+          def fetch(node, key) do
+            case :rpc.call(node, Cache, :get, [key], 5_000) do
+              {:ok, value} -> value
+              :error -> nil
+              {:badrpc, reason} -> raise "Remote call failed: #{inspect(reason)}"
+            end
+          end`,
+      ],
     },
     {
       title: 'The reason taken for the value',
@@ -87,6 +107,15 @@ export default {
           if :gen_rpc.call(node, Leader, :elected?, []), do: node
           #  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def leader(node) do
+            case :gen_rpc.call(node, Leader, :elected?, []) do
+              {tag, reason} when tag in [:badrpc, :badtcp] -> raise "Remote call failed: #{inspect(reason)}"
+              value -> if value, do: node
+            end
+          end`,
+      ],
     },
     {
       title: 'The reason bound as if it were the value',
@@ -119,6 +148,18 @@ export default {
           #              ^^^^^^^^^^^^^^
           if bad == [], do: Enum.sum(sizes)
         end`,
+      suggested: [
+        `
+          def total(nodes) do
+            {sizes, bad} = :rpc.multicall(nodes, Queue, :size, [], 5_000)
+
+            for {:badrpc, reason} <- sizes do
+              raise "Remote call failed: #{inspect(reason)}"
+            end
+
+            if bad == [], do: Enum.sum(sizes)
+          end`,
+      ],
     },
     {
       title: 'Handled',
@@ -150,6 +191,63 @@ export default {
         if is_pid(pid), do: send(pid, :stop)`,
     },
     { title: 'The caller gets it', good: 'def remote_size(node), do: :rpc.call(node, Queue, :size, [], 5_000)' },
+    {
+      title: 'In a function that returns errors',
+      bad: `
+        def start_worker(node, options) do
+          if pid = :rpc.call(node, Process, :whereis, [Manager], 5_000) do
+            #      ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {:ok, Manager.start_worker(pid, options)}
+          else
+            {:error, :down}
+          end
+        end`,
+      suggested: [
+        `
+          def start_worker(node, options) do
+            case :rpc.call(node, Process, :whereis, [Manager], 5_000) do
+              {:badrpc, reason} ->
+                {:error, reason}
+
+              pid ->
+                if pid do
+                  {:ok, Manager.start_worker(pid, options)}
+                else
+                  {:error, :down}
+                end
+            end
+          end`,
+        `
+          def start_worker(node, options) do
+            if pid = :erpc.call(node, Process, :whereis, [Manager], 5_000) do
+              {:ok, Manager.start_worker(pid, options)}
+            else
+              {:error, :down}
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'Asserted',
+      severity: 'info',
+      bad: `
+        def rejoin(node) do
+          :ok = :rpc.block_call(node, :mnesia, :start, [], 60_000)
+          #     ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          announce(node)
+        end`,
+      suggested: [
+        `
+          def rejoin(node) do
+            case :rpc.block_call(node, :mnesia, :start, [], 60_000) do
+              :ok -> :ok
+              {:badrpc, reason} -> raise "Remote call failed: #{inspect(reason)}"
+            end
+
+            announce(node)
+          end`,
+      ],
+    },
   ],
   triggers: { calls: triggers },
 
@@ -159,13 +257,17 @@ export default {
       const uses = usesOfValue(file, call);
       if (uses.some((use) => looksAt(use))) continue;
       if (isTruthTest(file, call)) {
-        yield { range: call.range, message: truthy };
+        yield { range: call.range, message: truthy, suggestions: checkedCallSuggestions(file, call) };
         continue;
       }
       for (const use of uses) {
         const finding = unhandled(call, use);
         if (finding) {
-          yield finding;
+          const branching = use.kind === 'matched' && use.at.kind === 'case' ? use.at : undefined;
+          yield {
+            ...finding,
+            suggestions: branching ? badrpcClauseSuggestions(file, call, branching) : checkedCallSuggestions(file, call),
+          };
           break;
         }
       }
@@ -179,6 +281,7 @@ export default {
         message:
           'A node on which the function crashes is not among the bad ones: its result is `{:badrpc, reason}`, used as a value here. Handle it.',
         related: [{ message: 'Used as a value.', range: use.range }],
+        suggestions: failedResultsSuggestions(file, call),
       };
     }
   },

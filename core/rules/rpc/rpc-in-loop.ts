@@ -7,6 +7,7 @@ import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/f
 import type { Rule } from '../../lint/rule';
 import { isBounded, isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
+import { concurrentSuggestions } from './shared/concurrent-calls-suggestion';
 
 const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 
@@ -19,6 +20,7 @@ export default {
   summary: 'Nodes are called one after the other.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     A loop of remote calls takes as long as all nodes together, and a node that hangs holds up the ones behind it for its whole timeout: with five
     nodes and five seconds a caller that waits five seconds has long given up. With \`:erpc.call\` and \`GenServer.call\` a node that is down raises,
@@ -27,7 +29,10 @@ export default {
     \`:erpc.multicall/5\` and \`GenServer.multi_call/4\` call all nodes at once, within one timeout, and answer for each what became of it. For calls
     per process, group the processes by \`node(pid)\` first.
 
-    Silent for tasks that run beside each other, and for searches such as \`Enum.find\` that stop at the first answer.`,
+    Silent for tasks that run beside each other, and for searches such as \`Enum.find\` that stop at the first answer.
+
+    The suggestion is a multicall where the results are dropped, and one task per node otherwise. There is none where the order may matter, as in a
+    rolling restart.`,
   references: ['https://www.erlang.org/doc/apps/kernel/erpc.html#multicall/5', 'https://hexdocs.pm/elixir/GenServer.html#multi_call/4'],
   examples: [
     {
@@ -39,6 +44,15 @@ export default {
           # ^^^^^^^^^^
           end)
         end`,
+      suggested: [
+        `
+          def flush(key) do
+            results = :erpc.multicall(Node.list(), Cache, :delete, [key], 5_000)
+            failures = Enum.reject(results, &match?({:ok, _}, &1))
+            if failures != [], do: raise("Remote calls failed: #{inspect(failures)}")
+            :ok
+          end`,
+      ],
     },
     {
       title: 'In a comprehension',
@@ -49,6 +63,16 @@ export default {
             #      ^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+          def sizes do
+            [node() | Node.list()]
+            |> Enum.map(fn node ->
+              Task.async(fn -> {node, :rpc.call(node, Queue, :size, [], 5_000)} end)
+            end)
+            |> Task.await_many(:infinity)
+          end`,
+      ],
     },
     {
       title: 'One call for each process',
@@ -88,6 +112,35 @@ export default {
       title: 'One node, several calls',
       good: 'Enum.map(keys, fn key -> :rpc.call(node, Cache, :get, [key], 5_000) end)',
     },
+    {
+      title: 'The results are dropped',
+      bad: `
+        defmodule Cache.Cluster do
+          def flush(key), do: Enum.each(Node.list(), &:rpc.call(&1, Cache, :delete, [key]))
+          #                                           ^^^^^^^^^
+        end`,
+      suggested: [
+        `
+          defmodule Cache.Cluster do
+            require Logger
+
+            def flush(key) do
+              {_replies, bad_nodes} = :rpc.multicall(Node.list(), Cache, :delete, [key], 5_000)
+              if bad_nodes != [], do: Logger.warning("No reply from #{inspect(bad_nodes)}")
+              :ok
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'A rolling restart',
+      bad: `
+        def restart(nodes) do
+          for node <- nodes, do: :erpc.call(node, Workers, :restart, [], 60_000)
+          #                      ^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls },
 
@@ -103,6 +156,7 @@ export default {
       yield {
         range: call.callee,
         message: `The nodes are called one after the other: one that hangs holds up the rest${raises ? ', one that is down ends the loop' : ''}. Use ${instead}.`,
+        suggestions: concurrentSuggestions(file, call, loop),
       };
     }
   },

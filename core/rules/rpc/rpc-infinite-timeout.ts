@@ -2,10 +2,13 @@ import { codeAround } from '../../analysis/code';
 import { waiterOf } from '../../analysis/processes';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { appendArgument } from '../../lint/fix';
+import { appendArgument, replace } from '../../lint/fix';
+import { suggest } from '../../lint/rewrite';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper, usesOfValue } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
+import { checksLiveness, timeoutAbove, timeoutSuggestions } from './shared/timeout-suggestion';
 
 export default {
   id: 'rpc-infinite-timeout',
@@ -14,6 +17,7 @@ export default {
   severity: 'info',
   yieldsTo: ['rpc-in-loop'],
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     \`:rpc.call/4\`, \`:erpc.call/4\`, their multicalls and \`GenServer.multi_call/3\` have no time limit of their own. A partition drops packets
     instead of refusing them, so the runtime notices a dead peer only after 45 to 75 seconds (\`net_ticktime\`), and a node that is alive but
@@ -28,7 +32,10 @@ export default {
 
     With a limit \`:rpc\` answers \`{:badrpc, :timeout}\` and \`:erpc\` raises, and the function may have run all the same. The fix adds one of
     five seconds, where a clause takes \`{:badrpc, reason}\` already and nothing says that the function needs longer. None for
-    \`Process.alive?/1\` and the like: a node that is slow for a moment would count as one whose process is dead.`,
+    \`Process.alive?/1\` and the like: a node that is slow for a moment would count as one whose process is dead.
+
+    Elsewhere a suggestion adds a timeout for you to choose. It also adds a clause for \`{:badrpc, :timeout}\` where the existing ones would miss or
+    misread it, and logs the nodes of a multicall that would otherwise drop out unnoticed.`,
   references: [
     'https://www.erlang.org/doc/apps/kernel/rpc.html#call/5',
     'https://www.erlang.org/doc/apps/kernel/erpc.html#call/5',
@@ -42,6 +49,12 @@ export default {
           :rpc.call(node, Stock, :count, [sku])
         # ^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def stock(node, sku) do
+            :rpc.call(node, Stock, :count, [sku], 5_000)
+          end`,
+      ],
     },
     {
       title: 'A process waits, and all that is in its mailbox',
@@ -117,6 +130,12 @@ export default {
           :rpc.call(node, :mnesia, :wait_for_tables, [tables, 30_000])
         # ^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def load(node, tables) do
+            :rpc.call(node, :mnesia, :wait_for_tables, [tables, 30_000], 35_000)
+          end`,
+      ],
     },
     {
       title: 'Through an alias and a pipe',
@@ -133,6 +152,10 @@ export default {
       bad: `
         def flush, do: GenServer.multi_call(Cache, :flush)
         #              ^^^^^^^^^^^^^^^^^^^^`,
+      suggested: [
+        `
+          def flush, do: GenServer.multi_call([node() | Node.list()], Cache, :flush, 5_000)`,
+      ],
     },
     {
       title: 'Slow is not dead',
@@ -144,6 +167,16 @@ export default {
             alive -> alive
           end
         end`,
+      suggested: [
+        `
+          def alive?(pid) do
+            case :rpc.call(node(pid), Process, :alive?, [pid], 5_000) do
+              {:badrpc, :timeout} -> raise "Remote call timed out"
+              {:badrpc, _} -> false
+              alive -> alive
+            end
+          end`,
+      ],
     },
     {
       title: 'Told to wait for ever',
@@ -152,6 +185,12 @@ export default {
           GenServer.call({Cache, node}, :state, :infinity)
           #                                     ^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def state(node) do
+            GenServer.call({Cache, node}, :state, 30_000)
+          end`,
+      ],
     },
     {
       title: 'Another node or this one',
@@ -188,21 +227,90 @@ export default {
         # ^^^^^^^^^^^^^^^^^^
         end`,
     },
+    {
+      title: 'Only a node that is down is handled',
+      bad: `
+        def stock(node, sku) do
+          case :rpc.call(node, Stock, :count, [sku]) do
+            #  ^^^^^^^^^
+            {:badrpc, :nodedown} -> {:error, :unavailable}
+            count -> {:ok, count}
+          end
+        end`,
+      suggested: [
+        `
+          def stock(node, sku) do
+            case :rpc.call(node, Stock, :count, [sku], 5_000) do
+              {:badrpc, :nodedown} -> {:error, :unavailable}
+              {:badrpc, :timeout} -> {:error, :timeout}
+              count -> {:ok, count}
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'A slow node would drop out unnoticed',
+      bad: `
+        defmodule Store.Replication do
+          def replicate(key, value) do
+            {results, _bad} = :rpc.multicall(Node.list(), Store, :put, [key, value])
+            #                 ^^^^^^^^^^^^^^
+            results
+          end
+        end`,
+      suggested: [
+        `
+          defmodule Store.Replication do
+            require Logger
+
+            def replicate(key, value) do
+              {results, bad_nodes} = :rpc.multicall(Node.list(), Store, :put, [key, value], 5_000)
+              if bad_nodes != [], do: Logger.warning("No reply from #{inspect(bad_nodes)}")
+              results
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'The arguments close the call',
+      bad: `
+        def invalidate(tenant, user) do
+          :erpc.multicall([node() | Node.list()], Secrets, :invalidate, [
+        # ^^^^^^^^^^^^^^^
+            tenant,
+            user
+          ])
+        end`,
+      suggested: [
+        `
+          def invalidate(tenant, user) do
+            :erpc.multicall([node() | Node.list()], Secrets, :invalidate, [tenant, user], 5_000)
+          end`,
+      ],
+    },
+    {
+      title: 'A timeout would pass for a dead process',
+      bad: `
+        def alive?(pid), do: :rpc.call(node(pid), Process, :alive?, [pid]) == true
+        #                    ^^^^^^^^^`,
+      suggested: [],
+    },
   ],
   triggers: { calls: [...endless, 'GenServer.call/3'] },
 
   *check(file, context) {
     for (const call of endlessCalls(file)) {
       if (isLocal(file, call) || isBounded(file, call) || isWrapper(file, call, context) || isInteractive(file, call)) continue;
-      const hasOwnLimit = argumentsOf(call).some(isLimit) || asksServer(call);
-      const fix = hasOwnLimit || takesItsTime(call) ? undefined : limited(file, call);
+      const ownLimit = argumentsOf(call).find(isLimit);
+      const timeout = ownLimit ? timeoutAbove(file, ownLimit) : asksServer(call) ? '10_000' : takesItsTime(call) ? '60_000' : '5_000';
+      const fix = timeout !== '5_000' || checksLiveness(call) ? undefined : limited(file, call);
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name === 'GenServer.multi_call/2' ? 'Use `multi_call/4`, which has one' : 'Pass a timeout';
       yield {
         range: call.callee,
         message: `\`${name}\` has no time limit: a node that hangs holds up ${heldUp(file, call, context)} for ever. ${advice}.`,
         ...waiting(file, call, context),
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: timeoutSuggestions(file, call, timeout) }),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
@@ -212,6 +320,7 @@ export default {
         range: timeout.range,
         message: `A node that hangs holds up ${heldUp(file, call, context)} for ever. Pass a timeout, and handle the exit that it brings.`,
         ...waiting(file, call, context),
+        suggestions: suggest('Exit after a timeout (choose how long to wait)', replace(timeout.range, tabStop('30_000'))),
       };
     }
   },

@@ -4,6 +4,7 @@ import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { stopIfRunningSuggestions } from './shared/exit-suggestion';
 
 const stops = [...servers, 'Agent', 'Supervisor', 'DynamicSupervisor'].map((module) => `${module}.stop`);
 
@@ -12,6 +13,7 @@ export default {
   summary: 'A process that was looked up is stopped, and if it has just ended, the caller ends too.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     \`GenServer.stop\` does not answer that there is nothing to stop: it exits with \`:noproc\`, and what stands behind it never runs. A look-up tells what was true a moment ago. With a registry that nodes copy from each other, such as \`Horde.Registry\`, \`:syn\` or a tracker, the moment lasts until the news has arrived, and longer when the other node has gone.
 
@@ -39,6 +41,22 @@ export default {
         catch
           :exit, _ -> :ok
         end`,
+      suggested: [
+        `
+          def connected(meter) do
+            pid = Meters.Tracker.whereis(meter)
+            if pid, do: stop_if_running(pid)
+            Meters.Tracker.track(meter, self())
+          end
+
+          defp stop_if_running(pid) do
+            GenServer.stop(pid)
+          catch
+            :exit, {:noproc, _call} -> :ok
+            # The process may still run on the unreachable node.
+            :exit, {{{:nodedown, _node}, _request}, _call} -> :ok
+          end`,
+      ],
     },
     {
       title: 'Found in a registry',
@@ -81,6 +99,7 @@ export default {
       yield {
         range: call.callee,
         message: 'If the process has ended since it was looked up, this exits with `:noproc`, and what follows never runs. Catch `:exit`.',
+        suggestions: stopIfRunningSuggestions(file, call),
       };
     }
   },
