@@ -1,5 +1,5 @@
 /** Runs the build as a user for whom file permissions count: root may read and write everything. */
-import { chmodSync, copyFileSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
+import { chmodSync, cpSync, mkdtempSync, readdirSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
@@ -21,17 +21,13 @@ export function readableCommand(script: string) {
 function copyCommand(script: string) {
   const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-build-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
-  chmodSync(folder, 0o755);
-  const copy = (file: string): string => {
-    const target = path.join(folder, path.basename(file));
-    copyFileSync(file, target);
-    chmodSync(target, 0o755);
-    return target;
-  };
-  const build = path.dirname(script);
-  for (const name of readdirSync(build)) if (name.endsWith('.js')) copy(path.join(build, name));
-  const node = realpathSync(process.execPath);
-  return { node: isExecutableByAll(node) ? node : copy(node), script: path.join(folder, path.basename(script)) };
+  const root = path.resolve(script, '../..');
+  for (const part of ['package.json', 'dist', 'docs/rules']) cpSync(path.join(root, part), path.join(folder, part), { recursive: true });
+  const installed = realpathSync(process.execPath);
+  const node = isExecutableByAll(installed) ? installed : path.join(folder, 'node');
+  if (node !== installed) cpSync(installed, node);
+  for (const entry of ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })]) chmodSync(path.join(folder, entry), 0o755);
+  return { node, script: path.join(folder, path.relative(root, script)) };
 }
 
 function isExecutableByAll(file: string): boolean {
