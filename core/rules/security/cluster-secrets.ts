@@ -462,6 +462,26 @@ export default {
         #          ^^^^^^^^^^^`,
       suggested: [],
     },
+    {
+      title: 'A string that is converted',
+      bad: `
+        defmodule Shop.Cluster do
+          @cookie "stock_secret"
+
+          def join do
+            Node.set_cookie(String.to_atom(@cookie))
+            #               ^^^^^^^^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [
+        `
+        defmodule Shop.Cluster do
+          def join do
+            Node.set_cookie(String.to_atom(System.fetch_env!("RELEASE_COOKIE")))
+          end
+        end`,
+      ],
+    },
   ],
   triggers: {
     words: ['cookie', 'Gossip'],

@@ -17,7 +17,9 @@ const removeTitle = 'Remove the cookie (set `RELEASE_COOKIE` to a new secret on 
 
 /** For `Node.set_cookie`: replaces the literal, wherever it is written. */
 export function cookieFromEnvironment(file: FileFacts, call: Call, cookie: Expr): readonly Suggestion[] {
-  const { kind, expr: literal } = evaluate(file, cookie);
+  const atom = evaluate(file, cookie);
+  const [text] = atom.expr.kind === 'call' && atom.expr.module === 'String' && atom.expr.name === 'to_atom' ? atom.expr.args : [];
+  const { kind, expr: literal } = text ? evaluate(file, text) : atom;
   const [node] = call.args.slice(0, -1);
   const isOwn = !node || (node.kind === 'call' && node.args.length === 0 && /^(?:node|self)$/.test(node.name));
   const read = `System.fetch_env!("${isOwn ? 'RELEASE_COOKIE' : tabStop('PEER_COOKIE')}")`;
