@@ -39,7 +39,9 @@ export function removeItem(text: string, { start, end }: Range): TextEdit | unde
   if (opening)
     return replace({ start: from + opening.index + 1, end: end + (/^\s*/.exec(text.slice(end, end + 400))?.[0].length ?? 0) }, '');
   // Comments between the comma and the item stay.
-  const code = before.replace(/(?:\r?\n[ \t]*#[^\r\n]*)*\s*$/, '');
+  const lines = before.trimEnd().split('\n');
+  while (lines.at(-1)?.trimStart().startsWith('#')) lines.pop();
+  const code = lines.join('\n').trimEnd();
   return code.endsWith(',') ? replace({ start: from + code.length - 1, end }, before.slice(code.length).trimEnd()) : undefined;
 }
 
@@ -74,7 +76,9 @@ export function addSettingAfter(project: ProjectFacts, { path, range }: ConfigEn
 export function addConfigAfter(project: ProjectFacts, { path, range }: Place, call: string): SuggestedEdit | undefined {
   return editIn(project, path, (text) => {
     const head = [...text.slice(0, range.start).matchAll(/^[a-z]\w*/gm)].at(-1);
-    const length = text.slice(range.end).search(/\s*?\r?\n(?:\s*\n)?[^\s\])}]|\s*$/);
+    // The call ends before the next line that starts at column 0 and closes no bracket.
+    const rest = text.slice(range.end);
+    const { length } = rest.slice(0, /\n[^\s\])}]/.exec(rest)?.index).trimEnd();
     return head?.[0] === 'config' ? insertAt(range.end + length, `\n\n${call}`) : undefined;
   });
 }

@@ -8,12 +8,13 @@ import { removeLines } from './list-edits';
 export function removeSetting(text: string, { start, end }: Range): TextEdit | undefined {
   const before = text.slice(Math.max(0, start - 400), start);
   const after = text.slice(end, end + 400);
-  const continued = /[ \t]*\\[ \t]*\r?\n[ \t]*$/.exec(before);
-  if (continued) return replace({ start: start - continued[0].length, end }, '');
+  const code = before.trimEnd();
+  const removeBehind = (kept: string): TextEdit => replace({ start: start - before.length + kept.length, end }, '');
+  if (code.endsWith('\\')) return removeBehind(code.slice(0, -1).trimEnd());
   const instruction = /(?<=^|\n)[ \t]*(?:ENV[ \t]+)?$/i.exec(before);
   const line = instruction && removeLines(text, { start: start - instruction[0].length, end });
   if (line) return line;
   const gap = /^(?:[ \t]*\\[ \t]*\r?\n[ \t]*|[ \t]+)(?=\S)/.exec(after);
   if (gap) return replace({ start, end: end + gap[0].length }, '');
-  return replace({ start: start - (/[ \t]*$/.exec(before)?.[0].length ?? 0), end }, '');
+  return removeBehind(code);
 }

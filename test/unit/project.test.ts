@@ -84,7 +84,7 @@ test('no folder of core imports one that stands above it', () => {
 
 test('rules see facts, the project, libraries, edits and what their family shares, and no other rule', () => {
   const may =
-    /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:fix|rewrite|rule|suggestion)$)/;
+    /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:fix|list-edits|manifest-edits|rewrite|rule|suggestion)$)/;
   const files = sources('core/rules').filter((file) => file !== 'core/rules/index.ts');
   assert.deepEqual(
     forbidden(files, (imported, file) => may.test(imported) || imported.startsWith(`core/rules/${file.split('/')[2]}/shared/`)),
@@ -113,7 +113,8 @@ const about: Readonly<Record<string, string>> = {
   'amqp-': 'Connection',
   'partisan-': ':partisan',
   'libcluster-|cluster-looks-': 'Cluster',
-  'scheduler-': 'Quantum',
+  'scheduler-': 'Quantum Highlander',
+  'session-suggestion': 'Plug Phoenix Pow Samly :mnesia',
   'known-mistakes': ':ra DeltaCrdt',
   redis: 'Redix',
   // A word for a lease here, not the library.

@@ -10,7 +10,7 @@ import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { withSamlySession, withSharedStore } from './shared/session-suggestion';
+import { withSharedStore, withSharedStoreOfChild } from './shared/session-suggestion';
 
 const clustered =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n';
@@ -240,7 +240,7 @@ export default {
       if (store || unless?.some((key) => isSet(project, key, below))) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
-        yield { ...inMemory(start, advice), suggestions: child === 'Samly.Provider' ? withSamlySession(file, project) : [] };
+        yield { ...inMemory(start, advice), suggestions: withSharedStoreOfChild(file, project, child) };
       }
     }
   },

@@ -3,6 +3,7 @@
 import { definitionOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, findFunction } from '../../../elixir/facts';
 import type { Expr, List } from '../../../elixir/ir';
+import { supervisor } from '../../../libraries/libcluster';
 import { insertAt } from '../../../lint/fix';
 import { addItems, editIn } from '../../../lint/list-edits';
 import type { SuggestedEdit } from '../../../lint/rule';
@@ -54,7 +55,9 @@ export function addChildren(
     const inside = list.range.start + 1;
     const [first] = list.items;
     if (needsNodes) {
-      const last = list.items.findIndex(({ range }) => /Cluster\.Supervisor|DNSCluster/.test(text.slice(range.start, range.end)));
+      const last = list.items.findIndex(({ range }) =>
+        [supervisor, 'DNSCluster'].some((name) => text.slice(range.start, range.end).includes(name)),
+      );
       return last < 0 ? undefined : addItems(text, { ...list, items: list.items.slice(0, last + 1) }, added);
     }
     if (!first) return insertAt(inside, added.join(', '));

@@ -24,7 +24,7 @@ export function withSameName(
     .filter((setting) => setting.name === 'RELEASE_NODE' || setting.name === '-name')
     .map(({ path, valueRange }) =>
       editIn(project, path, (text) => {
-        const length = valueRange ? text.slice(valueRange.start, valueRange.end).search(/(?<!<%=\s*)@/) : -1;
+        const length = valueRange ? text.slice(valueRange.start, valueRange.end).search(/(?<!<%= ?)@/) : -1;
         const isExpanded = !wanted.startsWith('$') || path.includes('env.sh');
         if (!valueRange || length < 0 || !isExpanded) return undefined;
         const range = { start: valueRange.start, end: valueRange.start + length };

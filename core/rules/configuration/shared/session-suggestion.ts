@@ -55,7 +55,8 @@ function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readon
   return suggestionOf('Keep the sessions in Pow’s replicated Mnesia cache (give Mnesia a persistent directory)', edits, file.path);
 }
 
-export function withSamlySession(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+export function withSharedStoreOfChild(file: FileFacts, project: ProjectFacts, child: string): readonly Suggestion[] {
+  if (child !== 'Samly.Provider') return [];
   const setting =
     project.config.find(({ app, environment }) => app === 'samly' && (environment ?? 'prod') === 'prod') ??
     project.config.find(({ path }) => path === 'config/config.exs');

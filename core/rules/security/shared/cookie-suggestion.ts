@@ -82,7 +82,8 @@ export function withoutManifestCookie(
     if (project.dependencies.has('nerves')) return suggestionOf(readTitle, [replace(word, '<%= System.fetch_env!("RELEASE_COOKIE") %>')]);
     if (isMixRelease) return suggestionOf(removeTitle, [removeSetting(text, range)]);
     // Where nothing expands variables, the reference itself would become the cookie.
-    return suggestionOf(readTitle, /^[^#\n]*\$\{\w/m.test(text) ? [replace(word, `\${RELEASE_COOKIE}`)] : []);
+    const expands = project.release.some((other) => other.path === path && /\$\{\w/.test(other.value));
+    return suggestionOf(readTitle, expands ? [replace(word, `\${RELEASE_COOKIE}`)] : []);
   }
   // A Mix release passes `RELEASE_COOKIE` to the VM itself.
   if (isFlag) return suggestionOf(removeTitle, project.releaseNames.length > 0 ? [removeSetting(text, range)] : []);
