@@ -295,8 +295,8 @@ export function suggest(title: string, ...edits: readonly (SuggestedEdit | undef
 }
 
 /** `case call do … end` for the place of a statement. A call over several lines is bound to a variable first. */
-export function caseOn(file: FileFacts, call: Expr, clauses: readonly string[]): string {
-  const [code, name] = [codeOf(file, call.range), freshName(file, call, 'result')];
+export function caseOn(file: FileFacts, call: Expr, clauses: readonly string[], edits: readonly TextEdit[] = []): string {
+  const [code, name] = [codeOf(file, call.range, edits), freshName(file, call, 'result')];
   const body = indented(clauses.join('\n'), '  ');
   if (!code.includes('\n')) return `case ${code} do\n  ${body}\nend`;
   return `${name} =\n  ${indented(code, '  ')}\n\ncase ${name} do\n  ${body}\nend`;

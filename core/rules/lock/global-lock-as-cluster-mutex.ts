@@ -19,10 +19,10 @@ export default {
     cut off, while the request that it protected is still under way.
 
     For work whose result stays inside the side, a cache for example, this is fine, and it is not reported. Not reported either: a lock
-    on \`[node()]\` only, and rows that are inserted with \`on_conflict\`.
-
-    There is no small fix. Let the thing that is changed decide: a unique key or an idempotency key, \`SELECT … FOR UPDATE\` or an
-    advisory lock in the database, a fencing token that grows with each holder, or \`:ra\`.`,
+    on \`[node()]\` only, and rows that are inserted with \`on_conflict\`.`,
+  whyNoEdit: `
+    No change to the lock helps: the system that is written to has to reject the second writer, and how it does that depends on its schema or API.
+    Use a unique key or an idempotency key, \`SELECT … FOR UPDATE\` or an advisory lock in the database, a fencing token, or \`:ra\`.`,
   references: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html'],
   examples: [
     {

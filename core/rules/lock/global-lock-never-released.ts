@@ -3,12 +3,14 @@ import { isInTask } from '../../analysis/processes';
 import { callsTo, type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
+import { releaseSuggestions } from './shared/global-lock-suggestion';
 
 export default {
   id: 'global-lock-never-released',
   summary: 'Lock of `:global` that is taken for some work and never given back.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     A lock of \`:global\` that nobody deletes is held until the process that set it ends. In a request that may be long after the work: a web
     server keeps the process of a connection for the next request, a LiveView lives as long as its page is open. Until then every other node
@@ -36,6 +38,24 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Sessions do
+            def renew(conn, id, user) do
+              case :global.set_lock({{:session, id}, self()}, [node() | Node.list()], 0) do
+                true ->
+                  try do
+                    create(conn, user)
+                  after
+                    :global.del_lock({{:session, id}, self()}, [node() | Node.list()])
+                  end
+
+                false ->
+                  conn
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'It is given back in any case',
@@ -89,6 +109,17 @@ export default {
           def acquire(name), do: :global.set_lock({name, self()}, [node() | Node.list()], 0)
         end`,
     },
+    {
+      title: 'The work is done by the caller',
+      bad: `
+        defmodule Shop.Locks do
+          def acquire(name) do
+            if :global.set_lock({name, self()}, [node() | Node.list()], 0), do: :ok, else: :busy
+            #  ^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls: [':global.set_lock'] },
 
@@ -100,6 +131,7 @@ export default {
         range: call.callee,
         message:
           'Nothing gives this lock back: it is held until this process ends, and other nodes are refused. Use `:global.trans/2`, or `:global.del_lock/1` after the work.',
+        suggestions: releaseSuggestions(file, call),
       };
     }
   },

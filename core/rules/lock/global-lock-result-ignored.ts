@@ -5,12 +5,14 @@ import { mayMatch } from '../../analysis/patterns';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { refusalSuggestions } from './shared/global-lock-suggestion';
 
 export default {
   id: 'global-lock-result-ignored',
   summary: 'Lock of `:global` with limited retries whose refusal is not noticed.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     With a number of retries \`:global\` gives up: \`set_lock/3\` answers \`false\` and \`trans/4\` answers \`:aborted\` **without running
     the function**. Where nobody looks, the code goes on as if the lock were held, or as if the work were done. It happens exactly when
@@ -31,6 +33,17 @@ export default {
             :ok
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Jobs do
+            def run(id, nodes) do
+              case :global.trans({{:job, id}, self()}, fn -> Job.run(id) end, nodes, 0) do
+                :aborted -> raise "Could not acquire the lock"
+                _result -> :ok
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'The lock may not be held',
@@ -49,6 +62,24 @@ export default {
             Job.run(id)
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Jobs do
+            def run(id, nodes) do
+              case :global.set_lock({{:job, id}, self()}, nodes, 3) do
+                false ->
+                  raise "Could not acquire the lock"
+
+                true ->
+                  try do
+                    Job.run(id)
+                  after
+                    :global.del_lock({{:job, id}, self()}, nodes)
+                  end
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'No clause for the refusal',
@@ -72,6 +103,18 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Jobs do
+            def run(id, nodes) do
+              case :global.trans({{:job, id}, self()}, fn -> Job.run(id) end, nodes, 0) do
+                {:ok, result} -> {:ok, result}
+                {:error, reason} -> {:error, reason}
+                :aborted -> {:error, :locked}
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'Noticed, asserted or returned',
@@ -127,11 +170,28 @@ export default {
             Logger.warning("index is locked")
           end
         end`,
+      suggested: [
+        `
+          def rebuild(index) do
+            case :global.set_lock({index, self()}, [node() | Node.list()], 3) do
+              true ->
+                try do
+                  Search.rebuild(index)
+                after
+                  :global.del_lock({index, self()}, [node() | Node.list()])
+                end
+
+              false ->
+                Logger.warning("index is locked")
+                raise "Could not acquire the lock"
+            end
+          end`,
+      ],
     },
   ],
   triggers: { calls: [':global.trans/4', ':global.set_lock/3'] },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const call of callsTo(file, [':global.trans/4', ':global.set_lock/3'])) {
       if (numberOf(file, call.args.at(-1)) === undefined || !hasRealRequester(file, call)) continue;
       const lacks = unnoticed(file, call);
@@ -142,6 +202,12 @@ export default {
           call.name === 'trans'
             ? `After its retries \`:global.trans/4\` answers \`:aborted\` and has not run the function${lacks}. Handle \`:aborted\`.`
             : `After its retries \`:global.set_lock/3\` answers \`false\`, and the lock is not held${lacks}. Go on only when it is \`true\`.`,
+        suggestions: refusalSuggestions(
+          file,
+          call,
+          call.name === 'set_lock' && isOnlyLogged(file, call) ? notFoundBranches(file, { call, absent: 'false' })[0] : undefined,
+          project,
+        ),
       };
     }
   },

@@ -6,7 +6,8 @@ import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, type Tuple } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
-import type { Fix, Rule } from '../../lint/rule';
+import { codeOf, suggest } from '../../lint/rewrite';
+import type { Fix, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { clusterNameOf } from '../../project/usage/cluster-names';
 import { contains, type TextEdit } from '../../text/positions';
@@ -17,6 +18,7 @@ export default {
   category: 'consistency',
   severity: 'error',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     A lock id of \`:global\` is \`{resource, requester}\`, and a lock only keeps out *other* requesters: whoever comes with the same
     requester is taken for its holder and is let in. Where the second element is a constant or a key, all callers come with the same
@@ -28,8 +30,8 @@ export default {
     it cannot be told.
 
     The fix keeps both values as the resource and lets the calling process be the requester. It is unsafe: callers wait for each other for the
-    first time, where a busy lock of \`:global\` costs up to seconds. There is none for \`set_lock\`, as \`del_lock\`
-    must be called by the same process with the same id, nor for a number of retries: callers would see \`:aborted\` for the first time.`,
+    first time, where a busy lock of \`:global\` costs up to seconds. It is only a suggestion for \`set_lock\`, as \`del_lock\`
+    must then be called by the same process, and for a number of retries: callers would see \`:aborted\` for the first time.`,
   references: ['https://www.erlang.org/doc/apps/kernel/global.html#set_lock/3'],
   examples: [
     {
@@ -79,6 +81,16 @@ export default {
 
           def stop(id), do: :global.del_lock({:import, id})
         end`,
+      suggested: [
+        `
+          defmodule Shop.Import do
+            def start(id) do
+              :global.set_lock({{:import, id}, self()})
+            end
+
+            def stop(id), do: :global.del_lock({{:import, id}, self()})
+          end`,
+      ],
     },
     {
       title: 'The calling process, a reference, an owner',
@@ -139,7 +151,7 @@ export default {
         // Of what is no constant, only the name says that callers share it.
         ...(!allOrigins(originsOf(file, requester), ({ kind }) => kind === 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester of this id is the same for every caller.', range: requester.range }] }),
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: requesterSuggestions(file, pair, project) }),
       };
     }
   },
@@ -181,6 +193,22 @@ function fixOf(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined):
   const locks = locking.flatMap((name) => project?.code.gatherCalling(name, locksIn) ?? []);
   if (locks.some((lock) => lock.path !== file.path && mayEqual(lock.resource, resource))) return undefined;
   return { title: 'Let the calling process be the requester', edits };
+}
+
+/** The same edit at every use of the id in the file, where it changes what callers have to do. None if other code locks the same resource. */
+function requesterSuggestions(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const resource = resourceOf(file, pair);
+  const isSame = (other: Shape) => other !== null && mayEqual(other, resource);
+  const users = callsTo(file, locking).flatMap((call) => {
+    const [id] = call.args;
+    return id && isSame(resourceOf(file, definitionOf(file, id))) ? { call, id } : [];
+  });
+  const locks = locking.flatMap((name) => project?.code.gatherCalling(name, locksIn) ?? []);
+  if (users.some(({ call }) => hasRealRequester(file, call)) || locks.some((lock) => lock.path !== file.path && isSame(lock.resource)))
+    return [];
+  const duty = users.some(({ call }) => call.name !== 'trans') ? 'it must also release the lock' : 'callers may now be refused';
+  const edits = users.map(({ id }) => replace(id.range, `{${codeOf(file, id.range)}, self()}`));
+  return suggest(`Let the calling process be the requester (${duty})`, ...edits);
 }
 
 const locking = [':global.trans', ':global.set_lock', ':global.del_lock'];

@@ -3,12 +3,14 @@ import { type FileFacts, functionClauseOf, groupBy, moduleOf } from '../../elixi
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsOnce } from './shared/redis';
+import { compareAndDeleteSuggestions, expirySuggestions, setOnceSuggestions } from './shared/redis-suggestion';
 
 export default {
   id: 'redis-lock-unsafe',
   summary: 'Lock in Redis that two can take, that never expires, or that anyone’s release takes away.',
   category: 'availability',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     A lock in Redis needs three things that are easily left out.
 
@@ -44,6 +46,14 @@ export default {
             Redix.command(conn, ["SET", "lock:#{id}", token, "NX", "PX", "10000"])
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Lock do
+            def acquire(conn, id, token) do
+              Redix.command(conn, ["SET", "lock:#{id}", token, "NX", "PX", 30_000])
+            end
+          end`,
+      ],
     },
     {
       title: 'The old command, and a gap before it expires',
@@ -56,6 +66,15 @@ export default {
             Redix.command(conn, ["EXPIRE", key, "10"])
           end
         end`,
+      suggested: [
+        `
+          defmodule Shop.Lock do
+            def acquire(conn, key) do
+              {:ok, "OK"} = Redix.command(conn, ["SET", key, "1", "NX", "PX", 30_000])
+              Redix.command(conn, ["EXPIRE", key, "10"])
+            end
+          end`,
+      ],
     },
     {
       title: 'Anyone’s release',
@@ -69,6 +88,23 @@ export default {
           def release(conn, key), do: Redix.command(conn, ["DEL", key])
           #                                               ^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          defmodule Shop.Lock do
+            def acquire(conn, key, token) do
+              Redix.command(conn, ["SET", key, token, "NX", "PX", "10000"])
+            end
+
+            def release(conn, key, token) do
+              delete_if_held = """
+              if redis.call("get", KEYS[1]) ~= ARGV[1] then return 0 end
+              return redis.call("del", KEYS[1])
+              """
+
+              Redix.command(conn, ["EVAL", delete_if_held, 1, key, token])
+            end
+          end`,
+      ],
     },
     {
       title: 'Expires, and is released by its holder only',
@@ -116,6 +152,26 @@ export default {
           end
         end`,
       good: 'def lock(conn, key, token), do: Redix.command!(conn, ["SET", key, token, "NX", "PX", 5_000]) == "OK"',
+      suggested: [
+        `
+          def lock(conn, key, token) do
+            with {:ok, nil} <- Redix.command(conn, ["GET", key]) do
+              case Redix.command(conn, ["SET", key, token, "PX", 5_000, "NX"]) do
+                {:ok, "OK"} -> {:ok, "OK"}
+                {:ok, nil} -> {:error, :locked}
+                {:error, reason} -> {:error, reason}
+              end
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'Callers read the reply of the old command',
+      severity: 'info',
+      bad: `
+        def lock(conn, key), do: Redix.command(conn, ["SETNX", key, "1"])
+        #                                            ^^^^^^^^^^^^^^^^^^^`,
+      suggested: [],
     },
   ],
   triggers: { words: ['SETNX', 'NX', 'setnx', 'nx', 'SET'] },
@@ -135,6 +191,7 @@ export default {
         range: lock.list.range,
         ...(!deleted && { severity: 'info' as const }),
         message: 'A holder that crashes keeps this lock for ever. Let it expire by the same command: `"NX", "PX", ttl`.',
+        suggestions: expirySuggestions(file, lock),
       };
     }
     const byModule = groupBy(commands, (command) => moduleOf(file, command.list));
@@ -142,7 +199,7 @@ export default {
       locks.filter((lock) => expires(file, lock) === true),
       (lock) => moduleOf(file, lock.list),
     );
-    for (const { verb, key, list } of commands) {
+    for (const { verb, key, list, rest } of commands) {
       if (verb !== 'DEL' && verb !== 'UNLINK') continue;
       const module = moduleOf(file, list);
       const lock = expiring.get(module)?.find((l) => isSameKey(file, l.key, key));
@@ -154,6 +211,7 @@ export default {
           'A holder whose lock has expired deletes the lock of the next one here. ' +
           'Delete it by a script, and only while it still holds your own token.',
         related: [{ message: 'The lock expires by itself.', range: lock.list.range }],
+        suggestions: compareAndDeleteSuggestions(file, { list, verb, key, rest }, lock),
       };
     }
   },
@@ -169,6 +227,7 @@ function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[]): I
       severity: 'warning',
       message: 'Two nodes can both find this lock free, and both take it. Take it with one `SET` that has `"NX"`, and check its answer.',
       related: [{ message: 'It is found free here.', range: read.list.range }],
+      suggestions: setOnceSuggestions(file, write, expires(file, write) === true),
     };
   }
 }

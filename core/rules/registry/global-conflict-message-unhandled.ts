@@ -3,6 +3,7 @@ import { moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
+import { conflictClauseSuggestions } from './shared/name-conflict-suggestion';
 
 /** Resolvers of `:global` that only send a message, by the size of the tuple that they send. */
 const notifying: Readonly<Record<string, 2 | 3>> = { random_notify_name: 2, notify_all_name: 3 };
@@ -12,6 +13,7 @@ export default {
   summary: 'A resolver tells a process that it lost its global name, and the process does not listen.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`&:global.random_notify_name/3\` kills nobody: after a partition the loser gets \`{:global_name_conflict, name}\` and no longer has the name.
     \`&:global.notify_all_name/3\` takes the name from both and sends \`{:global_name_conflict, name, other_pid}\`. A process without a clause for
@@ -21,7 +23,7 @@ export default {
     which may bring the clause.
 
     Stop the loser where its supervisor does not start it again, or let it try for the name later. For \`notify_all_name\` you have to say which of
-    the two goes on.`,
+    the two goes on, so the suggestion switches to \`random_notify_name\`.`,
   references: ['https://www.erlang.org/doc/apps/kernel/global.html#random_notify_name/3'],
   examples: [
     {
@@ -50,6 +52,20 @@ export default {
           def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
           def handle_info(_message, state), do: {:noreply, state}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            def init(name) do
+              :yes = :global.register_name(name, self(), &:global.random_notify_name/3)
+              {:ok, name}
+            end
+
+            def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
+            def handle_info(_message, state), do: {:noreply, state}
+          end`,
+      ],
     },
     {
       title: 'No messages at all',
@@ -77,6 +93,28 @@ export default {
           @impl true
           def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            require Logger
+
+            @impl true
+            def init(name) do
+              :yes = :global.register_name(name, self(), &:global.random_notify_name/3)
+              {:ok, name}
+            end
+
+            @impl true
+            def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
+
+            def handle_info(message, state) do
+              Logger.warning("Unexpected message: #{inspect(message)}")
+              {:noreply, state}
+            end
+          end`,
+      ],
     },
     {
       title: 'Another message than it expects',
@@ -92,6 +130,19 @@ export default {
 
           def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            def init(name) do
+              :yes = :global.register_name(name, self(), &:global.random_notify_name/3)
+              {:ok, name}
+            end
+
+            def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
+          end`,
+      ],
     },
     {
       title: 'A resolver that decides by itself',
@@ -125,6 +176,7 @@ export default {
       yield {
         range: resolver.range,
         message: `This resolver only sends ${sent}, which nothing here takes: after a partition both processes go on. Handle it.`,
+        suggestions: conflictClauseSuggestions(file, module, resolver),
       };
     }
   },

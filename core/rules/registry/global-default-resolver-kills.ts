@@ -4,6 +4,7 @@ import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../el
 import type { Expr } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isSharedClusterName, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
+import { reRegisterSuggestions, resolverSuggestions } from './shared/name-conflict-suggestion';
 
 export default {
   id: 'global-default-resolver-kills',
@@ -11,6 +12,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   yieldsTo: ['global-name-already-started'],
+  hasSuggestions: true,
   rationale: `
     During a netsplit each side registers the name again. When the sides meet, the default resolver of \`:global\` sends an untrappable
     \`exit(pid, :kill)\` to the process on the node whose name sorts higher: \`terminate/2\` does not run, linked processes die with it, and what it
@@ -21,7 +23,8 @@ export default {
 
     Register with a resolver of your own: \`&:global.random_notify_name/3\` sends \`{:global_name_conflict, name}\` to the loser, which then hands over
     its state and stops; a function of three arguments can also choose by age or by what each side knows. It must choose alike on every node.
-    There is no fix, because the loser needs code for that message.`,
+    The suggestion does the former in a \`GenServer\`, whose \`terminate/2\` then runs, and adds a resolver function elsewhere. A process that is
+    started with \`name:\` gets its resolver from \`:global.re_register_name/3\`.`,
   references: [
     'https://www.erlang.org/doc/apps/kernel/global.html#register_name/3',
     'https://www.erlang.org/doc/apps/kernel/global.html#random_exit_name/3',
@@ -37,6 +40,28 @@ export default {
             :no -> :ignore
           end
         end`,
+      suggested: [
+        `
+          require Logger
+
+          def init(id) do
+            case :global.register_name({:room, id}, self(), &__MODULE__.resolve_name_conflict/3) do
+              :yes -> {:ok, id}
+              :no -> :ignore
+            end
+          end
+
+          # Called by :global when two nodes have registered the name. Returns the process that keeps it.
+          @doc false
+          def resolve_name_conflict(name, pid1, pid2) do
+            [winner, loser] = Enum.sort_by([pid1, pid2], &node/1)
+            Logger.warning("#{inspect(name)} is registered twice, stopping it on #{node(loser)}")
+            # As a supervisor does: a process that traps exits has five seconds to clean up.
+            Process.exit(loser, {:shutdown, :name_conflict})
+            :timer.kill_after(5_000, loser)
+            winner
+          end`,
+      ],
     },
     {
       title: 'It counts on being stopped in order',
@@ -56,6 +81,34 @@ export default {
 
           def terminate(_reason, state), do: File.write!(state.path, state.pending)
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Writer do
+            use GenServer
+
+            require Logger
+
+            def start_link(path) do
+              GenServer.start_link(__MODULE__, path, name: {:global, __MODULE__})
+            end
+
+            def init(path) do
+              # Replaces the default resolver, which kills one of two processes after a partition.
+              :yes = :global.re_register_name(__MODULE__, self(), &:global.random_notify_name/3)
+              Process.flag(:trap_exit, true)
+              {:ok, %{path: path, pending: []}}
+            end
+
+            def terminate(_reason, state), do: File.write!(state.path, state.pending)
+
+            def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
+
+            def handle_info(message, state) do
+              Logger.warning("Unexpected message: #{inspect(message)}")
+              {:noreply, state}
+            end
+          end`,
+      ],
     },
     {
       title: 'A name that only this node can make',
@@ -102,6 +155,39 @@ export default {
           def terminate(_reason, state), do: File.write!(state.path, state.pending)
         end`,
     },
+    {
+      title: 'A server that registers itself',
+      bad: `
+        defmodule MyApp.Room do
+          use GenServer
+
+          @impl true
+          def init(id) do
+            :yes = :global.register_name({:room, id}, self())
+            #      ^^^^^^^^^^^^^^^^^^^^^
+            {:ok, id}
+          end
+
+          @impl true
+          def handle_info(_message, state), do: {:noreply, state}
+        end`,
+      suggested: [
+        `
+          defmodule MyApp.Room do
+            use GenServer
+
+            @impl true
+            def init(id) do
+              :yes = :global.register_name({:room, id}, self(), &:global.random_notify_name/3)
+              {:ok, id}
+            end
+
+            @impl true
+            def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}
+            def handle_info(_message, state), do: {:noreply, state}
+          end`,
+      ],
+    },
   ],
   triggers: { words: ['global'], pattern: /:global\s*[.,]/ },
 
@@ -110,12 +196,16 @@ export default {
       if (registry !== ':global' || resolver || !process) continue;
       const module = moduleOf(file, call);
       const isOwn = module !== undefined && ownRegistration(file, module)?.at === call;
-      yield finding(call.callee, isOwn ? cleanEndOf(file, module) : undefined);
+      yield {
+        ...finding(call.callee, isOwn ? cleanEndOf(file, module) : undefined),
+        suggestions: resolverSuggestions(file, call, isOwn ? module : undefined),
+      };
     }
     for (const { clause, name } of namedStartsIn(file)) {
       const isShared = name.registry === ':global' && isSharedClusterName(file, name) !== undefined;
-      const end = isShared ? cleanEndOf(file, clause.def.module) : undefined;
-      if (end) yield finding(name.at.range, end);
+      const { module } = clause.def;
+      const end = isShared && !registrationsIn(file, module).some(({ resolver }) => resolver) ? cleanEndOf(file, module) : undefined;
+      if (end) yield { ...finding(name.at.range, end), suggestions: reRegisterSuggestions(file, module, name.term) };
     }
   },
 } satisfies Rule;

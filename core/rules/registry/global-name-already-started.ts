@@ -6,10 +6,11 @@ import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
-import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import { suggest } from '../../lint/rewrite';
+import type { Context, Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
-import { runsSeveral } from '../../project/evidence';
-import { restartIn, type StartedChild, startedOnDemand } from '../../project/on-demand';
+import { runsAlone, runsSeveral } from '../../project/evidence';
+import { type StartedChild, startedOnDemand } from '../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../project/project';
 import type { TakenAnswer } from '../../project/usage/already-started';
 import {
@@ -20,8 +21,10 @@ import {
   lookupOf,
   type NamedStart,
   namedStartsIn,
+  placeOfClusterName,
 } from '../../project/usage/cluster-names';
-import { contains, type Place, type Range } from '../../text/positions';
+import { contains, type Range } from '../../text/positions';
+import { ignoreSuggestions, restartOf, standbySuggestions, temporarySuggestions, wrapSuggestions } from './shared/standby-suggestion';
 
 export default {
   id: 'global-name-already-started',
@@ -29,23 +32,25 @@ export default {
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     A name such as \`{:global, MyApp.Leader}\` exists once in the cluster, and the second node that asks for it gets \`{:error, {:already_started,
     pid}}\` from \`start_link\`. For a supervisor that is a failed child:
 
     - Among the children of every node, the second node does not boot. Where both booted apart and meet later, \`:global\` kills one of the two
-      processes, its restart fails, and the supervisor goes after three attempts, with the application. This is a warning where the deployment has
-      several instances.
+      processes, its restart fails, and the supervisor goes after three attempts, with the application. This is a warning for a name of \`:global\`
+      unless the deployment has one instance, and for other registries where it has several.
     - Started on demand by a \`DynamicSupervisor\` or by Horde, one such conflict after a netsplit ends the supervisor with *all* its children.
       A process with \`restart: :temporary\` is not started again, and whoever needs it finds the one on the other node.
     - \`{:error, {:already_started, pid}} -> {:ok, pid}\` hands the supervisor a process of another node. When this node shuts down, its supervisor stops
       that process too, on a node that is healthy.
 
-    Where nothing in the project starts the process with its supervisors, and nothing handles \`:already_started\`, it is only information. Silent for
+    It is reported before anything starts the process, unless code that may start it handles \`:already_started\`. Silent for
     children that \`Highlander\` or a similar wrapper starts on one node, for names that hold something of this node, and for \`:syn\` on demand.
 
-    With \`:ignore\` the supervisor goes on without the process, and nobody on this node starts it when the other node goes away: monitor the
-    process and try again, or let \`Highlander\` or \`Horde\` do so.
+    With \`:ignore\` the supervisor goes on without the process, and nobody on this node starts it when the other node goes away: let \`Highlander\`
+    or \`Horde\` do so. The suggestion needs neither: it gives the supervisor a task that exits after the running process, so that the child is started
+    again and one node takes over. Each takeover counts as one restart, so raise \`max_restarts\` for a supervisor with more than three singletons.
 
     Seen in [eventstore](https://github.com/commanded/eventstore/issues/164), [swoosh](https://github.com/swoosh/swoosh/issues/333) and
     [Horde](https://github.com/elixir-horde/horde/issues/259).`,
@@ -85,6 +90,30 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            def start_link(_) do
+              case GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__}) do
+                {:error, {:already_started, pid}} -> Task.start_link(fn -> stand_by(pid) end)
+                other -> other
+              end
+            end
+
+            # Exits after the running process does, so the supervisor calls start_link again and one node
+            # takes over. Each takeover counts towards the supervisor's max_restarts.
+            defp stand_by(pid) do
+              ref = Process.monitor(pid)
+
+              receive do
+                # The pause lets the name be released.
+                {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'On one line, with a registry, and perhaps one instance',
@@ -159,7 +188,6 @@ export default {
     },
     {
       title: 'The supervisor gives the name',
-      severity: 'info',
       path: 'lib/my_app/application.ex',
       project: {
         'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:libcluster, "~> 3.5"}]]\nend',
@@ -174,6 +202,32 @@ export default {
             Supervisor.start_link(children, strategy: :one_for_one)
           end
         end`,
+      suggested: [
+        {
+          'lib/my_app/counter.ex': `
+            defmodule MyApp.Counter do
+              use GenServer
+
+              def start_link(opts) do
+                case GenServer.start_link(__MODULE__, [], opts) do
+                  {:error, {:already_started, pid}} -> Task.start_link(fn -> stand_by(pid) end)
+                  other -> other
+                end
+              end
+
+              # Exits after the running process does, so the supervisor calls start_link again and one node
+              # takes over. Each takeover counts towards the supervisor's max_restarts.
+              defp stand_by(pid) do
+                ref = Process.monitor(pid)
+
+                receive do
+                  # The pause lets the name be released.
+                  {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+                end
+              end
+            end`,
+        },
+      ],
     },
     {
       title: 'Named where it is started on demand',
@@ -245,6 +299,14 @@ export default {
           def start_link(id), do: GenServer.start_link(__MODULE__, id, name: {:global, {:room, id}})
           #                       ^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Room do
+            use GenServer, restart: :temporary
+
+            def start_link(id), do: GenServer.start_link(__MODULE__, id, name: {:global, {:room, id}})
+          end`,
+      ],
     },
     {
       title: 'Found or started on demand, and not started again',
@@ -301,6 +363,22 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule Billing.Account do
+            use GenServer, restart: :transient
+
+            def start_link(id) do
+              name = {:via, Horde.Registry, {Billing.Registry, id}}
+
+              case GenServer.start_link(__MODULE__, id, name: name) do
+                {:ok, pid} -> {:ok, pid}
+                {:error, {:already_started, _pid}} -> :ignore
+                other -> other
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'A process of another node under the supervisor of this one',
@@ -354,6 +432,35 @@ export default {
 
           defp via(name), do: {:via, :global, {__MODULE__, name}}
         end`,
+      suggested: [
+        `
+          defmodule Conveyor.GlobalRegistry do
+            @behaviour Conveyor.Registry
+
+            def start_link(name, module, args, options) do
+              case GenServer.start_link(module, args, Keyword.put(options, :name, via(name))) do
+                {:error, {:already_started, pid}} ->
+                  Task.start_link(fn -> stand_by(pid) end)
+
+                reply ->
+                  reply
+              end
+            end
+
+            defp via(name), do: {:via, :global, {__MODULE__, name}}
+
+            # Exits after the running process does, so the supervisor calls start_link again and one node
+            # takes over. Each takeover counts towards the supervisor's max_restarts.
+            defp stand_by(pid) do
+              ref = Process.monitor(pid)
+
+              receive do
+                # The pause lets the name be released.
+                {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'A name of this node',
@@ -374,6 +481,110 @@ export default {
 
           def start_link(_), do: GenServer.start_link(__MODULE__, [], name: __MODULE__)
         end`,
+    },
+    {
+      title: 'Nothing starts it yet',
+      bad: `
+        defmodule MyApp.Leader do
+          use GenServer
+
+          def start_link(opts) do
+            {:ok, pid} = GenServer.start_link(__MODULE__, opts, name: {:global, __MODULE__})
+            #            ^^^^^^^^^^^^^^^^^^^^
+            send(pid, :load)
+            {:ok, pid}
+          end
+        end`,
+      suggested: [
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            def start_link(opts) do
+              case GenServer.start_link(__MODULE__, opts, name: {:global, __MODULE__}) do
+                {:ok, pid} ->
+                  send(pid, :load)
+                  {:ok, pid}
+
+                {:error, {:already_started, pid}} ->
+                  Task.start_link(fn -> stand_by(pid) end)
+
+                other ->
+                  other
+              end
+            end
+
+            # Exits after the running process does, so the supervisor calls start_link again and one node
+            # takes over. Each takeover counts towards the supervisor's max_restarts.
+            defp stand_by(pid) do
+              ref = Process.monitor(pid)
+
+              receive do
+                # The pause lets the name be released.
+                {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+              end
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'Not restarted, so a standby could not take over',
+      severity: 'info',
+      bad: `
+        defmodule MyApp.Import do
+          use GenServer, restart: :temporary
+
+          def start_link(opts), do: GenServer.start_link(__MODULE__, opts, name: {:global, __MODULE__})
+          #                         ^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
+    {
+      title: 'The project has Highlander',
+      path: 'lib/my_app/leader.ex',
+      project: {
+        'mix.exs': 'defmodule MyApp.MixProject do\n  def project, do: [app: :my_app, deps: [{:highlander, "~> 0.2"}]]\nend',
+        'lib/my_app/application.ex':
+          'defmodule MyApp.Application do\n  def start(_, _), do: Supervisor.start_link([{MyApp.Leader, []}], strategy: :one_for_one)\nend',
+      },
+      bad: `
+        defmodule MyApp.Leader do
+          use GenServer
+
+          def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})
+          #                      ^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        {
+          'lib/my_app/application.ex': `
+            defmodule MyApp.Application do
+              def start(_, _),
+                do: Supervisor.start_link([{Highlander, {MyApp.Leader, []}}], strategy: :one_for_one)
+            end`,
+        },
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            def start_link(_) do
+              case GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__}) do
+                {:error, {:already_started, pid}} -> Task.start_link(fn -> stand_by(pid) end)
+                other -> other
+              end
+            end
+
+            # Exits after the running process does, so the supervisor calls start_link again and one node
+            # takes over. Each takeover counts towards the supervisor's max_restarts.
+            defp stand_by(pid) do
+              ref = Process.monitor(pid)
+
+              receive do
+                # The pause lets the name be released.
+                {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+              end
+            end
+          end`,
+      ],
     },
   ],
   triggers: {
@@ -406,36 +617,94 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
       ...(start.name.made && { path: start.name.made.path }),
     },
   ];
+  const standby = () => [
+    ...(everywhere && children.length === 1 && project?.dependencies.has('highlander') ? wrapSuggestions(file, everywhere) : []),
+    ...standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project)),
+  ];
   if (everywhere) related.push({ message: 'Every node starts it here.', range: everywhere.range, path: everywhere.path });
   else {
     if (isGuarded(start.name.registry)) return undefined;
     const started = onDemand(file, module, start.name.registry, shared, project);
     if (started) {
       related.push({ message: 'A supervisor starts it here.', range: started.range, path: started.path });
-      return { range: taken.at === start.call ? start.call.callee : taken.at.range, ...dies(taken, started, start.name.registry), related };
+      const suggestions = onDemandSuggestions(file, start, taken, started, project);
+      return {
+        range: taken.at === start.call ? start.call.callee : taken.at.range,
+        ...dies(taken, started, start.name.registry),
+        related,
+        suggestions,
+      };
     }
     // Under a wrapper that starts it on one node.
     if (children.length === 0 && project?.children.has(module)) return undefined;
     // Nobody but a supervisor, perhaps one of those who use the package, calls `start_link`.
     if (taken.kind === 'foreign') {
       const isSupervised = !project?.code.mayCall(`${module}.start_link`);
-      return { range: taken.at.range, severity: isSupervised ? 'warning' : 'info', message: foreign, related };
+      return {
+        range: taken.at.range,
+        severity: isSupervised ? 'warning' : 'info',
+        message: foreign,
+        related,
+        suggestions: isSupervised ? standby() : [],
+      };
     }
-    const isHandled = project?.code.names('already_started') ?? file.text.includes('already_started');
-    if (shared !== 'same' || isHandled) return undefined;
+    const isHandledElsewhere = project?.code.names('already_started') && project.code.isNamedElsewhere(module);
+    if (shared !== 'same' || isHandledElsewhere || atomsIn(start.clause.def.module, file).has('already_started')) return undefined;
   }
-  const severity = everywhere && project && runsSeveral(project) ? ('warning' as const) : ('info' as const);
-  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related };
+  const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
+  const severity = weightOf(isPlain ? start.name.registry : undefined, everywhere !== undefined, project);
+  // Other callers of `start_link` would take the task for the process.
+  const suggestions = everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : [];
+  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
     severity,
     message:
-      'On a second node this answers `{:error, {:already_started, pid}}`, and its supervisor fails. Answer `:ignore`, and try again when the other node goes.',
+      'On a second node this returns `{:error, {:already_started, pid}}`, so its supervisor fails to start. Stand by instead, and take over when that process exits.',
     related,
+    suggestions,
   };
 }
 
-const foreign = 'This pid may be of another node: a supervisor that stops here then stops the process there. Answer `:ignore`.';
+/** How many children with a cluster-wide name share a supervisor with one of these. */
+function singletonsBeside(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
+  const isBeside = (other: ChildPlace) => places.some(({ supervisor }) => supervisor === other.supervisor);
+  return [...(project?.children ?? [])].filter(
+    ([child, at]) => project && at.some(isBeside) && placeOfClusterName(file, project.code, child),
+  ).length;
+}
+
+/** A name of `:global` is taken on every second node. The other registries may have no members, so there the deployment has to show one. */
+function weightOf(registry: string | undefined, isChild: boolean, project: ProjectFacts | undefined): 'warning' | 'info' {
+  if (isChild && project && runsSeveral(project)) return 'warning';
+  return registry === ':global' && !(project && runsAlone(project)) ? 'warning' : 'info';
+}
+
+function onDemandSuggestions(
+  file: FileFacts,
+  start: NamedStart,
+  taken: TakenAnswer,
+  started: StartedChild,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  if (!started.isTakenOver) return taken.kind === 'error' && !started.restart ? temporarySuggestions(file, start.clause.def.module) : [];
+  // A caller that expects the pid of the running process would get `:ignore` instead.
+  const isExpected = codeAround(file, project)
+    .gatherIn(started.path, expectingIn)
+    .some((range) => contains(range, started.range));
+  return isExpected ? [] : ignoreSuggestions(file, start.call, taken.at);
+}
+
+/** The suggestion for a `start_link` that passes on the name that it is given. */
+const standbyIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    const results = findFunction(module, 'start_link', 1)?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+    const [start, other] = results.filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
+    const [found] = start && !other ? standbySuggestions(file, module, start, start) : [];
+    return found && { path: file.path, ...found };
+  });
+
+const foreign = 'This pid may be of another node: a supervisor that stops here then stops the process there. Do not return it.';
 
 /** What becomes of a supervisor that starts the process on demand, when two nodes have started it. */
 function dies({ kind }: Pick<TakenAnswer, 'kind'>, { isTakenOver }: StartedChild, registry: string): Pick<Finding, 'message' | 'severity'> {
@@ -475,12 +744,6 @@ const serversIn = (file: FileFacts) =>
     passesName: passesName(file, module),
   }));
 
-function restartOf(module: ModuleDef): string | undefined {
-  const spec = findFunction(module, 'child_spec', 1);
-  const written = spec?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? module.uses.flatMap(({ options }) => options ?? []);
-  return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
-}
-
 /** The function clauses that expect that somebody else may have started a process, or whose callers do. */
 function expectingIn(file: FileFacts): readonly Range[] {
   const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
@@ -490,7 +753,7 @@ function expectingIn(file: FileFacts): readonly Range[] {
 }
 
 /** The places at which supervisors start the module on every node. */
-function staticChildren(project: ProjectFacts, module: string): readonly Place[] {
+function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {
   return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isWrapped(project, place));
 }
 
@@ -523,11 +786,16 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
       yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry) };
     }
     if (!isChild || shared !== 'same') continue;
+    // Where the module is started in other ways too, those callers would get the task.
+    const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
+    const standby = isOnlyStart ? described(file, project.code, module.name, standbyIn) : undefined;
+    const edits = standby?.edits.map((edit) => (standby.path === file.path ? edit : { ...edit, path: standby.path })) ?? [];
     yield {
       range: value.range,
-      ...(!runsSeveral(project) && { severity: 'info' }),
+      severity: weightOf(name.registry, true, project),
+      suggestions: standby ? suggest(standby.title, ...edits) : [],
       message:
-        'On a second node this child is `{:error, {:already_started, pid}}`, and the supervisor fails. Answer `:ignore` in its `start_link`.',
+        'On a second node this child is `{:error, {:already_started, pid}}`, and the supervisor fails. Let its `start_link` stand by instead.',
     };
   }
 }

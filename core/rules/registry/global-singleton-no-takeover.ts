@@ -6,6 +6,7 @@ import { takesOver } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOnOneNode } from '../../project/single';
 import { type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
+import { standbySuggestions } from './shared/standby-suggestion';
 
 export default {
   id: 'global-singleton-no-takeover',
@@ -13,17 +14,18 @@ export default {
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     \`{:error, {:already_started, _pid}} -> :ignore\` lets the supervisor of the second node start, but a child that answered \`:ignore\` is not
     started again: when the node that has the process goes away, every other node stays without it until somebody restarts it.
 
-    Reported when nothing in the module monitors or links the process that won, or handles \`:nodedown\`. Where no supervisor of the
-    project is seen to start it on every node, or other code calls its \`start_link\`, something else may start it again: then only in the strict profile.
+    Reported when nothing in the module monitors or links the process that won, or handles \`:nodedown\`. Where other code names the module
+    without being a supervisor of every node, or calls its \`start_link\`, something else may start it again: then only in the strict profile.
 
     Until somebody does, \`GenServer.call/3\` to the name exits, and \`GenServer.cast/2\` answers \`:ok\` and reaches nobody.
 
     Let \`{Highlander, MyApp.Singleton}\` watch the winner, start the process under \`Horde.DynamicSupervisor\`, or start a small process instead of
-    \`:ignore\` that monitors the pid and tries again.`,
+    \`:ignore\` that monitors the pid and tries again. The suggestion does the last: the process exits after the winner, and the supervisor restarts the child.`,
   references: ['https://hexdocs.pm/highlander', 'https://github.com/swoosh/swoosh/issues/333'],
   examples: [
     {
@@ -46,6 +48,30 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Leader do
+            use GenServer
+
+            def start_link(_) do
+              case GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__}) do
+                {:error, {:already_started, owner}} -> Task.start_link(fn -> stand_by(owner) end)
+                other -> other
+              end
+            end
+
+            # Exits after the running process does, so the supervisor calls start_link again and one node
+            # takes over. Each takeover counts towards the supervisor's max_restarts.
+            defp stand_by(pid) do
+              ref = Process.monitor(pid)
+
+              receive do
+                # The pause lets the name be released.
+                {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'Started by something that is not seen',
@@ -118,13 +144,17 @@ export default {
       if (!ignored || watches(start.clause.def.module, file)) continue;
       const module = start.clause.def.module.name;
       const places = project?.children.get(module) ?? [];
-      const isSeen = project && places.some((place) => !isOnOneNode(project, place)) && !project.code.mayCall(`${module}.start_link`);
+      const isCalled = project?.code.mayCall(`${module}.start_link`) ?? false;
+      const isSeen =
+        project && !isCalled && (places.some((place) => !isOnOneNode(project, place)) || !project.code.isNamedElsewhere(module));
       yield {
         range: ignored.range,
         ...(!isSeen && { strict: true }),
         message:
           'When the node that has this process goes away, nobody here starts it. Monitor the winner and try again, or use `Highlander`.',
         related: [{ message: 'One process of this name for the whole cluster.', range: start.name.at.range }],
+        // A caller that retries by itself would start one task after another.
+        suggestions: isCalled ? [] : standbySuggestions(file, start.clause.def.module, start.call, ignored),
       };
     }
   },

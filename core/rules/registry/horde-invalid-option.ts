@@ -3,11 +3,13 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { replace } from '../../lint/fix';
-import type { Context, Finding, Rule } from '../../lint/rule';
+import { suggest } from '../../lint/rewrite';
+import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
 import type { Range } from '../../text/positions';
+import { addOption, removeOption } from './shared/options-suggestion';
 
 export default {
   id: 'horde-invalid-option',
@@ -15,6 +17,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     Horde looks like \`Registry\` and \`DynamicSupervisor\` and is not quite: \`keys: :duplicate\` raises when the application starts, so does a registry
     without \`keys\` or a supervisor without \`strategy\`. \`partitions\`, \`shutdown\`, \`restart\` and anything misspelt are not read at all, without a
@@ -23,7 +26,7 @@ export default {
     Options that are put together elsewhere are only judged as far as they are written here. Silent for Horde before 0.7, and for Horde
     from a revision or a folder.
 
-    The fix is for the new name of the module.`,
+    The fix is for the new name of the module. Suggestions add a required option and correct or remove one that is not read.`,
   references: [
     'https://hexdocs.pm/horde/Horde.Registry.html#start_link/1',
     'https://hexdocs.pm/horde/Horde.DynamicSupervisor.html#start_link/1',
@@ -36,6 +39,12 @@ export default {
           {Horde.Registry, name: MyApp.Registry, keys: :duplicate, members: :auto}
           #                                      ^^^^^^^^^^^^^^^^
         ]`,
+      suggested: [
+        `
+          children = [
+            {Horde.Registry, name: MyApp.Registry, keys: :unique, members: :auto}
+          ]`,
+      ],
     },
     {
       title: 'Required',
@@ -44,6 +53,12 @@ export default {
           {Horde.DynamicSupervisor, name: MyApp.Sup, members: :auto}
         #  ^^^^^^^^^^^^^^^^^^^^^^^
         ]`,
+      suggested: [
+        `
+          children = [
+            {Horde.DynamicSupervisor, name: MyApp.Sup, members: :auto, strategy: :one_for_one}
+          ]`,
+      ],
     },
     {
       title: 'Not read',
@@ -53,6 +68,12 @@ export default {
           {Horde.Registry, name: MyApp.Registry, keys: :unique, members: :auto, partitions: 4}
           #                                                                     ^^^^^^^^^^^^^
         ]`,
+      suggested: [
+        `
+          children = [
+            {Horde.Registry, name: MyApp.Registry, keys: :unique, members: :auto}
+          ]`,
+      ],
     },
     {
       title: 'Misspelt',
@@ -65,6 +86,15 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           )
         end`,
+      suggested: [
+        `
+          def init(_) do
+            Horde.DynamicSupervisor.init(
+              strategy: :one_for_one,
+              distribution_strategy: Horde.UniformQuorumDistribution
+            )
+          end`,
+      ],
     },
     {
       title: 'The old name',
@@ -108,11 +138,35 @@ export default {
       if (!known?.[0]) continue;
       const { given, isComplete } = startSiteOf(file, start);
       if (start.module === 'Horde.Registry' && given.keys?.constants.some((keys) => keys.startsWith(':') && keys !== ':unique'))
-        yield { range: given.keys.range, message: 'Horde raises when it starts: it has only `keys: :unique`.' };
-      if (isComplete && !given[known[0]]) yield { range: start.at, message: `Horde raises when it starts: \`${known[0]}\` is required.` };
+        yield {
+          range: given.keys.range,
+          message: 'Horde raises when it starts: it has only `keys: :unique`.',
+          suggestions: suggest(
+            'Use unique keys (move keys that several processes share to `:pg`)',
+            replace(given.keys.range, 'keys: :unique'),
+          ),
+        };
+      const required = start.module === 'Horde.Registry' ? 'keys: :unique' : 'strategy: :one_for_one';
+      if (isComplete && !given[known[0]])
+        yield {
+          range: start.at,
+          message: `Horde raises when it starts: \`${known[0]}\` is required.`,
+          suggestions: suggest(`Add \`${required}\``, addOption(file, start, required)),
+        };
       for (const [name, { range }] of Object.entries(given)) {
         const unread = known.includes(name) ? undefined : adviceFor(name, known);
-        if (unread !== undefined) yield { range, severity: 'info', message: `\`${start.module}\` does not read \`${name}\`. ${unread}` };
+        if (unread !== undefined)
+          yield {
+            range,
+            severity: 'info',
+            message: `\`${start.module}\` does not read \`${name}\`. ${unread}`,
+            suggestions: unreadSuggestions(
+              file,
+              name,
+              range,
+              known.filter((each) => !given[each]),
+            ),
+          };
       }
     }
     yield* renamed(file, context);
@@ -124,6 +178,13 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
   return meant === undefined ? ignoredOptions[name] : `Write \`${meant}\`.`;
 }
 
+/** `shutdown` and `restart` say something that belongs elsewhere, so they are not removed. */
+function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
+  if (name in ignoredOptions) return name === 'partitions' ? suggest('Remove `partitions`', removeOption(file, range)) : [];
+  const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
+  return meant ? suggest(`Change to \`${meant}\``, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
+}
+
 /** Every mention of `Horde.Supervisor`: in calls, children and `use`. */
 function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
@@ -132,11 +193,12 @@ function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   places.push(...file.exprs.flatMap((e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);
   for (const range of places.sort((a, b) => a.start - b.start)) {
-    const fits = file.text.slice(range.start, range.end) === old;
+    const at = range.start + file.text.slice(range.start, range.end).indexOf(old);
+    const written = { start: at, end: at + old.length };
     yield {
       range,
       message: '`Horde.Supervisor` does not exist since Horde 0.7: it is `Horde.DynamicSupervisor`.',
-      ...(fits && { fix: { title: 'Use the new name', edits: [replace(range, 'Horde.DynamicSupervisor')] } }),
+      ...(at >= range.start && { fix: { title: 'Use the new name', edits: [replace(written, 'Horde.DynamicSupervisor')] } }),
     };
   }
 }

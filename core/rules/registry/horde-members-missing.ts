@@ -1,13 +1,19 @@
 import { roleOf } from '../../analysis/role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Related, Rule } from '../../lint/rule';
-import { type Around, gatherAround, siteOf, startsOf } from '../../project/sites';
+import { quorumStrategy } from '../../libraries/horde';
+import { suggest } from '../../lint/rewrite';
+import type { Related, Rule, Suggestion } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
+import { type Around, gatherAround, type StartSite, siteOf, startsIn, startsOf } from '../../project/sites';
+import { placeOfClusterName } from '../../project/usage/cluster-names';
+import { addOption } from './shared/options-suggestion';
 
 export default {
   id: 'horde-members-missing',
   summary: 'A registry or supervisor of Horde has no members but itself.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Without \`members\` a Horde knows only the instance of its own node: nothing is shared. Every node registers each name for itself and starts
     each child for itself, which looks perfectly well on one node and turns into duplicates on two.
@@ -15,7 +21,7 @@ export default {
     Reported when all options are written out, none of them is \`members\`, and nothing in the project sets the members of that name with
     \`Horde.Cluster.set_members/2\` or a \`Horde.NodeListener\`. For a file without a project nothing is known about that, and the rule is silent.
 
-    There is no fix: with \`members: :auto\` a node that starts second finds its names taken. Where a plain supervisor starts those processes, that
+    The suggestion adds \`members: :auto\`, except in two cases. With \`members: :auto\` a node that starts second finds its names taken. Where a plain supervisor starts those processes, that
     node does not boot unless their \`start_link\` answers \`:ignore\`. \`:auto\` also disables a quorum: name the members there.`,
   references: [
     'https://hexdocs.pm/horde/getting_started.html',
@@ -32,6 +38,12 @@ export default {
           {Horde.Registry, name: MyApp.Registry, keys: :unique}
         #  ^^^^^^^^^^^^^^
         ]`,
+      suggested: [
+        `
+          children = [
+            {Horde.Registry, name: MyApp.Registry, keys: :unique, members: :auto}
+          ]`,
+      ],
     },
     {
       title: 'A supervisor',
@@ -105,6 +117,18 @@ export default {
         end`,
     },
     { title: 'A lone file proves nothing', good: 'children = [{Horde.Registry, name: MyApp.Registry, keys: :unique}]' },
+    {
+      title: 'A quorum needs a fixed list',
+      path: 'lib/my_app/application.ex',
+      project: { 'mix.exs': 'defmodule MyApp.MixProject do\nend' },
+      bad: `
+        children = [
+          {Horde.DynamicSupervisor,
+        #  ^^^^^^^^^^^^^^^^^^^^^^^
+           name: Jobs, strategy: :one_for_one, distribution_strategy: Horde.UniformQuorumDistribution}
+        ]`,
+      suggested: [],
+    },
   ],
   triggers: { calls: ['Horde.Registry.*', 'Horde.DynamicSupervisor.*'] },
 
@@ -124,10 +148,19 @@ export default {
         range: start.range,
         message: (other ? halfJoined : alone)[isRegistry ? 'registry' : 'supervisor'],
         ...(other && { severity: 'warning', related: [other] }),
+        suggestions: autoMembers(file, start, project),
       };
     }
   },
 } satisfies Rule;
+
+function autoMembers(file: FileFacts, { what, given, range }: StartSite, project: ProjectFacts): readonly Suggestion[] {
+  if (given.distribution_strategy?.constants.includes(quorumStrategy)) return [];
+  // A child that every node starts under one name would keep the second node from booting.
+  if (what === 'Horde.Registry' && [...project.children.keys()].some((child) => placeOfClusterName(file, project.code, child))) return [];
+  const start = startsIn(file).find(({ at }) => at.start === range.start);
+  return suggest('Add `members: :auto`', start && addOption(file, start, 'members: :auto'));
+}
 
 const alone = {
   registry:

@@ -4,6 +4,7 @@ import { exitTrapOf } from '../../analysis/processes';
 import { resultsOf } from '../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
+import { addCallbackClause, elixir, suggest } from '../../lint/rewrite';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
 
@@ -12,6 +13,7 @@ export default {
   summary: 'A process that traps exits is not told by Horde that another one has its name.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     When a partition heals and two processes have one name, \`Horde.Registry\` keeps one and sends the other
     \`Process.exit(pid, {:name_conflict, {key, value}, registry, winner})\`. That ends it, unless it traps exits: then the verdict is only a message
@@ -65,6 +67,30 @@ export default {
           def handle_info({:EXIT, _from, :normal}, state), do: {:noreply, state}
           def handle_info(_message, state), do: {:noreply, state}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Room do
+            use GenServer
+
+            def start_link(id) do
+              GenServer.start_link(__MODULE__, id, name: {:via, Horde.Registry, {MyApp.Registry, id}})
+            end
+
+            def init(id) do
+              Process.flag(:trap_exit, true)
+              Phoenix.PubSub.subscribe(MyApp.PubSub, "room:" <> id)
+              {:ok, id}
+            end
+
+            def handle_info({:EXIT, _from, :normal}, state), do: {:noreply, state}
+
+            def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state) do
+              {:stop, :shutdown, state}
+            end
+
+            def handle_info(_message, state), do: {:noreply, state}
+          end`,
+      ],
     },
     {
       title: 'The name is made in another file',
@@ -89,6 +115,27 @@ export default {
           @impl true
           def handle_info(_message, state), do: {:noreply, state}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Room do
+            use GenServer
+
+            def start_link(id), do: GenServer.start_link(__MODULE__, id, name: MyApp.Names.via(id))
+
+            @impl true
+            def init(id) do
+              Process.flag(:trap_exit, true)
+              {:ok, id}
+            end
+
+            @impl true
+            def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state) do
+              {:stop, :shutdown, state}
+            end
+
+            def handle_info(_message, state), do: {:noreply, state}
+          end`,
+      ],
     },
     {
       title: 'The default only logs it',
@@ -189,6 +236,9 @@ export default {
         message:
           'With trapped exits the `{:name_conflict, …}` of Horde is a message that nothing here handles: the loser of a conflict runs on. Stop on it.',
         related: relatedTo(registration.at, taker),
+        suggestions: module.behaviours.includes('GenServer')
+          ? suggest('Stop on a name conflict', ...addCallbackClause(file, module, 'handle_info', conflict, stop))
+          : [],
       };
     }
   },
@@ -215,6 +265,11 @@ function takerOf(module: ModuleDef): FunctionClause | 'crash' | undefined {
 
 /** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */
 const conflict = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
+
+const stop = elixir`
+  def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state) do
+    {:stop, :shutdown, state}
+  end`;
 
 /** It has a guard, names the conflict, stops, or does something else than to go on. */
 function isHandled({ clause }: FunctionClause): boolean {

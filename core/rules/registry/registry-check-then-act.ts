@@ -1,3 +1,4 @@
+import { branchesFor } from '../../analysis/answers';
 import { notFoundBranches } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
 import { definitionsOf } from '../../analysis/values';
@@ -5,7 +6,8 @@ import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { type Lookup, lookupOf, lookups } from '../../project/usage/cluster-names';
+import { type Lookup, lookupOf, lookups, registrationsIn } from '../../project/usage/cluster-names';
+import { starterOf, startRaceSuggestions } from './shared/start-race-suggestion';
 
 /** The registry of one node. */
 const onThisNode = 'Registry.lookup/2';
@@ -15,6 +17,7 @@ export default {
   summary: 'A process is started because a look-up found none, and another node or caller may do the same at that moment.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Between the look-up and the start, another node (or another process of this one) looks the same name up and finds nothing either. With
     \`:global\` the second start answers \`{:error, {:already_started, pid}}\`, or \`:no\` for the registration; \`Horde\`, \`:syn\` and \`Swarm\` only learn
@@ -25,9 +28,12 @@ export default {
     nobody looks at the answer. Silent where \`:already_started\` has a clause, where the answer goes to the caller, and inside
     \`:global.trans\` with a real requester or another lock.
 
+    With \`:global\` this is a warning: the caller that loses crashes, or goes on with a second process that has no name.
+
     With the \`Registry\` of one node the same happens to two requests. It is reported where the code that starts asserts, and silent in a process, which asks one at a time.
 
-    Start first and treat \`{:error, {:already_started, pid}}\` as found. There is no fix, because the branches have to change places.`,
+    Start first and treat \`{:error, {:already_started, pid}}\` as found. A process that is registered after its start has to be stopped
+    if the name is taken. The suggestions do either, or take a cluster-wide lock.`,
   references: ['https://github.com/elixir-horde/horde/issues/259', 'https://hexdocs.pm/horde/eventual_consistency.html'],
   examples: [
     {
@@ -44,6 +50,21 @@ export default {
               pid
           end
         end`,
+      suggested: [
+        `
+          def room(id) do
+            case Horde.Registry.lookup(MyApp.Registry, id) do
+              [] ->
+                case Horde.DynamicSupervisor.start_child(MyApp.Sup, {Room, id}) do
+                  {:ok, pid} -> pid
+                  {:error, {:already_started, pid}} -> pid
+                end
+
+              [{pid, _value}] ->
+                pid
+            end
+          end`,
+      ],
     },
     {
       title: 'Two requests on one node',
@@ -87,6 +108,7 @@ export default {
     },
     {
       title: 'Started and then registered',
+      severity: 'warning',
       bad: `
         def start(id) do
           if :global.whereis_name({:room, id}) == :undefined do
@@ -110,6 +132,7 @@ export default {
     },
     {
       title: 'By a name of the whole cluster',
+      severity: 'warning',
       bad: `
         def leader do
           pid = GenServer.whereis({:global, Leader})
@@ -196,6 +219,130 @@ export default {
           end
         end`,
     },
+    {
+      title: 'The loser keeps a process without a name',
+      severity: 'warning',
+      bad: `
+        def ensure_started(name) do
+          case :global.whereis_name(name) do
+            #  ^^^^^^^^^^^^^^^^^^^^
+            :undefined ->
+              {:ok, pid} = Worker.start_link(name)
+              :global.register_name(name, pid)
+              pid
+
+            pid ->
+              pid
+          end
+        end`,
+      suggested: [
+        `
+          def ensure_started(name) do
+            case :global.whereis_name(name) do
+              :undefined ->
+                {:ok, pid} = Worker.start_link(name)
+
+                case :global.register_name(name, pid) do
+                  :yes ->
+                    pid
+
+                  :no ->
+                    # Another caller was faster: use its process.
+                    GenServer.stop(pid)
+                    ensure_started(name)
+                end
+
+              pid ->
+                pid
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'The caller registers itself',
+      severity: 'warning',
+      bad: `
+        def lead do
+          if :global.whereis_name(:leader) == :undefined do
+          #  ^^^^^^^^^^^^^^^^^^^^
+            :yes = :global.register_name(:leader, self())
+          end
+        end`,
+      suggested: [
+        `
+          def lead do
+            :global.trans({{:start, :leader}, self()}, fn ->
+              if :global.whereis_name(:leader) == :undefined do
+                :yes = :global.register_name(:leader, self())
+              end
+            end)
+          end`,
+      ],
+    },
+    {
+      title: 'Used after it is started',
+      bad: `
+        def add(cart, item) do
+          case Horde.Registry.lookup(Carts, cart) do
+            #  ^^^^^^^^^^^^^^^^^^^^^
+            [] ->
+              {:ok, pid} = Horde.DynamicSupervisor.start_child(CartSupervisor, {Cart, cart})
+              GenServer.call(pid, {:add, item})
+
+            [{pid, _value}] ->
+              GenServer.call(pid, {:add, item})
+          end
+        end`,
+      suggested: [
+        `
+          def add(cart, item) do
+            case Horde.Registry.lookup(Carts, cart) do
+              [] ->
+                pid =
+                  case Horde.DynamicSupervisor.start_child(CartSupervisor, {Cart, cart}) do
+                    {:ok, pid} -> pid
+                    {:error, {:already_started, pid}} -> pid
+                  end
+
+                GenServer.call(pid, {:add, item})
+
+              [{pid, _value}] ->
+                GenServer.call(pid, {:add, item})
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'Spawned, then registered',
+      severity: 'warning',
+      bad: `
+        def counter do
+          with :undefined <- :global.whereis_name(:counter) do
+            #                ^^^^^^^^^^^^^^^^^^^^
+            pid = spawn(Counter, :loop, [0])
+            :global.register_name(:counter, pid)
+            pid
+          end
+        end`,
+      suggested: [
+        `
+          def counter do
+            with :undefined <- :global.whereis_name(:counter) do
+              pid = spawn(Counter, :loop, [0])
+
+              case :global.register_name(:counter, pid) do
+                :yes ->
+                  pid
+
+                :no ->
+                  # Another caller was faster: use its process.
+                  Process.exit(pid, :kill)
+                  counter()
+              end
+            end
+          end`,
+      ],
+    },
   ],
   triggers: { calls: [...lookups, onThisNode] },
 
@@ -205,10 +352,14 @@ export default {
       const start = blindStart(file, lookup);
       if (!start || isLocked(file, lookupBefore(file, start) ?? call, lookup.registry === undefined)) continue;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
+      const registration = isRegistration(start) ? start : registrationAfter(file, start);
+      const remedy = registration ? 'Handle a failed registration' : 'Treat `{:error, {:already_started, pid}}` as success';
       yield {
         range: call.callee,
-        message: `Two ${who} can find no process here, and both start one. Start first, and take \`:already_started\` for found.`,
+        message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}.`,
+        ...(lookup.registry === ':global' && { severity: 'warning' as const }),
         related: [{ message: 'Started here, as if nobody else could have been faster.', range: start.callee }],
+        suggestions: startRaceSuggestions(file, { lookup: call, start, registration }),
       };
     }
   },
@@ -236,9 +387,26 @@ function blindStart(
   lookup: Pick<Lookup, 'call' | 'absent'> & { readonly registry: string | undefined },
 ): Call | undefined {
   const starts = notFoundBranches(file, lookup).flatMap((branch) => startsIn(file, branch));
-  return starts.find(
-    (start) => isAsserted(file, start) || (lookup.registry !== undefined && lookup.registry !== ':global' && isDropped(file, start)),
-  );
+  return starts.find((start) => {
+    // A process without a name always starts: what counts is what becomes of its registration.
+    const registration = isRegistration(start) ? undefined : registrationAfter(file, start);
+    if (registration && branchesFor(file, registration).some(({ pattern }) => !isSuccess(pattern))) return false;
+    if (registration && isTested(file, registration)) return false;
+    if (isAsserted(file, start)) return true;
+    // With `:global` a second start under the name fails, and only a process that was started without it is left over.
+    return (
+      lookup.registry !== undefined && isDropped(file, start) && (lookup.registry !== ':global' || starterOf(file, start) !== undefined)
+    );
+  });
+}
+
+const isRegistration = (call: Call): boolean => doesAny(call, 'registers name');
+
+const isTested = (file: FileFacts, call: Call): boolean => parentOf(file, call)?.kind === 'binary';
+
+/** The call that gives the started process its name afterwards. */
+function registrationAfter(file: FileFacts, start: Call): Call | undefined {
+  return registrationsIn(file).find(({ call }) => starterOf(file, call) === start)?.call;
 }
 
 /** `{:ok, pid} = …`, or a `case` without a clause for anything else. */

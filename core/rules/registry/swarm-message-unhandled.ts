@@ -5,8 +5,11 @@ import { mayMatch } from '../../analysis/patterns';
 import { definitionOf, resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
+import { addCallbackClause, elixir, suggest } from '../../lint/rewrite';
 import type { Rule } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { startedOnDemand } from '../../project/on-demand';
+import type { TextEdit } from '../../text/positions';
 
 const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
 
@@ -15,6 +18,7 @@ export default {
   summary: 'Swarm moves or stops a process by messages that the process does not take.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Swarm sends messages to the processes that it starts, and one that does not take them crashes, or goes on beside its copy. When a node joins,
     and when the two sides of a netsplit meet again, it asks the process that belongs on another node with \`{:swarm, :begin_handoff}\`, tells it to
@@ -24,7 +28,7 @@ export default {
     - \`{:swarm, :die}\` that ends in a catch-all clause, or in the log of \`GenServer\`, leaves two processes that both go on.
 
     Reported where Swarm is given the function that starts the process, and the module is a \`GenServer\` of the project. Silent for modules that
-    \`use\` something unknown. There is no fix: whether to restart, to hand the state over or to merge two is for you to say.
+    \`use\` something unknown. The suggestion adds the missing clauses. Whether to restart, to hand the state over or to merge two is for you to choose.
 
     Seen in a report to [Swarm](https://github.com/bitwalker/swarm/issues/86).`,
   references: ['https://hexdocs.pm/swarm/readme.html#example', 'https://github.com/bitwalker/swarm/issues/86'],
@@ -42,6 +46,32 @@ export default {
           def init(id), do: {:ok, id}
           def handle_call(:id, _from, id), do: {:reply, id, id}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Device do
+            use GenServer
+
+            require Logger
+
+            def start(id), do: Swarm.register_name({:device, id}, __MODULE__, :start_link, [id])
+            def start_link(id), do: GenServer.start_link(__MODULE__, id)
+
+            def init(id), do: {:ok, id}
+            def handle_call(:id, _from, id), do: {:reply, id, id}
+
+            def handle_call({:swarm, :begin_handoff}, _from, state) do
+              # :restart starts afresh on the other node, {:resume, state} hands the state over.
+              {:reply, :restart, state}
+            end
+
+            def handle_info({:swarm, :die}, state), do: {:stop, :shutdown, state}
+
+            def handle_info(message, state) do
+              Logger.warning("Unexpected message: #{inspect(message)}")
+              {:noreply, state}
+            end
+          end`,
+      ],
     },
     {
       title: 'Two of them after a netsplit',
@@ -64,6 +94,19 @@ export default {
             pid
           end
         end`,
+      suggested: [
+        {
+          'apps/game/lib/game/room.ex': `
+            defmodule Game.Room do
+              use GenServer
+              def start_link(id), do: GenServer.start_link(__MODULE__, id)
+              def init(id), do: {:ok, id}
+              def handle_call({:swarm, :begin_handoff}, _from, id), do: {:reply, :restart, id}
+              def handle_info({:swarm, :die}, state), do: {:stop, :shutdown, state}
+              def handle_info(_message, id), do: {:noreply, id}
+            end`,
+        },
+      ],
     },
     {
       title: 'The one that stays',
@@ -79,6 +122,24 @@ export default {
           def handle_call({:swarm, :begin_handoff}, _from, cart), do: {:reply, {:resume, cart}, cart}
           def handle_info({:swarm, :die}, cart), do: {:stop, :shutdown, cart}
         end`,
+      suggested: [
+        `
+          defmodule MyApp.Cart do
+            use GenServer
+
+            def open(id), do: Swarm.whereis_or_register_name(id, __MODULE__, :start_link, [id])
+            def start_link(id), do: GenServer.start_link(__MODULE__, id)
+
+            def init(id), do: {:ok, {id, []}}
+            def handle_call({:swarm, :begin_handoff}, _from, cart), do: {:reply, {:resume, cart}, cart}
+            def handle_info({:swarm, :die}, cart), do: {:stop, :shutdown, cart}
+
+            def handle_cast({:swarm, :resolve_conflict, _other_state}, state) do
+              # Merge the state of the copy that ran on the other side of the partition.
+              {:noreply, state}
+            end
+          end`,
+      ],
     },
     {
       title: 'All of them',
@@ -128,8 +189,14 @@ export default {
   *check(file, { project }) {
     for (const call of callsTo(file, starting)) {
       const server = call.args.length >= 4 ? startedBy(file, call, codeAround(file, project)) : undefined;
-      if (server?.message)
-        yield { range: call.callee, message: server.message, related: [{ message: 'It starts this process.', ...server.place }] };
+      if (!server?.message) continue;
+      const edits = server.edits.map((edit) => (server.place.path === file.path ? edit : { ...edit, path: server.place.path }));
+      yield {
+        range: call.callee,
+        message: server.message,
+        related: [{ message: 'It starts this process.', ...server.place }],
+        suggestions: suggest('Add the missing clauses for Swarm (choose what happens to the state)', ...edits),
+      };
     }
   },
 } satisfies Rule;
@@ -148,7 +215,8 @@ function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code)
 const serversIn = (file: FileFacts) =>
   perModule(file, (module) => {
     if (!module.behaviours.includes('GenServer')) return undefined;
-    return { message: mayHaveHiddenClauses(module) ? undefined : missing(module), place: { path: file.path, range: module.nameRange } };
+    const message = mayHaveHiddenClauses(module) ? undefined : missing(module);
+    return { message, edits: message ? missingClauses(file, module) : [], place: { path: file.path, range: module.nameRange } };
   });
 
 /** What the first message does that the process does not take. */
@@ -166,6 +234,29 @@ function missing(module: ModuleDef): string | undefined {
     return 'After a netsplit Swarm casts `{:swarm, :resolve_conflict, state}` to the copy that stays: without a clause it crashes too.';
   }
   return undefined;
+}
+
+function missingClauses(file: FileFacts, module: ModuleDef): readonly TextEdit[] {
+  const handoff = takerOf(module, 'handle_call', 3, ['swarm', 'begin_handoff']);
+  const die = takerOf(module, 'handle_info', 2, ['swarm', 'die']);
+  const conflict = ['swarm', 'resolve_conflict', undefined];
+  const isResumed = handoff !== undefined && resultsOf(handoff.body).some((result) => answersWith(result, 'resume'));
+  const restart = elixir`
+    def handle_call({:swarm, :begin_handoff}, _from, state) do
+      # :restart starts afresh on the other node, {:resume, state} hands the state over.
+      {:reply, ${tabStop(':restart')}, state}
+    end`;
+  const merge = elixir`
+    def handle_cast({:swarm, :resolve_conflict, _other_state}, state) do
+      # Merge the state of the copy that ran on the other side of the partition.
+      {:noreply, ${tabStop('state')}}
+    end`;
+  const stop = 'def handle_info({:swarm, :die}, state), do: {:stop, :shutdown, state}';
+  return [
+    ...(handoff ? [] : addCallbackClause(file, module, 'handle_call', ['swarm', 'begin_handoff'], restart)),
+    ...(isResumed && !takerOf(module, 'handle_cast', 2, conflict) ? addCallbackClause(file, module, 'handle_cast', conflict, merge) : []),
+    ...(die && !goesOn(die.body) ? [] : addCallbackClause(file, module, 'handle_info', ['swarm', 'die'], stop)),
+  ];
 }
 
 /** The first clause of the callback that takes a tuple of these atoms. */

@@ -8,12 +8,14 @@ import type { Finding, Rule } from '../../lint/rule';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
 import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './shared/syn';
+import { onOwnNodeSuggestions, stopLoserSuggestions, tieBreakSuggestions } from './shared/syn-suggestion';
 
 export default {
   id: 'syn-wall-clock-conflict',
   summary: '`:syn` keeps the process with the later wall-clock time, or a resolver of its own that does not settle the conflict.',
   category: 'partition-tolerance',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     After a partition \`:syn\` finds two processes with one name, keeps the one that was registered later by \`erlang:system_time/0\` of its own node,
     and sends \`exit(pid, {:syn_resolve_kill, name, meta})\` to the other. With clocks that differ the choice is arbitrary, and it is the younger
@@ -28,6 +30,8 @@ export default {
     - It must answer one of the two pids, otherwise the name is freed. The same happens where it raises.
     - It must see to it that the other process ends, because \`:syn\` then kills nobody. \`GenServer.stop/1\` and its like raise on the node that comes
       second, unless only the node of the process calls it.
+
+    Suggestions break ties and stop the losing process. Which of the two processes should stay is for you to decide, so there is none for that.
 
     Seen in Supabase's [Realtime](https://github.com/supabase/realtime/pull/1481) and [Supavisor](https://github.com/supabase/supavisor/pull/719), in
     [Logflare](https://github.com/Logflare/logflare/pull/2593), and in a report to [syn](https://github.com/ostinelli/syn/issues/66).`,
@@ -56,6 +60,20 @@ export default {
             if {time1, node(pid1)} <= {time2, node(pid2)}, do: pid1, else: pid2
           end
         end`,
+      suggested: [
+        `
+          defmodule MyApp.SynHandler do
+            @behaviour :syn_event_handler
+
+            def resolve_registry_conflict(_scope, _name, {pid1, _, time1}, {pid2, _, time2}) do
+              winner = if {time1, node(pid1)} <= {time2, node(pid2)}, do: pid1, else: pid2
+              loser = if winner == pid1, do: pid2, else: pid1
+              # A process that traps exits has to stop on this signal.
+              if node(loser) == node(), do: Process.exit(loser, {:shutdown, :name_conflict})
+              winner
+            end
+          end`,
+      ],
     },
     {
       title: 'Each node keeps its own',
@@ -122,6 +140,20 @@ export default {
             keep
           end
         end`,
+      suggested: [
+        `
+          defmodule Pool.SynHandler do
+            @behaviour :syn_event_handler
+
+            def resolve_registry_conflict(:pools, _name, {pid1, _, time1}, {pid2, _, time2}) do
+              {keep, drop} =
+                if {time1, node(pid1)} < {time2, node(pid2)}, do: {pid1, pid2}, else: {pid2, pid1}
+
+              if node(drop) == node(), do: Process.exit(drop, :shutdown)
+              keep
+            end
+          end`,
+      ],
     },
     {
       title: 'Stopped by both nodes',
@@ -140,6 +172,26 @@ export default {
           defp stop(pid), do: DynamicSupervisor.stop(pid, :shutdown, 30_000)
           #                   ^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          defmodule Pool.SynHandler do
+            @behaviour :syn_event_handler
+
+            def resolve_registry_conflict(_scope, _name, {pid1, _, time1}, {pid2, _, time2}) do
+              {keep, drop} = older({time1, node(pid1), pid1}, {time2, node(pid2), pid2})
+              stop(drop)
+              keep
+            end
+
+            defp older({_, _, pid1} = a, {_, _, pid2} = b), do: if(a < b, do: {pid1, pid2}, else: {pid2, pid1})
+
+            defp stop(pid) do
+              if node(pid) == node() do
+                DynamicSupervisor.stop(pid, :shutdown, 30_000)
+              end
+            end
+          end`,
+      ],
     },
     {
       title: 'Only its own node stops it, for a reason that both know',
@@ -266,6 +318,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
       range: time.range,
       severity: 'info',
       message: 'For equal times each of the two nodes keeps another process: their arguments are swapped. Compare `node(pid)` then.',
+      suggestions: tieBreakSuggestions(file, clause, time),
     };
   const [only] = answers;
   if (answers.length === 1 && only?.kind === 'variable' && bindingOf(file, only)?.source.from === 'parameter') {
@@ -288,6 +341,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
       range: clause.nameRange,
       severity,
       message: 'Nothing ends the process that is not kept: with a resolver of your own, `:syn` does not. Stop it here.',
+      suggestions: stopLoserSuggestions(file, clause),
     };
   }
   const endings = endingsOnEveryNode(file, clause);
@@ -302,6 +356,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
     message: raising
       ? 'Both nodes run this. The second one finds no process and raises, and `:syn` frees the name there. Ask `node(pid) == node()` before.'
       : 'Both nodes run this, and both stop the process. Ask `node(pid) == node()` before, so that only its own node does.',
+    suggestions: onOwnNodeSuggestions(file, ending.call),
   };
 }
 
