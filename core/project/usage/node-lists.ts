@@ -12,7 +12,7 @@ export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefin
   if (!visible) return undefined;
   const isTested = usesOfValue(file, visible).some(
     (use) =>
-      use.kind === 'matched' ||
+      (use.kind === 'matched' && use.at.kind !== 'arrow') ||
       (use.kind === 'operand' && (use.by.kind === 'call' ? asksWhoIsUp.test(use.by.name) : use.by.kind === 'binary')),
   );
   if (isTested) return undefined;

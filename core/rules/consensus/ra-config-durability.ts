@@ -4,6 +4,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 import { firstMembers, isScript } from './shared/ra';
+import { configuredMembersSuggestions, dataDirSuggestions } from './shared/ra-startup-suggestion';
 
 /** What brings members of a cluster to life on this node. */
 const servers = [
@@ -19,6 +20,7 @@ export default {
   summary: 'A `:ra` cluster that loses its log, or is formed by whoever is visible.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Raft promises that what was committed is never lost, as long as members come back with their log and everybody agrees who the members are.
 
@@ -29,7 +31,9 @@ export default {
       with an empty log beside the old one. Use a name that stays, such as that of a StatefulSet's pod. Reported where the node gets its name:
       \`rel/env.sh.eex\`, \`vm.args\`, a deployment file.
     - **The members.** A list made of \`Node.list()\` holds who was connected just then. Two nodes that boot apart form two clusters, each with a
-      leader of its own. Write the members down in the configuration, the same list on every node.`,
+      leader of its own. Write the members down in the configuration, the same list on every node.
+
+    No edit is offered for the name: a stable one needs a StatefulSet or the like, node discovery that matches it, and a migration of the members.`,
   references: [
     'https://hexdocs.pm/ra/ra_system.html',
     'https://raft.github.io/raft.pdf',
@@ -45,6 +49,13 @@ export default {
           :ra.start_cluster(:default, :stock, {:module, Shop.Stock, %{}}, ids)
           #                                                               ^^^
         end`,
+      suggested: [
+        `
+        def form do
+          ids = for node <- Application.fetch_env!(:my_app, :ra_nodes), do: {:stock, node}
+          :ra.start_cluster(:default, :stock, {:module, Shop.Stock, %{}}, ids)
+        end`,
+      ],
     },
     {
       title: 'In a function of its own',
@@ -64,13 +75,25 @@ export default {
       path: 'lib/shop/cluster.ex',
       project: {
         'mix.exs': 'defmodule Shop.MixProject do\n  def project, do: [app: :shop, deps: [{:ra, "~> 2.14"}]]\nend',
-        'config/runtime.exs': 'import Config\nconfig :shop, port: 4000',
+        'config/runtime.exs': 'import Config\n\nconfig :shop, port: 4000',
       },
       bad: `
         def start do
           :ra_system.start_default()
         # ^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        {
+          'config/runtime.exs': `
+            import Config
+
+            config :shop, port: 4000
+
+            if config_env() == :prod do
+              config :ra, data_dir: String.to_charlist(System.fetch_env!("RA_DATA_DIR"))
+            end`,
+        },
+      ],
     },
     {
       title: 'A name that changes',
@@ -113,6 +136,7 @@ export default {
         severity: 'info',
         message:
           'The first members are whoever is connected just now, so nodes that start apart form clusters of their own. Take them from the configuration.',
+        suggestions: configuredMembersSuggestions(file, project, members),
         ...(seen.range.start < members.range.start && { related: [{ message: 'The visible nodes are read here.', range: seen.range }] }),
       };
     }
@@ -147,6 +171,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
       range: first.callee,
       message:
         '`:ra` has no `data_dir`, so it writes its log to the working directory, and a new container or release loses it. Set `data_dir` to a path on a volume.',
+      suggestions: dataDirSuggestions(project),
     };
   }
 }

@@ -2,12 +2,14 @@ import { definitionOf } from '../../analysis/values';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { machineArguments } from './shared/ra';
+import { configMapSuggestions } from './shared/ra-startup-suggestion';
 
 export default {
   id: 'ra-machine-config-not-map',
   summary: 'A `:ra` machine is configured with something other than a map.',
   category: 'correctness',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     \`:ra\` adds the name of the cluster to the configuration of the machine, \`{:module, Machine, config}\`, before it calls \`init/1\`. With a
     keyword list, which is what one writes in Elixir, that fails in the server process, and all that the caller sees is
@@ -24,6 +26,13 @@ export default {
           #                               ^^^^^^^^^^^^
           :ra.start_cluster(:default, :stock, machine, ids)
         end`,
+      suggested: [
+        `
+        def form(ids) do
+          machine = {:module, Shop.Stock, %{limit: 100}}
+          :ra.start_cluster(:default, :stock, machine, ids)
+        end`,
+      ],
       good: `
         def form(ids) do
           machine = {:module, Shop.Stock, %{limit: 100}}
@@ -54,6 +63,17 @@ export default {
             #                              ^^^
           })
         end`,
+      suggested: [
+        `
+        def start(id, ids) do
+          :ra.start_server(:default, %{
+            id: id,
+            uid: "stock",
+            initial_members: ids,
+            machine: {:module, Shop.Stock, %{}}
+          })
+        end`,
+      ],
     },
     { title: 'A map', good: ':ra.start_cluster(:default, :kv, {:module, Kv, %{}}, ids)' },
     { title: 'Not known here', good: ':ra.start_cluster(:default, :kv, {:module, Kv, Kv.config()}, ids)' },
@@ -68,6 +88,7 @@ export default {
       yield {
         range: value.range,
         message: '`:ra` adds to the configuration of a machine, which must be a map: this cluster is not formed. Pass a map.',
+        suggestions: configMapSuggestions(file, config, value),
       };
     }
   },

@@ -9,6 +9,7 @@ import { idFunctions } from '../../libraries/uuid';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './shared/ra';
+import { determinismSuggestions } from './shared/ra-meta-suggestion';
 
 const changing = 'can answer differently on every node, and again on replay';
 
@@ -38,6 +39,7 @@ export default {
   category: 'consistency',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     Raft makes all members apply the same commands in the same order; that they end in the same state is up to the machine. A clock, a
     random number, the node's name or an ETS lookup gives each member a state of its own, and another one when a restarted member replays
@@ -49,7 +51,10 @@ export default {
 
     Each cause is reported once for a machine, where the value decides something, with its other places. A time that is only stored is a warning.
 
-    The fix replaces a millisecond reading of the system time with \`meta.system_time\`.`,
+    The fix replaces a millisecond reading of the system time with \`meta.system_time\`.
+
+    Suggestions do the same for other clocks and units, also in private functions, replace a reference with \`meta.index\`, or move the call to the
+    senders of the command. A value that depends on the state, or on a table of the node, has to move into the state by hand.`,
   references: ['https://github.com/rabbitmq/ra/blob/main/docs/internals/INTERNALS.md', 'https://raft.github.io/raft.pdf'],
   examples: [
     {
@@ -159,6 +164,22 @@ export default {
             if Lease.expired?(state, now), do: {lease, :ok}, else: {state, :taken}
           end
         end`,
+      suggested: [
+        `
+        defmodule Leases do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+
+          def apply(meta, :touch, state),
+            do: {Map.put(state, :seen, DateTime.from_unix!(meta.system_time * 1000, :microsecond)), :ok}
+
+          def apply(meta, {:take, lease}, state) do
+            now = DateTime.from_unix!(meta.system_time * 1000, :microsecond)
+            if Lease.expired?(state, now), do: {lease, :ok}, else: {state, :taken}
+          end
+        end`,
+      ],
     },
     {
       title: 'The node of a process is the same everywhere',
@@ -170,6 +191,100 @@ export default {
           def apply(_meta, {:take, pid}, state), do: {Map.put(state, pid, :erlang.node(pid)), :ok}
         end`,
     },
+    {
+      title: 'A clock in a private function',
+      severity: 'warning',
+      bad: `
+        defmodule Sessions do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+          def apply(%{index: index}, {:open, user}, state), do: {open(state, user), index}
+          def apply(_meta, _other, state), do: {state, {:error, :unknown_command}}
+
+          defp open(state, user), do: Map.put(state, user, now())
+          defp now, do: System.os_time(:second)
+          #             ^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+        defmodule Sessions do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+          def apply(%{index: index} = meta, {:open, user}, state), do: {open(state, user, meta), index}
+          def apply(_meta, _other, state), do: {state, {:error, :unknown_command}}
+
+          defp open(state, user, meta), do: Map.put(state, user, now(meta))
+          defp now(meta), do: div(meta.system_time, 1000)
+        end`,
+      ],
+    },
+    {
+      title: 'A reference as an id',
+      bad: `
+        defmodule Jobs do
+          @behaviour :ra_machine
+
+          def add(server, job), do: :ra.process_command(server, {:add, job})
+
+          def init(_config), do: %{}
+          def apply(_meta, {:add, job}, jobs), do: {Map.put(jobs, make_ref(), job), :ok}
+          #                                                       ^^^^^^^^^^
+          def apply(_meta, _other, jobs), do: {jobs, {:error, :unknown_command}}
+        end`,
+      suggested: [
+        `
+        defmodule Jobs do
+          @behaviour :ra_machine
+
+          def add(server, job), do: :ra.process_command(server, {:add, job})
+
+          def init(_config), do: %{}
+          def apply(meta, {:add, job}, jobs), do: {Map.put(jobs, meta.index, job), :ok}
+          def apply(_meta, _other, jobs), do: {jobs, {:error, :unknown_command}}
+        end`,
+        `
+        defmodule Jobs do
+          @behaviour :ra_machine
+
+          def add(server, job), do: :ra.process_command(server, {:add, job, make_ref()})
+
+          def init(_config), do: %{}
+          def apply(_meta, {:add, job, id}, jobs), do: {Map.put(jobs, id, job), :ok}
+          def apply(_meta, _other, jobs), do: {jobs, {:error, :unknown_command}}
+        end`,
+      ],
+    },
+    {
+      title: 'The sender is in another file',
+      project: { 'lib/game.ex': 'defmodule Game do\n  def roll(server), do: :ra.process_command(server, :roll)\nend' },
+      bad: `
+        defmodule Dice do
+          @behaviour :ra_machine
+
+          def init(_config), do: []
+          def apply(_meta, :roll, rolls), do: {[:rand.uniform(6) | rolls], :ok}
+          #                                     ^^^^^^^^^^^^^^^^
+          def apply(_meta, _other, rolls), do: {rolls, {:error, :unknown_command}}
+        end`,
+      suggested: [
+        {
+          'lib/example.ex': `
+            defmodule Dice do
+              @behaviour :ra_machine
+
+              def init(_config), do: []
+              def apply(_meta, {:roll, random}, rolls), do: {[random | rolls], :ok}
+              def apply(_meta, _other, rolls), do: {rolls, {:error, :unknown_command}}
+            end`,
+          'lib/game.ex': `
+            defmodule Game do
+              def roll(server), do: :ra.process_command(server, {:roll, :rand.uniform(6)})
+            end`,
+        },
+      ],
+    },
   ],
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
@@ -179,13 +294,13 @@ export default {
       for (const [why, calls] of appliedCallsBy(file, machine, causeOf)) {
         const tested = testedIn(file, machine);
         const call = calls.find((each) => tested.has(each)) ?? calls[0];
-        const fix = useMeta(file, machine, call);
+        const fix = useMeta(file, machine, calls);
         yield {
           range: call.range,
           message: `\`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}: replicas end in different states. Take the value from \`meta\` or the command.`,
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
           related: calls.filter((other) => other !== call).map(({ range }) => ({ message: 'The same here.', range })),
-          ...(fix && { fix }),
+          ...(fix ? { fix } : { suggestions: determinismSuggestions(file, context.project, machine, calls) }),
         };
       }
     }
@@ -226,8 +341,17 @@ function reason(call: Call): string | undefined {
   return differing.find((d) => d.call.test(name))?.why ?? (asks ? changing : undefined);
 }
 
+/** For all readings of the clock at once. */
+function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
+  const fixes = calls.flatMap((call) => useMetaAt(file, machine, call) ?? []);
+  const [first] = fixes;
+  // Calls in one clause share the edit of its head.
+  const edits = new Map(fixes.flatMap((fix) => fix.edits).map((edit) => [edit.range.start, edit]));
+  return first && fixes.length === calls.length ? { ...first, edits: [...edits.values()] } : undefined;
+}
+
 /** `System.system_time(:millisecond)` in a clause of `apply/3` itself becomes `meta.system_time`. */
-function useMeta(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
+function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
   const clause = functionClauseOf(file, call);
   const [unit] = call.args;
   const millis =

@@ -2,6 +2,7 @@ import type { Call } from '../../elixir/ir';
 import { clients, doesAny, functionsWhere, libraryFunctionOf, modulesThat, servers, splitName } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './shared/ra';
+import { effectSuggestions } from './shared/ra-effect-suggestion';
 
 const modCall = 'Return `{:mod_call, module, function, arguments}`';
 
@@ -42,6 +43,7 @@ export default {
   summary: 'The `apply/3` of a `:ra` machine acts on the world instead of returning an effect.',
   category: 'consistency',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     Every member applies every command, and a restarted member applies its log again. A message sent in \`apply/3\` is sent three times by
     three members, and all of them once more after each deploy; a mail goes out again, a charge is made again.
@@ -50,7 +52,10 @@ export default {
     when the leader changes, so what must happen exactly once needs an id that the receiver knows.
 
     Logging is left alone. A local ETS copy that each replica keeps on purpose is a warning, telemetry only information.
-    Each kind of effect is reported once for a machine, with its other places.`,
+    Each kind of effect is reported once for a machine, with its other places.
+
+    The suggestion adds the effect to the result. It is not offered where the machine uses what the call returns, or for a copy that each replica has
+    to keep.`,
   references: ['https://github.com/rabbitmq/ra/blob/main/docs/internals/INTERNALS.md'],
   examples: [
     {
@@ -69,6 +74,20 @@ export default {
 
           def apply(_meta, _other, state), do: {state, {:error, :unknown_command}}
         end`,
+      suggested: [
+        `
+        defmodule Topic do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+
+          def apply(_meta, {:publish, pid, event}, state) do
+            {state, :ok, [{:send_msg, pid, event}]}
+          end
+
+          def apply(_meta, _other, state), do: {state, {:error, :unknown_command}}
+        end`,
+      ],
     },
     {
       title: 'In a function that it calls',
@@ -127,6 +146,107 @@ export default {
           def apply(_meta, {:free, pid}, state), do: {state, send(pid, :free)}
         end`,
     },
+    {
+      title: 'In a loop, and under a condition',
+      bad: `
+        defmodule Topic do
+          @behaviour :ra_machine
+
+          def init(_config), do: []
+
+          def apply(_meta, {:publish, event}, pids) do
+            Enum.each(pids, fn pid -> send(pid, event) end)
+            #                         ^^^^^^^^^^^^^^^^
+            {pids, :ok}
+          end
+
+          def apply(meta, {:join, pid}, pids) do
+            if pids == [], do: send(pid, :first)
+            {[pid | pids], :ok, [{:release_cursor, meta.index, [pid | pids]}]}
+          end
+
+          def apply(_meta, _other, pids), do: {pids, {:error, :unknown_command}}
+        end`,
+      suggested: [
+        `
+        defmodule Topic do
+          @behaviour :ra_machine
+
+          def init(_config), do: []
+
+          def apply(_meta, {:publish, event}, pids) do
+            effects = Enum.map(pids, fn pid -> {:send_msg, pid, event} end)
+            {pids, :ok, effects}
+          end
+
+          def apply(meta, {:join, pid}, pids) do
+            effects = if pids == [], do: {:send_msg, pid, :first}
+            {[pid | pids], :ok, List.wrap(effects) ++ [{:release_cursor, meta.index, [pid | pids]}]}
+          end
+
+          def apply(_meta, _other, pids), do: {pids, {:error, :unknown_command}}
+        end`,
+      ],
+    },
+    {
+      title: 'A private function with the side effect',
+      bad: `
+        defmodule Orders do
+          @behaviour :ra_machine
+
+          def init(_config), do: []
+
+          def apply(_meta, {:order, order}, orders) do
+            notify(order)
+            orders = [order | orders]
+            {orders, :ok}
+          end
+
+          def apply(_meta, _other, orders), do: {orders, {:error, :unknown_command}}
+
+          defp notify(order) do
+            Phoenix.PubSub.broadcast(App.PubSub, "orders", {:order, order})
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [
+        `
+        defmodule Orders do
+          @behaviour :ra_machine
+
+          def init(_config), do: []
+
+          def apply(_meta, {:order, order}, orders) do
+            effect = {:mod_call, __MODULE__, :notify, [order]}
+            orders = [order | orders]
+            {orders, :ok, [effect]}
+          end
+
+          def apply(_meta, _other, orders), do: {orders, {:error, :unknown_command}}
+
+          def notify(order) do
+            Phoenix.PubSub.broadcast(App.PubSub, "orders", {:order, order})
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'A copy on each replica',
+      severity: 'warning',
+      bad: `
+        defmodule Kv do
+          @behaviour :ra_machine
+
+          def init(_config), do: %{}
+
+          def apply(_meta, {key, value}, state) do
+            :ets.insert(:kv, {key, value})
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {Map.put(state, key, value), :ok}
+          end
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
@@ -137,6 +257,7 @@ export default {
           range: call.range,
           message: `Every replica runs this, and again on every replay of its log. ${effect.instead}.`,
           related: others.map(({ callee }) => ({ message: 'The same here.', range: callee })),
+          suggestions: effectSuggestions(file, machine, [call, ...others]),
           ...(effect.severity && { severity: effect.severity }),
         };
       }

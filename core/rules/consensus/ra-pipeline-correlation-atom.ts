@@ -1,7 +1,10 @@
+import { boundTo } from '../../analysis/bindings';
 import { definitionOf } from '../../analysis/values';
-import { callsTo } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import type { Rule } from '../../lint/rule';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import { insertAt, replace } from '../../lint/fix';
+import { leavesUnusedVariable } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 
 export default {
@@ -9,6 +12,7 @@ export default {
   summary: 'The correlation of a pipelined `:ra` command is neither an integer nor a reference.',
   category: 'correctness',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`:ra.pipeline_command/3\` answers \`:ok\` at once; what became of the command arrives as
     \`{:ra_event, from, {:applied, [{correlation, reply}]}}\`. From 2.14 on no such message is sent for a correlation that is an atom, a string or
@@ -34,6 +38,13 @@ export default {
           :ra.pipeline_command(server, {:enqueue, item}, correlation, :normal)
           #                                              ^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def enqueue(server, item) do
+          correlation = make_ref()
+          :ra.pipeline_command(server, {:enqueue, item}, correlation, :normal)
+        end`,
+      ],
     },
     {
       title: 'A priority in the place of the correlation',
@@ -42,6 +53,16 @@ export default {
           :ra.pipeline_command(server, {:enqueue, item}, :low)
           #                                              ^^^^
         end`,
+      suggested: [
+        `
+        def enqueue(server, item) do
+          :ra.pipeline_command(server, {:enqueue, item}, :no_correlation, :low)
+        end`,
+        `
+        def enqueue(server, item) do
+          :ra.pipeline_command(server, {:enqueue, item}, make_ref())
+        end`,
+      ],
     },
     {
       title: 'A reference, and a map of what is under way',
@@ -78,6 +99,7 @@ export default {
         range: correlation.range,
         message:
           'No `:ra_event` is sent for this correlation, so the caller never learns what became of the command. Pass `make_ref()` or an integer.',
+        suggestions: [...suggestionsFor(file, call, correlation)],
       };
     }
   },
@@ -86,4 +108,13 @@ export default {
 function neverAnswered(value: Expr): boolean {
   if (value.kind === 'atom') return value.value !== 'no_correlation';
   return /^(?:alias|string|charlist|tuple|list|map|float)$/.test(value.kind);
+}
+
+function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterable<Suggestion> {
+  if (call.args.length === 3 && (isAtom(correlation, 'low') || isAtom(correlation, 'normal')))
+    yield { title: 'Pass it as the priority, without a correlation', edits: [insertAt(correlation.range.start, ':no_correlation, ')] };
+  // Behind a variable, whatever stores the correlation gets the reference too.
+  const value = (correlation.kind === 'variable' && boundTo(file, correlation)) || correlation;
+  if (!leavesUnusedVariable(file, value))
+    yield { title: 'Pass a reference (keep it to match the `:ra_event`)', edits: [replace(value.range, 'make_ref()')] };
 }

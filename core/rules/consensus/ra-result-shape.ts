@@ -3,8 +3,9 @@ import { mayMatch } from '../../analysis/patterns';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
-import type { Finding, Fix, Rule } from '../../lint/rule';
+import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { type Use, usesOfValue } from '../../project/usage/remote';
+import { timeoutClauseSuggestions } from './shared/ra-timeout-suggestion';
 
 const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
 /** Their reply comes with the index and term at which it was read. */
@@ -16,6 +17,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     \`:ra.process_command\` and its relatives answer \`{:ok, reply, leader}\`, \`{:timeout, server_id}\` or \`{:error, reason}\`. A clause for
     \`{:ok, reply}\` never matches: the command is applied, the caller crashes or takes it for a failure, and sends it again. \`local_query\` and
@@ -82,6 +84,13 @@ export default {
           #     ^^^^
           size + 1
         end`,
+      suggested: [
+        `
+        def size(server) do
+          {:ok, {_index_and_term, size}, _leader} = :ra.local_query(server, {Machine, :size, []})
+          size + 1
+        end`,
+      ],
     },
     {
       title: 'All three answers',
@@ -106,6 +115,46 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A query with a pattern',
+      bad: `
+        def size(server) do
+          {:ok, %{size: size}} = :ra.local_query(server, {Machine, :stats, []})
+        # ^^^^^^^^^^^^^^^^^^^^
+          size
+        end`,
+      suggested: [
+        `
+        def size(server) do
+          {:ok, {_index_and_term, %{size: size}}, _leader} =
+            :ra.local_query(server, {Machine, :stats, []})
+
+          size
+        end`,
+      ],
+    },
+    {
+      title: 'No clause for a timeout',
+      severity: 'info',
+      bad: `
+        def put(server, key, value) do
+          case :ra.process_command(server, {:put, key, value}) do
+          #    ^^^^^^^^^^^^^^^^^^^
+            {:ok, reply, _leader} -> reply
+            {:error, reason} -> {:error, reason}
+          end
+        end`,
+      suggested: [
+        `
+        def put(server, key, value) do
+          case :ra.process_command(server, {:put, key, value}) do
+            {:ok, reply, _leader} -> reply
+            {:error, reason} -> {:error, reason}
+            {:timeout, _server} -> {:error, :timeout}
+          end
+        end`,
+      ],
+    },
   ],
   triggers: { calls: [...triples, ...indexed] },
 
@@ -117,7 +166,7 @@ export default {
         yield* wrong;
         if (wrong.length > 0) continue;
         if (indexed.includes(`:ra.${call.name}`)) yield* bareReplies(file, call, use);
-        const missed = missesTimeout(call, use);
+        const missed = missesTimeout(file, call, use);
         if (missed) yield missed;
       }
     }
@@ -137,7 +186,7 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
     yield {
       range: pattern.range,
       message: `\`:ra.${call.name}\` answers \`{:ok, reply, leader}\`; this pattern never matches. Match three elements.`,
-      ...(fix && { fix }),
+      ...(fix ? { fix } : { suggestions: [matchQueryResult(reply)] }),
     };
   }
 }
@@ -147,6 +196,16 @@ function addLeader(call: Call, reply: Expr): Fix | undefined {
   if (!indexed.includes(`:ra.${call.name}`)) return { title, edits: [insertAt(reply.range.end, ', _leader')] };
   if (reply.kind !== 'variable') return undefined;
   return { title, edits: [insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}, _leader')] };
+}
+
+/** A pair that begins with a pair or an ignored variable is taken to match `{{index, term}, reply}` already. */
+function matchQueryResult({ range, ...reply }: Expr): Suggestion {
+  const first = reply.kind === 'tuple' && reply.items.length === 2 ? reply.items[0] : undefined;
+  const isWrapped = first?.kind === 'tuple' || (first?.kind === 'variable' && first.name.startsWith('_'));
+  const edits = isWrapped
+    ? [insertAt(range.end, ', _leader')]
+    : [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, '}, _leader')];
+  return { title: 'Match `{:ok, {{index, term}, reply}, leader}`', edits };
 }
 
 /** A variable in the place of `{{index, term}, reply}` that is used for more than passing it on. */
@@ -162,6 +221,12 @@ function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'ma
     yield {
       range: reply.range,
       message: `\`:ra.${call.name}\` wraps its reply: \`${reply.name}\` gets \`{{index, term}, reply}\`. Match \`{_index_and_term, ${reply.name}}\`.`,
+      suggestions: [
+        {
+          title: 'Match the index and term too',
+          edits: [insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}')],
+        },
+      ],
     };
   }
 }
@@ -172,7 +237,7 @@ function takesPart(by: Expr): boolean {
   );
 }
 
-function missesTimeout(call: Call, use: Extract<Use, { kind: 'matched' }>): Finding | undefined {
+function missesTimeout(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Finding | undefined {
   const clauses = use.clauses;
   if (!clauses || call.name.endsWith('query') || call.name === 'members') return undefined;
   if (use.patterns.some((pattern) => mayMatch(pattern, ['timeout', undefined]))) return undefined;
@@ -181,5 +246,6 @@ function missesTimeout(call: Call, use: Extract<Use, { kind: 'matched' }>): Find
     severity: 'info',
     message:
       'No clause takes `{:timeout, server_id}`. It means that the outcome is unknown: the command may still be applied. Add a clause.',
+    suggestions: use.at.kind === 'case' ? timeoutClauseSuggestions(file, use.at) : [],
   };
 }

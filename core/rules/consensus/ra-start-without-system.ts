@@ -4,6 +4,7 @@ import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
 import { isScript } from './shared/ra';
+import { keepRunningSuggestions, startSystemSuggestions } from './shared/ra-startup-suggestion';
 
 const servers = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'] as const;
 
@@ -12,6 +13,7 @@ export default {
   summary: 'A `:ra` server is started, and no system is, or the whole application is restarted for it.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Since \`:ra\` 2.0 servers live in a *system*, which has the write-ahead log and the segment writer. Starting the application, by listing it
     as a dependency, starts none: \`:ra.start_cluster/4\` then answers \`{:error, :cluster_not_formed}\`, and \`:ra.restart_server/2\`
@@ -33,6 +35,22 @@ export default {
           :ra.start_cluster(:default, :stock, {:module, Shop.Stock, %{}}, ids)
         # ^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def form(ids) do
+          :ok = start_ra_system()
+          :ra.start_cluster(:default, :stock, {:module, Shop.Stock, %{}}, ids)
+        end
+
+        defp start_ra_system do
+          {:ok, _apps} = Application.ensure_all_started(:ra)
+
+          case :ra_system.start_default() do
+            {:ok, _pid} -> :ok
+            {:error, {:already_started, _pid}} -> :ok
+          end
+        end`,
+      ],
     },
     {
       title: 'The application is restarted',
@@ -42,6 +60,22 @@ export default {
         # ^^^^^^^^^
           Supervisor.start_link([Shop.Cluster], strategy: :one_for_one)
         end`,
+      suggested: [
+        `
+        def start(_type, _args) do
+          start_ra_system()
+          Supervisor.start_link([Shop.Cluster], strategy: :one_for_one)
+        end
+
+        defp start_ra_system do
+          {:ok, _apps} = Application.ensure_all_started(:ra)
+
+          case :ra_system.start_default() do
+            {:ok, _pid} -> :ok
+            {:error, {:already_started, _pid}} -> :ok
+          end
+        end`,
+      ],
     },
     {
       title: 'The default system, started elsewhere',
@@ -87,6 +121,7 @@ export default {
         range: call.callee,
         message:
           '`:ra.start/0` stops the application if it runs, and with it every member on this node. Call `:ra_system.start_default/0`.',
+        suggestions: keepRunningSuggestions(file, call),
       };
     }
     const [first] = callsTo(file, servers);
@@ -94,6 +129,7 @@ export default {
     yield {
       range: first.callee,
       message: 'Nothing in this project starts a system of `:ra`, so this server does not start. Call `:ra_system.start_default/0` first.',
+      suggestions: startSystemSuggestions(file, first),
     };
   },
 } satisfies Rule;

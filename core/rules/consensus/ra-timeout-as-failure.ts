@@ -1,16 +1,18 @@
-import { type Branch, branchesFor } from '../../analysis/answers';
+import { branchesFor } from '../../analysis/answers';
 import { originsOf } from '../../analysis/origins';
 import { resultsOf } from '../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
+import { unknownOutcomeSuggestions } from './shared/ra-timeout-suggestion';
 
 export default {
   id: 'ra-timeout-as-failure',
   summary: 'A `:ra` command that timed out is treated as one that failed.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`{:timeout, server_id}\` says that no answer came in time. The command may be in the log all the same, and be applied a moment later; tried
     on a cluster whose leader was paused, every command that had timed out was applied afterwards. A caller that is told \`{:error, …}\` tries again
@@ -20,7 +22,10 @@ export default {
     what is true: \`{:error, :timeout}\` or \`{:error, :unknown}\`, not a failure.
 
     Silent where the command holds something that looks like such an id (\`*_id\`, \`*_ref\`, \`*_key\`, \`*_token\`, \`request\`, a UUID), where the
-    answer names the timeout, and where the command is not known. Sending \`{:put, …}\`, \`{:set, …}\` or \`{:delete, …}\` again is left alone, too.`,
+    answer names the timeout, and where the command is not known. Sending \`{:put, …}\`, \`{:set, …}\` or \`{:delete, …}\` again is left alone, too.
+
+    The suggestion returns \`{:error, :timeout}\` in place of the failure or the retry. It is not offered in place of \`false\`, where callers would
+    take the tuple for success.`,
   references: ['https://hexdocs.pm/ra/ra.html#process_command-3', 'https://raft.github.io/raft.pdf'],
   examples: [
     {
@@ -34,6 +39,16 @@ export default {
             {:error, reason} -> {:error, reason}
           end
         end`,
+      suggested: [
+        `
+        def reserve(server, sku, quantity) do
+          case :ra.process_command(server, {:reserve, sku, quantity}) do
+            {:ok, reply, _leader} -> reply
+            {:timeout, _server} -> {:error, :timeout}
+            {:error, reason} -> {:error, reason}
+          end
+        end`,
+      ],
     },
     {
       title: 'Sent again',
@@ -46,6 +61,16 @@ export default {
             {:error, reason} -> {:error, reason}
           end
         end`,
+      suggested: [
+        `
+        def ship(server, order) do
+          case :ra.process_command(server, {:ship, order.items}) do
+            {:ok, reply, _leader} -> reply
+            {:timeout, _server} -> {:error, :timeout}
+            {:error, reason} -> {:error, reason}
+          end
+        end`,
+      ],
     },
     {
       title: 'In a function for all commands',
@@ -96,6 +121,18 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A boolean cannot say it',
+      bad: `
+        def reserved?(server, sku) do
+          case :ra.process_command(server, {:reserve, sku}) do
+            {:ok, _reply, _leader} -> true
+            {:timeout, _server} -> false
+          # ^^^^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls: [':ra.process_command'] },
 
@@ -106,13 +143,15 @@ export default {
       if (!command) continue;
       for (const clause of branchesFor(file, call).filter(({ pattern }) => tagOf(pattern) === 'timeout')) {
         const { pattern } = clause;
-        const retried = sendsAgain(file, clause, call) && !commands.every(isIdempotent);
-        if (!retried && !answersFailure(clause)) continue;
+        const retried = sendsAgain(file, clause.body, call) && !commands.every(isIdempotent);
+        const results = resultsOf(clause.body).filter((result) => isFailure(result) || (retried && sendsAgain(file, result, call)));
+        if (!retried && results.length === 0) continue;
         yield {
           range: pattern.range,
           message: retried
             ? 'The command that timed out may still be applied, and this one as well. Put an id into it by which `apply/3` knows the second.'
             : 'The command that timed out may still be applied: this is no failure. Answer that the outcome is unknown.',
+          suggestions: unknownOutcomeSuggestions(file, results),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
           }),
@@ -147,21 +186,19 @@ function isIdempotent(command: Expr): boolean {
 
 const honest = /timed?_?out|unknown/i;
 
-function answersFailure(clause: Branch): boolean {
-  return resultsOf(clause.body).some((result) => {
-    if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
-    const [tag, reason] = result.kind === 'tuple' ? result.items : [];
-    if (tag?.kind !== 'atom' || tag.value !== 'error' || !reason) return false;
-    return ![...descendants(reason)].some((e) => {
-      if (e.kind === 'string') return e.parts.some((part) => typeof part === 'string' && honest.test(part));
-      return honest.test(e.kind === 'atom' ? e.value : e.kind === 'alias' || e.kind === 'variable' || e.kind === 'call' ? e.name : '');
-    });
+function isFailure(result: Expr): boolean {
+  if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
+  const [tag, reason] = result.kind === 'tuple' ? result.items : [];
+  if (tag?.kind !== 'atom' || tag.value !== 'error' || !reason) return false;
+  return ![...descendants(reason)].some((e) => {
+    if (e.kind === 'string') return e.parts.some((part) => typeof part === 'string' && honest.test(part));
+    return honest.test(e.kind === 'atom' ? e.value : e.kind === 'alias' || e.kind === 'variable' || e.kind === 'call' ? e.name : '');
   });
 }
 
-function sendsAgain(file: FileFacts, clause: Branch, call: Call): boolean {
+function sendsAgain(file: FileFacts, body: Expr, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
-  return [...descendants(clause.body)].some((e) => {
+  return [...descendants(body)].some((e) => {
     if (e.kind !== 'call') return false;
     return (
       (e.module === ':ra' && e.name === 'process_command') || (def !== undefined && e.module === def.module.name && e.name === def.name)
