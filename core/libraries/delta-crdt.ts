@@ -66,3 +66,22 @@ export const mapOperations: ReadonlyMap<string, number> = new Map([
   ['add', 2],
   ['remove', 1],
 ]);
+
+/** A function that adds to a counter in the map. A restarted replica is empty at first, so it must not reuse the key of its node. */
+export const addToCounter = (name: string): string =>
+  [
+    '# Each replica writes only its own key; the node-local lock orders its callers.',
+    `defp ${name}(crdt, key, amount) do`,
+    '  own = {key, GenServer.whereis(crdt)}',
+    '',
+    '  :global.trans(',
+    '    {own, self()},',
+    '    fn -> DeltaCrdt.put(crdt, own, (DeltaCrdt.get(crdt, own) || 0) + amount) end,',
+    '    [node()]',
+    '  )',
+    'end',
+  ].join('\n');
+
+/** A function that reads such a counter. */
+export const counterValue = (name: string): string =>
+  [`def ${name}(crdt, key) do`, '  Enum.sum(for {{^key, _replica}, count} <- DeltaCrdt.to_map(crdt), do: count)', 'end'].join('\n');

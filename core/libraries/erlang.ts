@@ -1,6 +1,6 @@
 /** Distributed Erlang itself: its limits, and its nodes, processes and messages. */
 import type { Hover } from './hover';
-import type { Behaviours, Functions } from './library';
+import type { Behaviours, Functions, Replacements } from './library';
 import type { PartKind } from './part';
 import { isSize } from './quorum';
 
@@ -118,3 +118,5 @@ export const behaviours: Behaviours = {
 };
 
 export const instead = { ':net_kernel.disconnect_node': 'Call `Node.disconnect/1`' };
+
+export const replacements: Replacements = [[':net_kernel.disconnect_node/1', 'Node.disconnect($1)']];

@@ -1,7 +1,7 @@
 /** Names and locks of OTP for all connected nodes. */
 import { etcd } from './etcd';
 import { functionsOf, type Hover, hoverOf } from './hover';
-import type { Functions, Library } from './library';
+import type { Functions, Library, Replacements } from './library';
 import { namePerSide, type PartKind } from './part';
 import { advisoryLock } from './postgres';
 import { ra } from './ra';
@@ -104,3 +104,5 @@ export const parts: readonly PartKind[] = [
 ];
 
 export const instead = { ':global.lock': 'Call `:global.set_lock/1` or `:global.trans/2`' };
+
+export const replacements: Replacements = [[':global.lock/1', ':global.set_lock({$1, self()})', 'name the resource']];

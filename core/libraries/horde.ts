@@ -1,6 +1,6 @@
 /** A registry and a supervisor over several nodes. */
 import { type Hover, hoverOf } from './hover';
-import type { Behaviours, Functions, Library, Packages } from './library';
+import type { Behaviours, Functions, Library, Packages, Replacements } from './library';
 import { copyPerSide, namePerSide, type PartKind } from './part';
 
 export const horde: Library = {
@@ -117,6 +117,8 @@ export const ignoredOptions: Readonly<Record<string, string>> = {
 };
 
 export const instead = { 'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_members/2`' };
+
+export const replacements: Replacements = [['Horde.Cluster.join_hordes/2', 'Horde.Cluster.set_members($1, [$1, $2])', 'list all members']];
 
 export const hordeRegistry = 'Horde.Registry';
 

@@ -24,6 +24,7 @@ export interface LibraryFile {
   readonly packages?: Packages;
   /** What to call in place of functions that many believe to exist, or that existed once. */
   readonly instead?: Readonly<Record<string, string>>;
+  readonly replacements?: Replacements;
   /** By module of the library, what projects call their modules that have its functions. */
   readonly usualNames?: Readonly<Record<string, RegExp>>;
   readonly behaviours?: Behaviours;
@@ -206,3 +207,6 @@ export interface LibraryFunction {
   /** What runs in the server that is called by the name of its module; the message stands behind that name. */
   readonly callback?: 'handle_call' | 'handle_cast';
 }
+
+/** For a function that does not exist: the call to make instead, with its arguments as `$1`, `$2`, and what the user has to check, if anything. */
+export type Replacements = readonly (readonly [invented: string, call: string, note?: string])[];

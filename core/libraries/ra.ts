@@ -1,5 +1,5 @@
 import { functionsOf, type Hover, hoverOf } from './hover';
-import type { Behaviours, Functions, Library, Packages } from './library';
+import type { Behaviours, Functions, Library, Packages, Replacements } from './library';
 import { needsMajority, type PartKind } from './part';
 
 export const ra: Library = {
@@ -115,6 +115,16 @@ export const instead = {
   ':ra.query': 'Call `:ra.consistent_query/2`',
   ':ra.stop': 'Stop the application: `Application.stop(:ra)`',
 };
+
+export const replacements: Replacements = [
+  [':ra.get_leader/1', ':ra_leaderboard.lookup_leader($1)', 'pass the name of the cluster'],
+  [':ra.leader/1', ':ra_leaderboard.lookup_leader($1)', 'pass the name of the cluster'],
+  [':ra.command/2', ':ra.process_command($1, $2)'],
+  [':ra.command/3', ':ra.process_command($1, $2, $3)'],
+  [':ra.query/2', ':ra.consistent_query($1, $2)'],
+  [':ra.query/3', ':ra.consistent_query($1, $2, $3)'],
+  [':ra.stop/0', 'Application.stop(:ra)'],
+];
 
 /** Each of these starts a system, like everything of `:ra_system`; Khepri starts one of its own. */
 export const systems = [':ra.start', ':ra.start_in', ':khepri.start', ':khepri_cluster.start'];

@@ -4,12 +4,14 @@ import type { FileFacts } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { neighboursIn } from './shared/neighbours';
+import { allNeighboursSuggestions } from './shared/neighbours-suggestion';
 
 export default {
   id: 'crdt-neighbours-overwrite',
   summary: 'The neighbours of a delta CRDT are set node by node, and each call forgets the ones before.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`DeltaCrdt.set_neighbours/2\` replaces the list: called for each node that joins, with a list of that one node, it leaves the last one as the
     only neighbour. Of three nodes two exchange their data and the third hears nothing more, without any error. With two nodes, as in a trial on
@@ -28,6 +30,14 @@ export default {
           #                               ^^^^^^^^^^^^^^^
           {:noreply, state}
         end`,
+      suggested: [
+        `
+        def handle_info({:nodeup, _node}, state) do
+          neighbours = for node <- Node.list(), do: {Carts, node}
+          DeltaCrdt.set_neighbours(Carts, neighbours)
+          {:noreply, state}
+        end`,
+      ],
     },
     {
       title: 'In a loop',
@@ -44,6 +54,22 @@ export default {
             #                              ^^^^^
           end)
         end`,
+      suggested: [
+        `
+        def connect(crdt) do
+          neighbours =
+            for node <- Node.list() do
+              {Carts, node}
+            end
+
+          DeltaCrdt.set_neighbours(crdt, neighbours)
+
+          Enum.each(Node.list(), fn node ->
+            pid = :rpc.call(node, Process, :whereis, [Carts], 5_000)
+            DeltaCrdt.set_neighbours(crdt, [pid])
+          end)
+        end`,
+      ],
     },
     {
       title: 'All of them each time',
@@ -80,12 +106,13 @@ export default {
   triggers: { calls: ['DeltaCrdt.set_neighbours'] },
 
   *check(file) {
-    for (const { crdt, neighbours } of neighboursIn(file)) {
+    for (const { call, crdt, neighbours } of neighboursIn(file)) {
       const [only, ...more] = neighbours?.items ?? [];
       if (!neighbours || !only || more.length > 0 || comesOneByOne(file, crdt, false) || !comesOneByOne(file, only, true)) continue;
       yield {
         range: neighbours.range,
         message: '`set_neighbours` replaces the list: with one node at a time only the last one stays a neighbour. Pass all of them.',
+        suggestions: allNeighboursSuggestions(file, call, only),
       };
     }
   },

@@ -1,7 +1,8 @@
 import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { insertAt, insertLinesAfter } from '../../lint/fix';
-import type { Fix, Rule } from '../../lint/rule';
+import { appendItem, insertAt, insertLinesAfter, replace } from '../../lint/fix';
+import { codeOf, replaceCode, statementOf } from '../../lint/rewrite';
+import type { Fix, Rule, Suggestion } from '../../lint/rule';
 import { indentationAt, type TextEdit } from '../../text/positions';
 import { localReplica, type Neighbours, neighboursIn } from './shared/neighbours';
 
@@ -11,6 +12,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     \`DeltaCrdt.set_neighbours(a, [b])\` makes \`a\` send its changes to \`b\`, and nothing more: what is written to \`b\` never reaches \`a\`. It looks
     as if it worked, because the first write that one tries, to \`a\`, arrives.
@@ -99,6 +101,27 @@ export default {
           DeltaCrdt.set_neighbours(Shop.Carts, for(node <- nodes, do: {Shop.Carts, node}))
         end`,
     },
+    {
+      title: 'The result is matched',
+      bad: `
+        def start do
+          {:ok, a} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)
+          {:ok, b} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)
+          :ok = DeltaCrdt.set_neighbours(a, [b])
+          #     ^^^^^^^^^^^^^^^^^^^^^^^^
+          {a, b}
+        end`,
+      suggested: [
+        `
+        def start do
+          {:ok, a} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)
+          {:ok, b} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)
+          DeltaCrdt.set_neighbours(b, [a])
+          :ok = DeltaCrdt.set_neighbours(a, [b])
+          {a, b}
+        end`,
+      ],
+    },
   ],
   triggers: { calls: ['DeltaCrdt.set_neighbours'] },
 
@@ -114,7 +137,7 @@ export default {
       yield {
         range: set.call.callee,
         message: `Neighbours are set in one direction: \`${from}\` never receives what is written to ${to}. Set the neighbours of ${to} too.`,
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: mirrorSuggestions(file, byReplica, set, missing) }),
       };
     }
   },
@@ -168,6 +191,28 @@ function addMirrors(
     edits.push(insertLinesAfter(file, call.range.end, lines, indentationAt(file.text, call.range.start)));
   }
   return { title: 'Set the neighbours of both', edits };
+}
+
+/** Where the fix does not reach: an empty list, a list in another function, and a call that is not alone on its lines. */
+function mirrorSuggestions(
+  file: FileFacts,
+  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
+  { call, crdt }: Neighbours,
+  missing: readonly Expr[],
+): readonly Suggestion[] {
+  const self = codeOf(file, crdt.range);
+  const edits: TextEdit[] = [];
+  const lines: string[] = [];
+  for (const other of missing) {
+    const theirs = byReplica.get(localReplica(file, other))?.[0];
+    const isInScope = crdt.kind !== 'variable' || !theirs || functionClauseOf(file, theirs.call) === functionClauseOf(file, call);
+    if (!isInScope) return [];
+    if (theirs?.neighbours) edits.push(appendItem(file, theirs.neighbours, self) ?? replace(theirs.neighbours.range, `[${self}]`));
+    else lines.push(`${textOf(file, call.callee)}(${codeOf(file, other.range)}, [${self}])`);
+  }
+  const { range } = statementOf(file, call);
+  if (lines.length > 0) edits.push(replaceCode(file, range, [...lines, codeOf(file, range)].join('\n')));
+  return [{ title: 'Set the neighbours of both', edits }];
 }
 
 /** Alone on its lines. */

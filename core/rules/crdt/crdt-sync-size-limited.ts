@@ -2,6 +2,7 @@ import { definitionOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import { type Expr, keywordPair, type List } from '../../elixir/ir';
 import { appendItem, makesLineTooLong, replace } from '../../lint/fix';
+import { spliceArguments } from '../../lint/rewrite';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startsIn } from '../../project/sites';
@@ -13,6 +14,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     When two replicas differ in more than \`max_sync_size\` keys (200 unless you say otherwise), \`delta_crdt\` sends that many values, but tells the
     neighbour that it has seen all of them. A value that was seen and is not there counts as removed, so **both** replicas delete it. With 1,000 entries
@@ -64,34 +66,53 @@ export default {
       project: { 'lib/shop/other.ex': 'defmodule Shop.Other do\nend' },
       good: 'DeltaCrdt.start_link(DeltaCrdt.AWLWWMap, name: Shop.Drafts)',
     },
+    {
+      title: 'Without options',
+      bad: `
+        def start(peers) do
+          {:ok, carts} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)
+          #              ^^^^^^^^^^^^^^^^^^^^
+          DeltaCrdt.set_neighbours(carts, peers)
+        end`,
+      suggested: [
+        `
+        def start(peers) do
+          {:ok, carts} = DeltaCrdt.start_link(DeltaCrdt.AWLWWMap, max_sync_size: :infinite)
+          DeltaCrdt.set_neighbours(carts, peers)
+        end`,
+      ],
+    },
   ],
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, context) {
     if (isBefore(context.project, 'delta_crdt', '0.5.0') || !setsNeighbours(file, context)) return;
-    for (const { module, at, options } of startsIn(file)) {
-      const finding = module === 'DeltaCrdt' && limited(file, at, options);
+    for (const { module, whole, at, options } of startsIn(file)) {
+      const finding = module === 'DeltaCrdt' && limited(file, whole, at, options);
       if (finding) yield finding;
     }
   },
 } satisfies Rule;
 
-function limited(file: FileFacts, range: Range, given: Expr): Finding | undefined {
+const setting = 'max_sync_size: :infinite';
+const title = `Set \`${setting}\``;
+
+function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Finding | undefined {
   const message =
     'When two nodes differ in more than `max_sync_size` keys (200), both lose all the other keys. Set `max_sync_size: :infinite`.';
   const options = definitionOf(file, given);
   // Only the type is given.
-  if (options.kind === 'alias') return { range, message };
+  if (options.kind === 'alias') {
+    const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [setting]);
+    return { range, message, suggestions: edit ? [{ title, edits: [edit] }] : [] };
+  }
   if (!isWrittenOut(options)) return undefined;
   const size = keywordPair(options, 'max_sync_size')?.value;
   if (size && size.kind !== 'integer') return undefined;
-  const edit = size
-    ? replace(size.range, ':infinite')
-    : options === given
-      ? appendItem(file, options, 'max_sync_size: :infinite')
-      : undefined;
-  const fits = edit && !makesLineTooLong(file.text, [edit]);
-  return { range, message, ...(fits && { fix: { title: 'Set `max_sync_size: :infinite`', edits: [edit] } }) };
+  const edit = size ? replace(size.range, ':infinite') : (appendItem(file, options, setting) ?? replace(options.range, `[${setting}]`));
+  // Options behind a name may have other users, and a long line needs the layout of a suggestion.
+  const isFix = (size || options === given) && !makesLineTooLong(file.text, [edit]);
+  return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: [{ title, edits: [edit] }] }) };
 }
 
 function isWrittenOut(options: Expr): options is List {

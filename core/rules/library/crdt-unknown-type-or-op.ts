@@ -7,6 +7,13 @@ import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startSiteOf, startsIn, startsOf } from '../../project/sites';
 import { usesOfValue } from '../../project/usage/remote';
+import {
+  addTypeSuggestions,
+  dropOkSuggestions,
+  mapTypeSuggestions,
+  mutateSuggestions,
+  typeCallSuggestions,
+} from './shared/crdt-api-suggestion';
 import { isUnknownCrdtCall, isUnknownCrdtType } from './shared/known-mistakes';
 
 export default {
@@ -15,6 +22,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     \`delta_crdt\` has one type, \`DeltaCrdt.AWLWWMap\`: a map. Counters, sets and registers are not in it, though much that is written about CRDTs
     makes one expect them. \`DeltaCrdt.start_link(DeltaCrdt.PNCounter)\` fails at run time, since a module name is only an atom to the compiler.
@@ -24,7 +32,9 @@ export default {
     \`put\`, \`merge\`, \`delete\` and \`drop\` answer the CRDT, not \`:ok\`.
 
     Silent about operations where a replica may be of a type that the project defines, and about releases before 0.5, which had more types.
-    \`mutate\` with \`:add\` and \`:remove\` is deprecated and reported as information; the fix calls \`put\` or \`delete\`.`,
+    \`mutate\` with \`:add\` and \`:remove\` is deprecated and reported as information; the fix calls \`put\` or \`delete\`.
+
+    Suggestions make the call that was meant. A counter becomes one key per replica, and its value is the sum of these keys.`,
   references: ['https://hexdocs.pm/delta_crdt/DeltaCrdt.html', 'https://hexdocs.pm/delta_crdt/DeltaCrdt.AWLWWMap.html'],
   examples: [
     {
@@ -34,6 +44,12 @@ export default {
           DeltaCrdt.start_link(DeltaCrdt.PNCounter, name: Visits)
           #                    ^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def start_link(_opts) do
+          DeltaCrdt.start_link(DeltaCrdt.AWLWWMap, name: Visits)
+        end`,
+      ],
     },
     {
       title: 'As a child',
@@ -55,6 +71,15 @@ export default {
           #            ^^^^^^^^^^^^^^^^^^^
           map
         end`,
+      suggested: [
+        `
+        alias DeltaCrdt.AWLWWMap
+
+        def start do
+          {:ok, map} = DeltaCrdt.start_link(AWLWWMap)
+          map
+        end`,
+      ],
     },
     {
       title: 'Operations that it does not have',
@@ -68,6 +93,17 @@ export default {
           DeltaCrdt.mutate(crdt, :increment)
         # ^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def reset(crdt) do
+          DeltaCrdt.drop(crdt, Map.keys(DeltaCrdt.to_map(crdt)))
+          :ok
+        end
+
+        def seen(crdt) do
+          DeltaCrdt.mutate(crdt, :increment)
+        end`,
+      ],
     },
     {
       title: 'The newer functions',
@@ -92,6 +128,13 @@ export default {
           :ok = DeltaCrdt.put(crdt, key, value)
         # ^^^
         end`,
+      suggested: [
+        `
+        def store(crdt, key, value) do
+          DeltaCrdt.put(crdt, key, value)
+          :ok
+        end`,
+      ],
     },
     {
       title: 'A type of its own',
@@ -118,13 +161,43 @@ export default {
           :ok
         end`,
     },
+    {
+      title: 'A counter is decremented',
+      bad: `
+        def sell(counter) do
+          DeltaCrdt.mutate(counter, :decrement)
+        # ^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+        def sell(counter) do
+          add_to_counter(counter, :count, -1)
+          :ok
+        end
+
+        def counter_value(crdt, key) do
+          Enum.sum(for {{^key, _replica}, count} <- DeltaCrdt.to_map(crdt), do: count)
+        end
+
+        # Each replica writes only its own key; the node-local lock orders its callers.
+        defp add_to_counter(crdt, key, amount) do
+          own = {key, GenServer.whereis(crdt)}
+
+          :global.trans(
+            {own, self()},
+            fn -> DeltaCrdt.put(crdt, own, (DeltaCrdt.get(crdt, own) || 0) + amount) end,
+            [node()]
+          )
+        end`,
+      ],
+    },
   ],
   triggers: { words: ['DeltaCrdt'] },
 
   *check(file, context) {
     yield* types(file, context);
     for (const calls of file.calls.values()) {
-      for (const call of calls) if (isUnknownCrdtCall(file, call, context)) yield unknownCall(call);
+      for (const call of calls) if (isUnknownCrdtCall(file, call, context)) yield unknownCall(file, call, context);
     }
     if (!mayHaveOwnTypes(file, context)) {
       for (const call of callsTo(file, ['DeltaCrdt.mutate/3', 'DeltaCrdt.mutate/4', 'DeltaCrdt.mutate_async/3']))
@@ -138,11 +211,16 @@ function* types(file: FileFacts, context: Context): Iterable<Finding> {
   for (const start of startsIn(file).filter(({ module }) => module === 'DeltaCrdt')) {
     const type = keywordValue(start.options, 'crdt') ?? start.args[0];
     if (start.whole.kind === 'tuple' && type?.kind === 'list' && startSiteOf(file, start).isComplete)
-      yield { range: start.whole.range, message: 'Without `:crdt` this child raises when it starts. Pass `crdt: DeltaCrdt.AWLWWMap`.' };
+      yield {
+        range: start.whole.range,
+        message: 'Without `:crdt` this child raises when it starts. Pass `crdt: DeltaCrdt.AWLWWMap`.',
+        suggestions: addTypeSuggestions(type),
+      };
     if (type?.kind !== 'alias' || !isUnknownCrdtType(file, context, type.name)) continue;
     yield {
       range: type.range,
       message: `\`${type.name}\` does not exist, so the replica does not start. \`delta_crdt\` has one type: use \`DeltaCrdt.AWLWWMap\`, for a counter with a key per node.`,
+      suggestions: mapTypeSuggestions(file, type.range),
     };
   }
 }
@@ -155,7 +233,7 @@ function mayHaveOwnTypes(file: FileFacts, { project }: Context): boolean {
   });
 }
 
-function unknownCall(call: Call): Finding {
+function unknownCall(file: FileFacts, call: Call, context: Context): Finding {
   const called = `\`${call.module}.${call.name}/${call.args.length}\``;
   const advice =
     call.module === 'DeltaCrdt'
@@ -163,8 +241,13 @@ function unknownCall(call: Call): Finding {
       : call.module === 'DeltaCrdt.AWLWWMap'
         ? 'It is only the type: start a replica with `DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)` and call `DeltaCrdt`'
         : '`delta_crdt` has one type, `DeltaCrdt.AWLWWMap`, and is called through `DeltaCrdt`';
-  return { range: call.callee, message: `${called} does not exist. ${advice}.` };
+  const suggestions = call.module === 'DeltaCrdt' ? equivalentsOf(file, call, context) : typeCallSuggestions(file, call);
+  return { range: call.callee, message: `${called} does not exist. ${advice}.`, suggestions };
 }
+
+/** `put`, `delete` and `drop` came with 0.6. */
+const equivalentsOf = (file: FileFacts, call: Call, { project }: Context) =>
+  isBefore(project, 'delta_crdt', '0.6.0') ? [] : mutateSuggestions(file, call);
 
 function* operation(file: FileFacts, call: Call, context: Context): Iterable<Finding> {
   const [crdt, op, args] = call.args;
@@ -176,11 +259,13 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
     yield {
       range: op.range,
       message: `\`:${op.value}\` is no operation of \`DeltaCrdt.AWLWWMap\`: the replica crashes. ${clears ? 'Drop the keys of the map.' : 'It has `:add` and `:remove`.'}`,
+      suggestions: equivalentsOf(file, call, context),
     };
   } else if (given && given.length !== takes) {
     yield {
       range: op.range,
       message: `\`:${op.value}\` takes ${takes === 1 ? 'a key' : 'a key and a value'}; with ${given.length} ${given.length === 1 ? 'argument' : 'arguments'} the replica crashes. Call \`DeltaCrdt.${takes === 1 ? 'delete/2' : 'put/3'}\`.`,
+      suggestions: equivalentsOf(file, call, context),
     };
   } else if (given && call.name === 'mutate' && !isBefore(context.project, 'delta_crdt', '0.6.0')) {
     const newer = takes === 1 ? 'delete' : 'put';
@@ -190,7 +275,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
       severity: 'info',
       strict: true,
       message: `\`DeltaCrdt.mutate\` is deprecated. Call \`DeltaCrdt.${newer}\`.`,
-      ...(fix && { fix }),
+      ...(fix ? { fix } : { suggestions: mutateSuggestions(file, call) }),
     };
   }
 }
@@ -212,6 +297,11 @@ function* answer(file: FileFacts, call: Call): Iterable<Finding> {
   for (const use of usesOfValue(file, call)) {
     if (use.kind !== 'matched' || use.patterns.some((p) => p.kind === 'variable')) continue;
     const ok = use.patterns.find((p) => p.kind === 'atom' && p.value === 'ok');
-    if (ok) yield { range: ok.range, message: `\`DeltaCrdt.${call.name}\` answers the CRDT, so this never matches. Do not match \`:ok\`.` };
+    if (ok)
+      yield {
+        range: ok.range,
+        message: `\`DeltaCrdt.${call.name}\` answers the CRDT, so this never matches. Do not match \`:ok\`.`,
+        suggestions: dropOkSuggestions(file, call, ok),
+      };
   }
 }

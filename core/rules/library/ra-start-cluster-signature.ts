@@ -1,7 +1,10 @@
-import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { definitionOf } from '../../analysis/values';
+import { visibleListBehind } from '../../analysis/visible-nodes';
+import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
-import type { Finding, Rule } from '../../lint/rule';
+import { codeOf, leavesUnusedVariable, replaceCode } from '../../lint/rewrite';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { usesOfValue } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
@@ -13,6 +16,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     Since \`:ra\` 2.0 every function that starts, stops or deletes servers takes the *system* first:
     \`:ra.start_cluster(:default, name, machine, server_ids)\`. The old three-argument call still compiles, because arity 3 exists with
@@ -23,7 +27,9 @@ export default {
 
     Silent when the project locks \`:ra\` 1.x, or takes it from a revision or a folder.
 
-    The fix names the default system, which \`:ra_system.start_default/0\` must have started.`,
+    The fix names the default system, which \`:ra_system.start_default/0\` must have started.
+
+    Members are server ids, \`{name, node}\`. Where they look like plain node names, a suggestion converts them too.`,
   references: ['https://github.com/rabbitmq/ra/blob/main/src/ra.erl'],
   examples: [
     {
@@ -45,6 +51,12 @@ export default {
           :ra.start_cluster(:inventory, {:module, Inventory.Machine, %{}}, ids, 10_000)
         # ^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def form(ids) do
+          :ra.start_cluster(:default, :inventory, {:module, Inventory.Machine, %{}}, ids)
+        end`,
+      ],
     },
     {
       title: 'One server, since 3.0',
@@ -92,6 +104,20 @@ export default {
           'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app, version: "0.1.0", deps: [{:ra, "~> 1.1"}]]\nend\n',
       },
     },
+    {
+      title: 'Nodes in place of server ids',
+      bad: `
+        def form(nodes) do
+          :ra.start_cluster(:stock, {:module, Stock, %{}}, nodes)
+        # ^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+        def form(nodes) do
+          :ra.start_cluster(:default, :stock, {:module, Stock, %{}}, Enum.map(nodes, &{:stock, &1}))
+        end`,
+      ],
+    },
   ],
   triggers: {
     calls: [
@@ -107,14 +133,14 @@ export default {
 
   *check(file, context) {
     if (isBefore(context.project, 'ra', '2') || isUnreleased(context.project, 'ra')) return;
-    for (const { call, since } of callsWithoutSystem(file, context)) yield withoutSystem(call, since);
+    for (const { call, since } of callsWithoutSystem(file, context)) yield withoutSystem(file, call, since);
     for (const call of callsTo(file, [':ra.start_cluster/4', ':ra.start_or_restart_cluster/4', ':ra.start_or_restart_cluster/5'])) {
       if (!isMachineConfig(file, call.args[1])) yield* wrongSize(file, call);
     }
   },
 } satisfies Rule;
 
-function withoutSystem(call: Call, since: number): Finding {
+function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
   // With the system, `start_cluster` takes no timeout.
   const timed = call.name === 'start_cluster' && call.args.length === 4;
   const edits = call.parens && !call.piped && !timed ? [insertAt(call.parens.start, ':default, ')] : [];
@@ -122,7 +148,33 @@ function withoutSystem(call: Call, since: number): Finding {
     range: call.callee,
     message: `Since \`:ra\` ${since}.0 \`${call.name}\` takes the system first; this call raises \`FunctionClauseError\` or does not exist. Pass \`:default\`${timed ? ', without the timeout' : ''}.`,
     ...(edits.length > 0 && { fix: { title: 'Name the default system', edits } }),
+    suggestions: [...rewrittenCalls(file, call, timed, edits.length > 0)],
   };
+}
+
+function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
+  if (call.applied || (timed && leavesUnusedVariable(file, call.args[3] as Expr))) return;
+  const args = call.args.slice(0, timed ? 3 : undefined).map((arg) => codeOf(file, arg.range));
+  const callWith = (all: readonly string[]) => [replaceCode(file, call.range, `${textOf(file, call.callee)}(:default, ${all.join(', ')})`)];
+  const [name, , members] = call.args;
+  if (
+    call.name.endsWith('cluster') &&
+    name &&
+    members &&
+    /^(?:atom|alias|attribute|variable)$/.test(name.kind) &&
+    areNodeNames(file, members)
+  ) {
+    const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
+    yield { title: 'Name the default system, and make `{name, node}` server ids of the nodes', edits: callWith(ids) };
+  }
+  if (!hasFix) yield { title: `Name the default system${timed ? ', without the timeout' : ''}`, edits: callWith(args) };
+}
+
+function areNodeNames(file: FileFacts, members: Expr): boolean {
+  const value = definitionOf(file, members);
+  if (visibleListBehind(file, value) === value) return true;
+  if (value.kind === 'list') return value.items.length > 0 && value.items.every((item) => item.kind === 'atom' && item.value.includes('@'));
+  return value.kind === 'variable' && value.name.endsWith('nodes');
 }
 
 function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {

@@ -4,6 +4,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './shared/exports';
 import { callsWithoutSystem, isUnknownCrdtCall } from './shared/known-mistakes';
+import { replacementSuggestions } from './shared/replacement-suggestion';
 
 const instead = Object.fromEntries(libraries.flatMap((library) => Object.entries(library.instead ?? {})));
 
@@ -13,6 +14,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     The code that calls \`:ra\`, \`:global\` or \`Horde\` directly often runs for the first time when a node joins, or is lost; that is a bad
     moment for \`UndefinedFunctionError\`. Names that sound right are easily made up, functions move between major versions, and the compiler
@@ -24,7 +26,9 @@ export default {
 
     Silent for other modules, for projects that lock another major version, take the library from a revision or a
     folder, or define a module of that name themselves, and where the code
-    asks \`function_exported?/3\` or rescues the error. The fix puts in the name that is nearest, and is unsafe: it is a guess.`,
+    asks \`function_exported?/3\` or rescues the error. The fix puts in the name that is nearest, and is unsafe: it is a guess.
+
+    Suggestions replace names that are often invented, and remove a timeout that the function does not take. Missing arguments cannot be guessed.`,
   references: [
     'https://hexdocs.pm/ra',
     'https://hexdocs.pm/delta_crdt',
@@ -39,6 +43,12 @@ export default {
           :ra.get_leader(server)
         # ^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def leader(server) do
+          :ra_leaderboard.lookup_leader(server)
+        end`,
+      ],
     },
     {
       title: 'A slip in the name',
@@ -59,6 +69,12 @@ export default {
           :ra.start_cluster(:default, :inventory, machine, ids, 10_000)
         # ^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def form(machine, ids) do
+          :ra.start_cluster(:default, :inventory, machine, ids)
+        end`,
+      ],
     },
     {
       title: 'A capture',
@@ -128,7 +144,7 @@ export default {
       yield {
         range: at.kind === 'call' ? at.callee : at.range,
         message: `\`${unknown.module}.${unknown.name}/${unknown.arity}\` raises: ${reason(unknown)}.`,
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: replacementSuggestions(file, unknown) }),
       };
     }
   },

@@ -1,0 +1,114 @@
+/** The calls of `delta_crdt` that do what an invented type, function or operation was meant to do. */
+
+import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { insertAt, replace } from '../../../lint/fix';
+import { addFunction, argumentCodeOf, codeOf, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { Range, TextEdit } from '../../../text/positions';
+
+const mapType = 'DeltaCrdt.AWLWWMap';
+
+export function mapTypeSuggestions(file: FileFacts, type: Range): readonly Suggestion[] {
+  const name = textOf(file, type);
+  const how = /Counter/.test(name) ? ' (a counter is one key per replica)' : /Set|SWOT/.test(name) ? ' (a set is one key per element)' : '';
+  return [{ title: `Use \`${mapType}\`${how}`, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
+}
+
+/** The line that makes the alias, where the replaced name is its only use. */
+function removeAlias({ text }: FileFacts, name: string): readonly TextEdit[] {
+  if (!/^\w+$/.test(name) || text.split(new RegExp(`\\b${name}\\b`)).length !== 3) return [];
+  const line = new RegExp(String.raw`alias DeltaCrdt\.${name}\r?\n\s*`).exec(text);
+  return line ? [replace({ start: line.index, end: line.index + line[0].length }, '')] : [];
+}
+
+export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
+  const first = options.kind === 'list' ? options.items[0] : undefined;
+  return first ? [{ title: `Pass \`crdt: ${mapType}\``, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
+}
+
+/** A function of a type, called as if the type were the process. */
+export function typeCallSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+  if (call.local || call.applied) return [];
+  const written = textOf(file, call.callee).slice(0, -call.name.length - 1);
+  const isMap = call.module === mapType;
+  const args = call.args.map((arg) => codeOf(file, arg.range));
+  if (/^(?:start|start_link)$/.test(call.name) && args.length < 2) {
+    const start = replaceCode(file, call.range, `DeltaCrdt.start_link(${[isMap ? written : mapType, ...args].join(', ')})`);
+    return [{ title: 'Start a replica with `DeltaCrdt.start_link/2`', edits: [start, ...(isMap ? [] : removeAlias(file, written))] }];
+  }
+  if (/^(?:in|de)crement$/.test(call.name)) return counterSuggestions(file, call, call.name, call.args.slice(1));
+  const name = `${call.name}/${args.length}` === 'value/1' && isMap ? 'to_map' : call.name;
+  if (!['put/3', 'get/2', 'delete/2', 'merge/2', 'to_map/1'].includes(`${name}/${args.length}`)) return [];
+  return [{ title: `Call \`DeltaCrdt.${name}\``, edits: [replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written)] }];
+}
+
+/** For `mutate(crdt, operation, arguments)`, also without the arguments. */
+export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+  const [crdt, op, list] = call.args;
+  const given = !list ? (op?.kind === 'tuple' ? op.items.slice(1) : []) : list.kind === 'list' && !list.tail ? list.items : undefined;
+  const tag = op?.kind === 'tuple' && !list ? op.items[0] : op;
+  if (!crdt || tag?.kind !== 'atom' || !given || call.applied) return [];
+  if (/^(?:inc|dec)(?:r|rement)?$/.test(tag.value)) return counterSuggestions(file, call, tag.value, given);
+  const [target, ...args] = [crdt, ...given, ...call.args.slice(3)].map((arg) => argumentCodeOf(file, arg));
+  const equivalents: readonly (readonly [RegExp, string, readonly string[]])[] = [
+    [/^(?:add|put|set|insert|write)\/2$/, 'put', args],
+    [/^(?:add|insert)\/1$/, 'put', [args[0] ?? '', 'true', ...args.slice(1)]],
+    [/^(?:remove|delete)\/1$/, 'delete', args],
+    [/^(?:clear|reset)\/0$/, 'drop', [`Map.keys(DeltaCrdt.to_map(${target}))`, ...args]],
+  ];
+  const [, name, rest = []] = equivalents.find(([operation]) => operation.test(`${tag.value}/${given.length}`)) ?? [];
+  const edit = name && returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`);
+  return edit ? [{ title: `Call \`DeltaCrdt.${name}\``, edits: [edit] }] : [];
+}
+
+/** `given`: nothing, an amount, a key, or a key and an amount. */
+function counterSuggestions(file: FileFacts, call: Call, operation: string, given: readonly Expr[]): readonly Suggestion[] {
+  const [crdt] = call.args;
+  const [first, second] = given;
+  const isKey =
+    first && (second || /^(?:atom|string|tuple)$/.test(first.kind) || /(?:^|_)(?:key|id|name)$/.test(textOf(file, first.range)));
+  const by = isKey ? second : first;
+  if (!crdt || given.length > 2 || (by && /^(?:binary|unary)$/.test(by.kind))) return [];
+  const amount = (operation.startsWith('dec') ? '-' : '') + (by ? codeOf(file, by.range) : '1');
+  const [add, sum] = [freshName(file, call, 'add_to_counter'), freshName(file, call, 'counter_value')];
+  const args = `${codeOf(file, crdt.range)}, ${isKey ? codeOf(file, first.range) : tabStop(':count')}, ${amount}`;
+  const title = 'Count under one key per replica, and sum the keys to read';
+  // An earlier suggestion may have added the functions.
+  const isThere = file.text.includes('defp add_to_counter(crdt, key, amount)');
+  const helpers = isThere ? undefined : addFunction(file, call, `${counterValue(sum)}\n\n${addToCounter(add)}`);
+  if (isThere || helpers) {
+    const edit = returningOk(file, call, `${isThere ? 'add_to_counter' : add}(${args})`);
+    return edit ? [{ title, edits: [edit, ...(helpers ? [helpers] : [])] }] : [];
+  }
+  // A script has no functions.
+  const fn = addToCounter(add).replace(/^defp (\w+)\((.*)\) do$/m, '$1 = fn $2 ->');
+  return statementOf(file, call) === call ? [{ title, edits: [replaceCode(file, call.range, `${fn}\n\n${add}.(${args})`)] }] : [];
+}
+
+/** `code` returns the CRDT, where the call was taken to return `:ok`. */
+function returningOk(file: FileFacts, call: Call, code: string): TextEdit | undefined {
+  const parent = parentOf(file, call);
+  const replaced = parent?.kind === 'match' && isAtom(parent.pattern, 'ok') ? parent : call;
+  if (statementOf(file, replaced) === replaced) {
+    const isInCapture = [...ancestorsOf(file, call)].some((e) => e.kind === 'fn' && e.capture);
+    return replaceCode(file, replaced.range, isInCapture || statementsAfter(file, replaced).length > 0 ? code : `${code}\n:ok`);
+  }
+  if (parent?.kind !== 'tuple' || statementOf(file, parent) !== parent) return undefined;
+  return replaceCode(file, parent.range, `${code}\n${codeOf(file, parent.range, [replace(call.range, ':ok')])}`);
+}
+
+/** The call exits when it fails, so there is nothing to match. */
+export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readonly Suggestion[] {
+  const holder = parentOf(file, ok);
+  const branch = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
+  const code = codeOf(file, call.range);
+  let edit: TextEdit | undefined;
+  if (holder?.kind === 'arrow') edit = replace(ok.range, '_crdt');
+  else if (holder?.kind === 'match' && holder.value === call) edit = returningOk(file, call, code);
+  else if (holder?.kind === 'clause' && branch?.kind === 'case' && branch.subject === call && statementOf(file, branch) === branch)
+    edit = replaceCode(file, branch.range, `${code}\n${codeOf(file, holder.body.range).trim()}`);
+  return edit ? [{ title: 'Do not match `:ok`: the call exits if it fails', edits: [edit] }] : [];
+}
