@@ -16,6 +16,9 @@ export default {
   summary: 'A channel that ends takes a user out who may be back over another connection.',
   category: 'consistency',
   severity: 'warning',
+  whyNoEdit: `
+    The store does not record which connection an entry belongs to, so the remedy changes its data and every function that joins, reads or removes.
+    Store the channel's pid with each entry and remove only on a match, or replace the store with \`Phoenix.Presence\`.`,
   rationale: `
     When a phone changes its network, the new connection is there at once. The old one is only given up when its heartbeat is missing, up to a minute later, and then its \`terminate/2\` runs. If that removes the user or device by id, it removes the one who has just come back: out of the call, off the list, offline, while the connection works. Closing the second of two tabs does the same.
 

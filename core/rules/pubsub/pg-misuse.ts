@@ -5,6 +5,7 @@ import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { lookupOf, tellsNodesApart } from '../../project/usage/cluster-names';
+import { migrationSuggestions, onOwnNodeSuggestions, scopeSuggestions } from './shared/pg-suggestion';
 
 const pg2 = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
   (name) => `:pg2.${name}`,
@@ -25,12 +26,14 @@ export default {
   summary: 'A process group is used that does not exist any more, is not started, or takes local processes only.',
   category: 'correctness',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`:pg2\` was removed in OTP 24: every call raises \`UndefinedFunctionError\`. This is an error, and silent where the file falls back from one
     to the other or the project still runs on OTP 23.
 
     \`:pg\` has scopes, and a scope is a process that someone has to start. Without it \`join\` exits with \`:noproc\`, and \`get_members\` answers
-    \`[]\`: no error, nobody there. The default scope starts with \`config :kernel, start_pg: true\` or \`:pg.start_link()\`. Reported when a Mix
+    \`[]\`: no error, nobody there. The default scope starts with \`:pg.start_link()\`, or in a release with \`config :kernel, start_pg: true\`.
+    Reported when a Mix
     project does neither.
 
     Only a process of the own node can join or leave: with the pid of another node both raise \`{:nolocal, pid}\`, and of a list with one such pid
@@ -46,6 +49,13 @@ export default {
         # ^^^^^^^^^
           {:ok, nil}
         end`,
+      suggested: [
+        `
+        def init(_) do
+          :pg.join(:workers, self())
+          {:ok, nil}
+        end`,
+      ],
       good: `
         def init(_) do
           :pg.join(:workers, self())
@@ -54,12 +64,42 @@ export default {
     },
     {
       title: 'A scope that nobody starts',
-      project: { 'mix.exs': 'defmodule Shop.MixProject do\nend' },
+      project: {
+        'lib/shop/application.ex': `
+          defmodule Shop.Application do
+            use Application
+
+            def start(_type, _args) do
+              children = [
+                Shop.Repo
+              ]
+
+              Supervisor.start_link(children, strategy: :one_for_one)
+            end
+          end`,
+      },
       bad: `
         defmodule Shop.Workers do
           def all, do: :pg.get_members(:workers)
           #            ^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        {
+          'lib/shop/application.ex': `
+            defmodule Shop.Application do
+              use Application
+
+              def start(_type, _args) do
+                children = [
+                  %{id: :pg, start: {:pg, :start_link, []}},
+                  Shop.Repo
+                ]
+
+                Supervisor.start_link(children, strategy: :one_for_one)
+              end
+            end`,
+        },
+      ],
     },
     {
       title: 'A process of another node',
@@ -69,6 +109,13 @@ export default {
           :pg.join(Shop.Groups, :leaders, pid)
           #                               ^^^
         end`,
+      suggested: [
+        `
+        def add do
+          pid = :global.whereis_name(Shop.Leader)
+          :erpc.call(node(pid), :pg, :join, [Shop.Groups, :leaders, pid], 5_000)
+        end`,
+      ],
     },
     {
       title: 'Whoever was there before',
@@ -84,6 +131,23 @@ export default {
           #                                                                                     ^^^
           :pg.join(Fleet.Groups, device, self())
         end`,
+      suggested: [
+        `
+        def take_over(device) do
+          case :pg.get_members(Fleet.Groups, device) do
+            [] ->
+              :ok
+
+            pids ->
+              Enum.each(pids, fn member ->
+                :erpc.cast(node(member), :pg, :leave, [Fleet.Groups, device, member])
+              end)
+          end
+
+          for pid <- :pg.get_members(Fleet.Groups, device), do: :pg.leave(Fleet.Groups, device, pid)
+          :pg.join(Fleet.Groups, device, self())
+        end`,
+      ],
     },
     {
       title: 'Only those of this node',
@@ -131,14 +195,17 @@ export default {
   triggers: { words: ['pg', 'pg2'] },
 
   *check(file, context) {
-    if (!supportsBoth(file, context)) for (const call of callsTo(file, pg2)) yield removed(call);
+    const { project } = context;
+    const old = supportsBoth(file, context) ? [] : callsTo(file, pg2);
+    const suggestions = old.length > 0 ? migrationSuggestions(file, old, project && !startsScope(project) ? project : undefined) : [];
+    for (const call of old) yield { ...removed(call), suggestions };
     for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* foreignPid(file, call);
     const [first] = callsTo(file, unscoped);
-    if (first && context.project && !startsScope(context.project)) {
+    if (first && project && !startsScope(project)) {
       yield {
         range: first.callee,
-        message:
-          'Nothing starts the default scope of `:pg`: `get_members` answers `[]`, and `join` exits. Set `config :kernel, start_pg: true`.',
+        message: 'Nothing starts the default scope of `:pg`: `get_members` returns `[]`, and `join` exits. Start `:pg` in a supervisor.',
+        suggestions: scopeSuggestions(file, project),
       };
     }
   },
@@ -172,11 +239,13 @@ function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
   const origins = originsOf(file, pid);
   if (!allOrigins(origins, (origin) => isOnAnotherNode(file, origin)) || tellsNodesApart(file, call)) return;
   const { name } = call;
+  const areMembers = origins.some(({ kind }) => kind === 'nodes');
   yield {
     range: pid.range,
-    message: origins.some(({ kind }) => kind === 'nodes')
+    message: areMembers
       ? `These processes are of all nodes, and \`${name}\` raises for one of another node. Take \`get_local_members\`, and tell the others to ${name}.`
       : `This process may run on another node, and only processes of this node can ${name}. Let its own node do it.`,
+    suggestions: onOwnNodeSuggestions(file, call, pid, areMembers),
   };
 }
 

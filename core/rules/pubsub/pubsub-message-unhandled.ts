@@ -5,16 +5,18 @@ import type { ModuleSummary } from '../../analysis/summary';
 import { isRun } from '../../analysis/unused';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import { findFunction, isProcess } from '../../elixir/facts';
-import type { Finding, Related, Rule } from '../../lint/rule';
+import type { Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { evidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { broadcastsTo, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './shared/broadcasts';
+import { broadcastsTo, type Message, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './shared/broadcasts';
+import { clauseSuggestions } from './shared/pubsub-subscriber-suggestion';
 
 export default {
   id: 'pubsub-message-unhandled',
   summary: 'A process subscribes to a topic and crashes on a message that is broadcast there.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     PubSub delivers every message of a topic to every subscriber, on all nodes. A process that has clauses for \`handle_info/2\`, and none for this message, ends with a \`FunctionClauseError\`: each open page mounts again and loses what was typed, each server loses its state. One user's click does that to all others who look.
 
@@ -55,6 +57,32 @@ export default {
           def handle_info({:added, item}, socket), do: {:noreply, stream_insert(socket, :items, item)}
           #   ^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        defmodule ShopWeb.StockLive do
+          use Phoenix.LiveView
+
+          def mount(_params, _session, socket) do
+            Shop.Stock.subscribe()
+            {:ok, socket}
+          end
+
+          def handle_info({:added, item}, socket), do: {:noreply, stream_insert(socket, :items, item)}
+          def handle_info({:removed, _}, socket), do: {:noreply, socket}
+        end`,
+        `
+        defmodule ShopWeb.StockLive do
+          use Phoenix.LiveView
+
+          def mount(_params, _session, socket) do
+            Shop.Stock.subscribe()
+            {:ok, socket}
+          end
+
+          def handle_info({:added, item}, socket), do: {:noreply, stream_insert(socket, :items, item)}
+          def handle_info(_message, socket), do: {:noreply, socket}
+        end`,
+      ],
       good: `
         defmodule ShopWeb.StockLive do
           use Phoenix.LiveView
@@ -135,7 +163,7 @@ export default {
         defmodule Lobby do
           use GenServer
           def init(id), do: {Phoenix.PubSub.subscribe(Bus, Topics.room(id)), id}
-          def handle_info(%Opened{}, id), do: {:noreply, id}
+          def handle_info(%Opened{room: id}, id), do: {:noreply, id}
           #   ^^^^^^^^^^^
         end`,
     },
@@ -154,9 +182,18 @@ export default {
         const subscribed = missed
           .slice(0, 1)
           .map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
-        yield { range, message, related: [...missed.map(broadcastOf), ...subscribed] };
+        yield {
+          range,
+          message,
+          related: [...missed.map(broadcastOf), ...subscribed],
+          suggestions: clauseSuggestions(
+            file,
+            module,
+            missed.map(({ message }) => message),
+          ),
+        };
       } else if (previous && evidenceOf(project) === 'signs') {
-        const finding = betweenVersions(listener, project, previous);
+        const finding = betweenVersions(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
         // A page mounts again by itself, and this lasts only as long as the deployment.
         if (finding) yield { range, ...finding, ...(module.behaviours.includes('Phoenix.LiveView') && { severity: 'info' as const }) };
       }
@@ -164,7 +201,12 @@ export default {
   },
 } satisfies Rule;
 
-function betweenVersions(listener: Listener, project: ProjectFacts, previous: ProjectFacts): Omit<Finding, 'range'> | undefined {
+function betweenVersions(
+  listener: Listener,
+  project: ProjectFacts,
+  previous: ProjectFacts,
+  suggest: (messages: readonly Message[]) => readonly Suggestion[],
+): Omit<Finding, 'range'> | undefined {
   const old = previous.code.gatherAt(listener.name, listenersIn).find(({ name }) => name === listener.name);
   if (!old) return undefined;
   const before = missedBy(old, previous, previous);
@@ -178,6 +220,7 @@ function betweenVersions(listener: Listener, project: ProjectFacts, previous: Pr
   if (dropped.length === 0) return undefined;
   return {
     message: `In a rolling deployment old nodes still broadcast ${listed(dropped)}, and this process crashes. Keep the clause for one more release.`,
+    suggestions: suggest(dropped.map(({ message }) => message)),
   };
 }
 
@@ -198,6 +241,7 @@ function listenerOf({ path, broken }: FileFacts, module: ModuleDef): Listener {
 
 interface Missed {
   readonly what: string;
+  readonly message: Message;
   readonly at: Spot;
   readonly subscription: Spot;
 }
@@ -214,7 +258,7 @@ function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending:
       // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
       if (isSentOn || missed.has(what) || clauses.some((patterns) => patterns.every((pattern) => mayMatch(pattern, message)))) continue;
-      if (!isApplication(sending) || isRun(sending.code, at.by)) missed.set(what, { what, at, subscription: subscription.at });
+      if (!isApplication(sending) || isRun(sending.code, at.by)) missed.set(what, { what, message, at, subscription: subscription.at });
     }
   }
   return [...missed.values()];

@@ -1,8 +1,12 @@
+import { boundTo } from '../../analysis/bindings';
 import { constantOf, evaluate, optionsIn } from '../../analysis/evaluation/evaluate';
 import { ingredientsOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import type { Rule } from '../../lint/rule';
+import { replace } from '../../lint/fix';
+import { leavesUnusedVariable } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
@@ -14,6 +18,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     With \`pool_size: n\` every node joins n groups, and a broadcast goes to one of them, chosen by the sender. A node with fewer groups is simply
     not there for the others: with four on one node and one on the other, three messages of four are lost, and every call answers \`:ok\`.
@@ -22,7 +27,7 @@ export default {
     Reported where \`pool_size:\` or \`broadcast_pool_size:\` comes from the number of schedulers or processors; as information where it comes
     from an environment variable, which may be the same everywhere. \`registry_size:\` may differ. Silent for adapters other than \`PG2\`.
 
-    There is no fix, since the number is a decision: write a literal. To change it in a running cluster takes two deploys: first the larger
+    The suggestion writes a literal: choose the size that the nodes run with now. To change it in a running cluster takes two deploys: first the larger
     \`pool_size:\` with \`broadcast_pool_size:\` at the old number, then without it.`,
   references: [
     'https://hexdocs.pm/phoenix_pubsub/Phoenix.PubSub.html#module-pool-size',
@@ -36,6 +41,12 @@ export default {
           {Phoenix.PubSub, name: Shop.PubSub, pool_size: System.schedulers_online()}
           #                                              ^^^^^^^^^^^^^^^^^^^^^^^^^^
         ]`,
+      suggested: [
+        `
+        children = [
+          {Phoenix.PubSub, name: Shop.PubSub, pool_size: 1}
+        ]`,
+      ],
     },
     {
       title: 'Through a variable and arithmetic',
@@ -105,6 +116,7 @@ export default {
           message: isVariable
             ? `Nodes with another \`${name}\` silently lose broadcasts. Make sure that this variable is the same on all of them, or write a number.`
             : `\`${name}\` follows the machine: between nodes that differ broadcasts are lost. Write a number.`,
+          suggestions: literalSuggestions(file, value),
           ...(isVariable && { severity: 'info' as const }),
           ...((path !== file.path || !contains(range, value.range)) && {
             related: [{ message: 'The size comes from here.', range, path }],
@@ -114,6 +126,13 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** A variable that only holds the size gets the number, so that it stays in use. */
+function literalSuggestions(file: FileFacts, size: Expr): readonly Suggestion[] {
+  const value = (size.kind === 'variable' && leavesUnusedVariable(file, size) && boundTo(file, size)) || size;
+  const edits = [replace(value.range, tabStop('1'))];
+  return leavesUnusedVariable(file, value) ? [] : [{ title: 'Write a fixed size (set the one that the running nodes have)', edits }];
+}
 
 interface Source extends Place {
   /** A variable of the environment; else the machine itself. */

@@ -9,6 +9,7 @@ import type { Doing } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { subscribes } from './shared/broadcasts';
+import { subscribeOnceSuggestions } from './shared/pubsub-subscriber-suggestion';
 
 const leaving = namesOf(functionsThat('stops listening'));
 const unsubscribes = searchFor(new RegExp(leaving.join('|')), (_, { calls }) => leaving.some((name) => calls.includes(`.${name}`)));
@@ -22,6 +23,7 @@ export default {
   summary: 'A page subscribes to the same topic again and again, and gets each message as often.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     PubSub does not notice that a process has subscribed before: it delivers each message once for every subscription. \`mount\` runs once in the life of a page. \`handle_params\` runs again at every patch, \`update\` of a component whenever its parent is drawn, and the other callbacks as often as there are events. After ten clicks one message is handled ten times: counters are wrong, the list is loaded ten times, flashes pile up. Where a message makes the page subscribe again, their number doubles with each.
 
@@ -54,6 +56,17 @@ export default {
 
           def handle_event("next", _, socket), do: {:noreply, push_patch(socket, to: "/trucks?page=2")}
         end`,
+      suggested: [
+        {
+          'lib/fleet/trucks.ex': `
+            defmodule Fleet.Trucks do
+              def subscribe(depot) do
+                Phoenix.PubSub.unsubscribe(Fleet.PubSub, "trucks:" <> depot)
+                Phoenix.PubSub.subscribe(Fleet.PubSub, "trucks:" <> depot)
+              end
+            end`,
+        },
+      ],
       good: `
         defmodule FleetWeb.TrucksLive do
           use Phoenix.LiveView
@@ -97,6 +110,18 @@ export default {
             {:ok, assign(socket, assigns)}
           end
         end`,
+      suggested: [
+        `
+        defmodule GalleryWeb.Progress do
+          use Phoenix.LiveComponent
+
+          def update(assigns, socket) do
+            Phoenix.PubSub.unsubscribe(Gallery.PubSub, "upload:#{assigns.album.id}")
+            Phoenix.PubSub.subscribe(Gallery.PubSub, "upload:#{assigns.album.id}")
+            {:ok, assign(socket, assigns)}
+          end
+        end`,
+      ],
       good: `
         defmodule GalleryWeb.Progress do
           use Phoenix.LiveComponent
@@ -164,6 +189,58 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A topic that never changes',
+      project: { 'mix.exs': 'defmodule Shop.MixProject do\nend' },
+      bad: `
+        defmodule ShopWeb.StockLive do
+          use Phoenix.LiveView
+
+          def mount(_params, _session, socket), do: {:ok, socket}
+
+          def handle_params(params, _uri, socket) do
+            if connected?(socket), do: ShopWeb.Endpoint.subscribe("stock")
+            #                          ^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {:noreply, assign(socket, :page, params["page"])}
+          end
+
+          def handle_event("next", _, socket), do: {:noreply, push_patch(socket, to: "/stock?page=2")}
+        end`,
+      suggested: [
+        `
+        defmodule ShopWeb.StockLive do
+          use Phoenix.LiveView
+
+          def mount(_params, _session, socket) do
+            if connected?(socket), do: ShopWeb.Endpoint.subscribe("stock")
+            {:ok, socket}
+          end
+
+          def handle_params(params, _uri, socket) do
+            {:noreply, assign(socket, :page, params["page"])}
+          end
+
+          def handle_event("next", _, socket), do: {:noreply, push_patch(socket, to: "/stock?page=2")}
+        end`,
+        `
+        defmodule ShopWeb.StockLive do
+          use Phoenix.LiveView
+
+          def mount(_params, _session, socket), do: {:ok, socket}
+
+          def handle_params(params, _uri, socket) do
+            if connected?(socket) do
+              ShopWeb.Endpoint.unsubscribe("stock")
+              ShopWeb.Endpoint.subscribe("stock")
+            end
+
+            {:noreply, assign(socket, :page, params["page"])}
+          end
+
+          def handle_event("next", _, socket), do: {:noreply, push_patch(socket, to: "/stock?page=2")}
+        end`,
+      ],
+    },
   ],
   triggers: { words: repeated, when: ({ reaches }) => reaches([subscribes.word], { from: repeated }) },
 
@@ -181,6 +258,7 @@ export default {
         range: first.call.callee,
         message: `Each run of \`${name}\` subscribes once more, and every message then comes once more. Subscribe only ${name === 'update' ? 'the first time' : 'in `mount`'}, or unsubscribe first.`,
         ...(!isCall(first.to, first.call) && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
+        suggestions: subscribeOnceSuggestions(file, project, first.call, first.to),
       };
     }
   },

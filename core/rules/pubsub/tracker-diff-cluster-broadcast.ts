@@ -1,9 +1,10 @@
 import { namesThisNode } from '../../analysis/known-functions';
-import { type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
+import { callSitesOf, everyCallSeen, reachedFrom } from '../../analysis/values';
+import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
-import type { Rule } from '../../lint/rule';
+import type { Rule, Suggestion } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
 import { diffCallbacks } from './shared/tracker';
 
@@ -13,6 +14,7 @@ export default {
   category: 'correctness',
   severity: 'info',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     \`handle_diff/2\` of \`Phoenix.Tracker\` and \`handle_metas/4\` of \`Phoenix.Presence\` are called on *every* node for each change. A broadcast
     there goes to every node as well: with five nodes each subscriber gets each join five times, and n nodes exchange n² messages. On one
@@ -77,6 +79,24 @@ export default {
           # ^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Tracker do
+          use Phoenix.Tracker
+          alias Phoenix.PubSub
+
+          def init(opts), do: {:ok, %{pubsub: Keyword.fetch!(opts, :pubsub_server)}}
+
+          def handle_diff(diff, state) do
+            for {topic, {joins, _leaves}} <- diff, {key, _meta} <- joins, do: announce(state, topic, key)
+            {:ok, state}
+          end
+
+          defp announce(state, topic, key) do
+            PubSub.local_broadcast(state.pubsub, topic, {:join, key})
+          end
+        end`,
+      ],
     },
     {
       title: 'Through the endpoint',
@@ -177,6 +197,22 @@ export default {
           end
         end`,
     },
+    {
+      title: 'Another caller means every node',
+      bad: `
+        defmodule Shop.Tracker do
+          use Phoenix.Tracker
+
+          def handle_diff(diff, state) do
+            for {topic, _change} <- diff, do: announce(topic)
+            {:ok, state}
+          end
+
+          def announce(topic), do: Phoenix.PubSub.broadcast(Shop.PubSub, topic, :changed)
+          #                        ^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
@@ -195,12 +231,21 @@ export default {
           range: call.callee,
           message: `\`${def.name}/${def.arity}\` runs on every node, so each event arrives once per node. Broadcast locally.`,
           ...(!isOwn && { related: [{ message: 'Called for each change on every node.', range: def.nameRange }] }),
-          ...(fix && { fix }),
+          ...(fix ? { fix } : { suggestions: localSuggestions(file, def, broadcasts) }),
         };
       }
     }
   },
 } satisfies Rule;
+
+/** Also in private functions, as long as only the callback leads there. */
+function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
+  const defsOf = (calls: readonly Call[]) => calls.flatMap((call) => functionClauseOf(file, call)?.def ?? []);
+  const callers = reachedFrom(defsOf(broadcasts), (def) => (def === callback ? [] : defsOf(callSitesOf(file, def))));
+  const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
+  const isOwn = [...callers].every((def) => def === callback || everyCallSeen(file, def));
+  return isOwn && edits.length === broadcasts.length ? [{ title: 'Broadcast to this node only', edits }] : [];
+}
 
 /** The local functions cannot fail, and have no name with `!`. */
 function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {
