@@ -1,0 +1,56 @@
+/** The edits for Mnesia, `:ra` and `:pg`, applied to faulty modules that then run on real nodes. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { after } from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { lint } from '../../core/lint/linter';
+import { rules } from '../../core/rules';
+import { applyEdits } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
+import { resultsOfSuggestions } from '../support/suggestions';
+
+const extract = await createExtractor();
+const inputs = path.resolve('test/elixir/replication');
+const ra = path.resolve('node_modules/.cache/netsplit/ra');
+const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-replication-'));
+after(() => rmSync(folder, { recursive: true, force: true }));
+
+const chosen = rules.filter(({ id, strict }) => /^(?:mnesia|ra|pg)-/.test(id) && !strict);
+const mix = extract('mix.exs', 'defmodule Bank.MixProject do\n  def project, do: [app: :bank]\nend\n');
+
+/** Applies the first edit of the first finding, until nothing is reported. */
+function fixed(text: string, rounds = 20): string {
+  const file = extract('lib/example.ex', text);
+  const context = { rpcWrappers: [], project: parsedProject({ facts: [mix, file] }) };
+  const [finding] = lint(file, { rules: chosen, context, levelOf: (rule) => rule.severity }).findings;
+  if (!finding) return text;
+  const next = finding.fix ? applyEdits(text, finding.fix.edits) : resultsOfSuggestions(finding, {}, text)[0]?.files?.[file.path];
+  assert.ok(next && rounds > 0, `${finding.rule.id} remains in:\n${text}`);
+  return fixed(next, rounds - 1);
+}
+
+function run(name: string, tests: number): void {
+  const ebin = mkdtempSync(path.join(folder, name));
+  const source = path.join(ebin, `${name}.ex`);
+  writeFileSync(source, fixed(readFileSync(path.join(inputs, `${name}.ex`), 'utf8')));
+  const cluster = path.resolve('design/code/partition/cluster.exs');
+  const commands = [
+    ['elixirc', '--warnings-as-errors', '-o', ebin, source],
+    ['elixir', '-pa', ebin, path.resolve('test/elixir/generated/run.exs'), cluster, path.join(inputs, `${name}_test.exs`)],
+  ];
+  const outputs = commands.map(([command = '', ...args]) => {
+    const { status, stdout, stderr } = spawnSync(command, args, { cwd: ebin, env: { ...process.env, ERL_LIBS: ra }, encoding: 'utf8' });
+    assert.equal(status, 0, `${stdout}${stderr}\n${readFileSync(source, 'utf8')}`);
+    return stdout;
+  });
+  assert.match(outputs.join(''), new RegExp(`\\b${tests} (?:tests?,|passed)`));
+}
+
+test('after their edits, Mnesia loses no update and refuses a minority, and :pg reaches other nodes', () => run('mnesia', 2));
+
+const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it on Debian`;
+
+test('after its edits, a :ra cluster forms, its replicas agree, and an effect runs once', { skip }, () => run('ra', 1));
