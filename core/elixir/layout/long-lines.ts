@@ -145,7 +145,9 @@ function breakBareCall(line: Line, { kids: [, args] }: SyntaxNode, nesting: numb
   if (args?.kind !== 'arguments' || hasParentheses(page, args) || !isOn(line, args.start)) return undefined;
   const last = args.kids.at(-1);
   if (!last || !isOn(line, last.start) || args.kids.length < 2) return undefined;
-  if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, nesting + 2));
+  // After a generator the keywords line up with it.
+  const column = args.kids.some((arg) => operatorOf(page, arg) === '<-') ? columnOf(page, args.start) : nesting + 2;
+  if (last.kind === 'keywords') return last.kids.flatMap((pair) => moveToNewLine(page, pair, column));
   if (opensOnLine(line, last)) return undefined;
   return args.kids.slice(1).flatMap((arg) => moveToNewLine(page, arg, columnOf(page, args.start)));
 }
