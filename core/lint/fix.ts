@@ -42,7 +42,7 @@ function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {
   if (!bare || !before) return false;
   return last
     ? text.slice(before.range.end, last.range.start).includes('\n')
-    : /^\s*\n\s*\)/.test(text.slice(before.range.end, before.range.end + 200));
+    : /^\r?\n *\)/.test(text.slice(before.range.end, before.range.end + 200));
 }
 
 /** `newLines` as whole lines after the line on which `offset` is, with the given indentation. */

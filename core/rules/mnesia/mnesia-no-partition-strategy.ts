@@ -166,6 +166,28 @@ export default {
         end`,
       ],
     },
+    {
+      title: 'Options as tuples',
+      project: { 'mix.exs': 'defmodule Bank.MixProject do\nend' },
+      bad: `
+        def install do
+          :mnesia.create_table(:accounts, [
+            {:attributes, [:id, :balance]},
+            {:disc_copies, [:bank@a, :bank@b, :bank@c]}
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          ])
+        end`,
+      suggested: [
+        `
+        def install do
+          :mnesia.create_table(:accounts, [
+            {:attributes, [:id, :balance]},
+            {:disc_copies, [:bank@a, :bank@b, :bank@c]},
+            {:majority, true}
+          ])
+        end`,
+      ],
+    },
   ],
   triggers: { calls: [':mnesia.create_table', ':mnesia.add_table_copy', 'Memento.Table.create', 'Memento.Table.create!'] },
 

@@ -2,7 +2,7 @@
 
 import { definitionOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
+import type { Call, Expr } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/fix';
 import { codeOf, configuredNodes, freshName, insertBefore, replaceCode, statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
@@ -10,7 +10,7 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
-import type { MnesiaTable } from './mnesia';
+import { type MnesiaTable, optionOf } from './mnesia';
 
 function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
   const visible = replaceableNodeList(file, nodes);
@@ -25,10 +25,12 @@ export function configuredNodesSuggestions(file: FileFacts, project: ProjectFact
 /** For all of the tables at once, because only the first of a project is reported. */
 export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
   const majority = unique(
-    tables.flatMap(({ options }) => {
-      const off = keywordValue(options, 'majority');
+    tables.flatMap((table) => {
+      const [{ options }, off] = [table, optionOf(table, 'majority')];
       if (off) return replace(off.range, 'true');
-      const entry = options?.kind === 'list' && appendItem(file, options, 'majority: true');
+      const entry =
+        options?.kind === 'list' &&
+        appendItem(file, options, options.items.at(-1)?.kind === 'tuple' ? '{:majority, true}' : 'majority: true');
       return entry || [];
     }),
   );

@@ -6,7 +6,7 @@ import { isExempt } from '../../../analysis/otp-locks';
 import { protectionOf } from '../../../analysis/protection';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
-import { type Call, type Expr, keywordValue, type Pair, pairsOf } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, type Pair } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, tableCreations } from '../../../libraries/mnesia';
 import { type Columns, columnsSet, undoesNothing } from './columns';
@@ -27,14 +27,26 @@ export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
     const [name, given] = created.args;
     const value = given && definitionOf(file, given);
     const options = value?.kind === 'list' && !value.tail ? value : undefined;
-    const copies = pairsOf(options).filter(({ key }) => key.kind === 'atom' && copyTypes.some((type) => type === key.value));
+    const copies = entriesOf(options).filter(({ key }) => key.kind === 'atom' && copyTypes.some((type) => type === key.value));
     return name ? [{ created, name, options, copies }] : [];
   });
 }
 
+/** Also those in Erlang's style, `{:disc_copies, nodes}`. */
+function entriesOf(options: Expr | undefined): readonly Pair[] {
+  return (options?.kind === 'list' ? options.items : []).flatMap((item): readonly Pair[] => {
+    if (item.kind === 'pair') return [item];
+    const [key, value] = item.kind === 'tuple' ? item.items : [];
+    return key && value ? [{ kind: 'pair', id: item.id, range: item.range, key, value }] : [];
+  });
+}
+
+export const optionOf = ({ options }: MnesiaTable, name: string): Expr | undefined =>
+  entriesOf(options).find(({ key }) => isAtom(key, name))?.value;
+
 /** Whether the option of the table is `true`. */
 export function isOn(file: FileFacts, table: MnesiaTable, option: string): boolean {
-  const value = keywordValue(table.options, option);
+  const value = optionOf(table, option);
   return value !== undefined && !/^:(?:false|nil)$/.test(constantOf(file, value) ?? '');
 }
 

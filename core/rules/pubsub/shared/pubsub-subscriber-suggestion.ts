@@ -1,8 +1,9 @@
 /** Suggestions for processes that subscribe to topics. */
 
 import { placeOf, type Spot } from '../../../analysis/linking';
-import { type FileFacts, findFunction, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants } from '../../../elixir/ir';
+import { resultsOf } from '../../../analysis/values';
+import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, tagOf } from '../../../elixir/ir';
 import { addFunctionClause, codeOf, insertBefore, removeStatement, replaceCode, statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -16,17 +17,16 @@ function patternOf(message: Message): string {
   return message.size === 0 ? message.tag : `{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}`;
 }
 
-/** What `handle_info/2` returns to go on, by behaviour. */
-const replies: Readonly<Record<string, string>> = {
-  GenServer: ':noreply',
-  'Phoenix.LiveView': ':noreply',
-  'Phoenix.Channel': ':noreply',
-  GenStage: ':noreply, []',
-};
+/** What comes before the state in a result that lets the process go on. Stages also return a list of events. */
+function replyOf({ clauses, module }: FunctionDef): string | undefined {
+  const own = clauses.flatMap(({ clause }) => resultsOf(clause.body)).find((result) => tagOf(result) === 'noreply');
+  if (module.behaviours.some((behaviour) => /^(?:GenServer|Phoenix\.(?:LiveView|Channel))$/.test(behaviour))) return ':noreply';
+  return own?.kind === 'tuple' && own.items.length === 3 && own.items[1]?.kind === 'list' ? ':noreply, []' : undefined;
+}
 
 export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: readonly Message[]): readonly Suggestion[] {
   const def = findFunction(module, 'handle_info', 2);
-  const reply = module.behaviours.flatMap((behaviour) => replies[behaviour] ?? [])[0];
+  const reply = def && replyOf(def);
   if (!def || !reply) return [];
   const names = def.clauses.flatMap(
     ({
