@@ -1,12 +1,15 @@
+import { bindingOf, usesOf } from '../../analysis/bindings';
 import { clockReads } from '../../analysis/known-functions';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { definitionOf, ingredientsOf } from '../../analysis/values';
+import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { modulesThat } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
-import type { Finding, Rule } from '../../lint/rule';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import { readingOf } from './shared/clocks';
+import { parenthesised } from './shared/monotonic-fix';
+import { toSystemTime } from './shared/reading-suggestions';
 
 const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
 
@@ -15,6 +18,7 @@ export default {
   summary: 'Monotonic time is used as a date.',
   category: 'time',
   severity: 'error',
+  hasSuggestions: true,
   fixable: 'unsafe',
   rationale: `
     Monotonic time counts from an arbitrary point, differs from node to node and starts anew with the VM; it is usually a large negative
@@ -22,7 +26,9 @@ export default {
     nonsense.
 
     Reported where it is turned into a date, and where it is the \`system_time\` of a telemetry event. A \`monotonic_time\` or \`duration\` beside it
-    is what telemetry asks for. A field that is only called \`created_at\` is left alone.`,
+    is what telemetry asks for. A field that is only called \`created_at\` is left alone.
+
+    Where the reading is also used to measure a duration, the suggestion converts it by adding \`System.time_offset/1\`.`,
   references: ['https://hexdocs.pm/elixir/System.html#monotonic_time/0', 'https://hexdocs.pm/telemetry/telemetry.html#span/3'],
   examples: [
     {
@@ -41,6 +47,13 @@ export default {
           DateTime.from_unix!(now)
           #                   ^^^
         end`,
+      suggested: [
+        `
+        def stamp do
+          now = System.system_time(:second)
+          DateTime.from_unix!(now)
+        end`,
+      ],
     },
     {
       title: 'A start that is called a date',
@@ -49,6 +62,24 @@ export default {
     },
     { title: 'Under its own name', good: `:telemetry.execute([:app, :stop], %{monotonic_time: System.monotonic_time()}, %{})` },
     { title: 'A duration', good: `:telemetry.execute([:app, :stop], %{duration: System.monotonic_time() - start}, %{})` },
+    {
+      title: 'The start of a measurement',
+      bad: `
+        def span(fun) do
+          start = System.monotonic_time()
+          :telemetry.execute([:app, :start], %{system_time: start}, %{})
+          #                                                 ^^^^^
+          {fun.(), System.monotonic_time() - start}
+        end`,
+      suggested: [
+        `
+        def span(fun) do
+          start = System.monotonic_time()
+          :telemetry.execute([:app, :start], %{system_time: start + System.time_offset()}, %{})
+          {fun.(), System.monotonic_time() - start}
+        end`,
+      ],
+    },
   ],
   triggers: { calls: clockReads.monotonic },
 
@@ -66,17 +97,30 @@ export default {
 } satisfies Rule;
 
 function isMonotonic(file: FileFacts, e: Expr): boolean {
+  if (ingredientsOf(file, e).some((part) => part.kind === 'call' && part.name === 'time_offset')) return false;
   return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === 'monotonic');
 }
 
 function finding(file: FileFacts, e: Expr, what: string): Finding {
   const reading = readingOf(file, e);
   const message = `${what}: it is usually a large negative number. Use \`System.system_time\`.`;
-  if (e !== reading) return { range: e.range, message, ...(reading && { related: [{ message: 'Read here.', range: reading.range }] }) };
-  const fix = { title: 'Use the system time', edits: [replace(reading.callee, calleeText(file, reading))] };
-  return { range: e.range, message, fix };
+  if (!reading) return { range: e.range, message };
+  if (e === reading) return { range: e.range, message, fix: { title: 'Use the system time', edits: [toSystemTime(file, reading)] } };
+  return { range: e.range, message, related: [{ message: 'Read here.', range: reading.range }], suggestions: [convert(file, e, reading)] };
 }
 
-function calleeText(file: FileFacts, reading: Call): string {
-  return file.text.slice(reading.callee.start, reading.callee.end).replace('monotonic_time', 'system_time');
+/** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
+function convert(file: FileFacts, e: Expr, reading: Call): Suggestion {
+  const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
+  if (binding && usesOf(file, binding).length === 1 && definitionOf(file, e, 1) === reading) {
+    return { title: 'Use the system time', edits: [toSystemTime(file, reading)] };
+  }
+  const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
+  const unit = conversion?.kind === 'call' ? conversion.args[2] : reading.args[0];
+  const sum = `${textOf(file, e.range)} + System.time_offset(${unit ? textOf(file, unit.range) : ''})`;
+  const isPiped = e.kind === 'call' && e.piped;
+  const code = isPiped
+    ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
+    : parenthesised(file, e, sum);
+  return { title: 'Convert it to system time with `System.time_offset`', edits: [replace(e.range, code)] };
 }

@@ -7,12 +7,14 @@ import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
 import { readingOf } from './shared/clocks';
+import { systemTimeSuggestions } from './shared/reading-suggestions';
 
 export default {
   id: 'clock-monotonic-shared',
   summary: 'Monotonic time leaves the VM in which it was read.',
   category: 'time',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     Monotonic time counts from a point that every VM chooses for itself when it starts. Compared with the monotonic time of another node, or
     of the same node after a restart, it says nothing: a lease that one node grants is expired or eternal on the next, a job queue persisted
@@ -22,8 +24,8 @@ export default {
     outlives the VM. ETS, \`:persistent_term\` and the state of a process die with the VM and are fine; so is the difference of two readings.
     A reading that is broadcast is only reported in the strict profile, because few subscribers compare it; a deadline is there to be compared.
 
-    There is no automatic fix. Send the *remaining duration* and let the receiver add it to its own clock; or use the system time with a
-    tolerance for skew; for leases add a fencing token that grows with every grant.`,
+    The suggestion switches the value, and the comparisons with it in the module, to the system time. Or send the
+    *remaining duration* and let the receiver add it to its own clock. For leases add a fencing token that grows with every grant.`,
   references: ['https://www.erlang.org/doc/apps/erts/erlang.html#monotonic_time/0', 'https://github.com/tanguilp/wax/pull/39'],
   examples: [
     {
@@ -34,6 +36,13 @@ export default {
           :mnesia.dirty_write({:lease, name, node(), expires})
           #                                          ^^^^^^^
         end`,
+      suggested: [
+        `
+        def grant(name, ttl) do
+          expires = System.system_time(:millisecond) + ttl
+          :mnesia.dirty_write({:lease, name, node(), expires})
+        end`,
+      ],
     },
     {
       title: 'Broadcast inside a map',
@@ -75,6 +84,18 @@ export default {
         end`,
     },
     { title: 'A local process', good: `GenServer.cast(Collector, {:seen, System.monotonic_time()})` },
+    {
+      title: 'The reading also measures a local duration',
+      bad: `
+        def run(job) do
+          started = System.monotonic_time()
+          :mnesia.dirty_write({:job, job.id, started})
+          #                                  ^^^^^^^
+          job.run.()
+          System.monotonic_time() - started
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls: clockReads.monotonic },
 
@@ -95,6 +116,7 @@ export default {
           ...(sink.call.module === undefined && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `This monotonic time ${sink.what}, where it means nothing: every run of a node counts from another origin. ${advice}`,
+          suggestions: systemTimeSuggestions(file, value),
           related: [
             ...(elsewhere ? [{ message: 'Here it leaves the VM.', range: sink.call.callee }] : []),
             ...(reading && reading !== value ? [{ message: 'The clock is read here.', range: reading.range }] : []),

@@ -4,17 +4,20 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Binary, Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
+import { unitSuggestions } from './shared/reading-suggestions';
 
 export default {
   id: 'clock-unit-missing',
   summary: 'A time in nanoseconds is used with a duration in seconds or milliseconds.',
   category: 'time',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     Without a unit \`System.system_time()\` and its siblings count in the native unit of the machine, which is a nanosecond nearly everywhere. Five of
     them are over before the next line runs. A lock that expires so excludes nobody, a timeout always fires, and a pause between two attempts is none.
 
-    Pass the unit, the same one on both sides: \`System.monotonic_time(:millisecond)\`.
+    Pass the unit, the same one on both sides: \`System.monotonic_time(:millisecond)\`. The suggestions add it to every reading of the module that
+    is compared with this one.
 
     Reported where such a time is added to, or its difference compared with, less than ten milliseconds worth of nanoseconds.
 
@@ -29,6 +32,18 @@ export default {
           %{owner: owner, until: now + 15}
           #                      ^^^^^^^^
         end`,
+      suggested: [
+        `
+        def lock(owner, options) do
+          now = options[:time] || :os.system_time(:second)
+          %{owner: owner, until: now + 15}
+        end`,
+        `
+        def lock(owner, options) do
+          now = options[:time] || :os.system_time(:millisecond)
+          %{owner: owner, until: now + 15}
+        end`,
+      ],
       good: `
         def lock(owner, options) do
           now = options[:time] || :os.system_time(:second)
@@ -44,6 +59,14 @@ export default {
           def fresh?(read_at), do: System.monotonic_time() - read_at < @ttl
           #                        ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        defmodule Rates.Cache do
+          @ttl :timer.minutes(5)
+
+          def fresh?(read_at), do: System.monotonic_time(:millisecond) - read_at < @ttl
+        end`,
+      ],
       good: `
         defmodule Rates.Cache do
           @ttl :timer.minutes(5)
@@ -67,6 +90,18 @@ export default {
           duration > 0
         end`,
     },
+    {
+      title: 'The same reading is converted from the native unit',
+      bad: `
+        def timed(fun) do
+          started = System.monotonic_time()
+          fun.()
+          took = System.monotonic_time() - started
+          if took > 500, do: report(System.convert_time_unit(took, :native, :millisecond))
+          #  ^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
   ],
   triggers: {
     calls: [
@@ -87,8 +122,9 @@ export default {
       if (!found) continue;
       yield {
         range: e.range,
-        message: `Without a unit this clock counts nanoseconds: ${found.duration} of them are over at once. Pass a unit, such as \`:millisecond\`.`,
+        message: `Missing time unit: \`${found.duration}\` is read as nanoseconds, so this expires immediately. Pass a unit, such as \`:millisecond\`.`,
         ...(!contains(e.range, found.clock.range) && { related: [{ message: 'The time is read here.', range: found.clock.range }] }),
+        suggestions: unitSuggestions(file, e, found.clock, found.duration),
       };
     }
   },

@@ -15,6 +15,7 @@ import {
 import type { Expr, Tuple } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Comparison, comparisonsIn, isReading, readingOf } from './shared/clocks';
+import { hybridClockSuggestions } from './shared/hybrid-clock-suggestion';
 
 /** Functions that choose between two copies of one thing. */
 const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
@@ -24,6 +25,7 @@ export default {
   summary: 'Which of two copies wins is decided by the wall clocks of the nodes that wrote them.',
   category: 'time',
   severity: 'info',
+  hasSuggestions: true,
   onlyInCluster: true,
   rationale: `
     The two times were read on different nodes, whose clocks differ by milliseconds on a good day and by minutes on a bad one. A node whose clock is
@@ -34,8 +36,10 @@ export default {
     copies is compared and the module sets it from the wall clock. Silent where a \`version\` is compared as well, or a tuple such as
     \`{version, node}\`, and for projects that show no sign of a cluster.
 
-    Keep a version vector or a hybrid logical clock with the value, let one writer own it, or keep both values and let the reader merge them. There
-    is no fix.`,
+    Keep a version vector or a hybrid logical clock with the value, let one writer own it, or keep both values and let the reader merge them.
+
+    The suggestion makes the timestamp a hybrid logical clock: a write is always later than the copy that it replaces, whatever the clocks say. Of
+    two concurrent writes one is still discarded.`,
   references: [
     'https://aphyr.com/posts/294-jepsen-cassandra',
     'https://cse.buffalo.edu/tech-reports/2014-04.pdf',
@@ -53,6 +57,17 @@ export default {
             #  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Profile do
+          def put(profile, name),
+            do: %{profile | name: name, updated_at: max(System.system_time(), profile.updated_at + 1)}
+
+          def merge(ours, theirs) do
+            if {ours.updated_at, ours} > {theirs.updated_at, theirs}, do: ours, else: theirs
+          end
+        end`,
+      ],
     },
     {
       title: 'With dates',
@@ -116,6 +131,25 @@ export default {
           def newest_first(list), do: Enum.sort(list, fn a, b -> a.at > b.at end)
         end`,
     },
+    {
+      title: 'The writer does not see the copy that it replaces',
+      bad: `
+        defmodule Cell do
+          def new(value), do: %{value: value, at: System.os_time(), node: node()}
+          def merge(a, b), do: if(a.at > b.at, do: a, else: b)
+          #                       ^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+        defmodule Cell do
+          # previous_at: that of the copy being replaced, or the Unix epoch for a first write.
+          def new(value, previous_at),
+            do: %{value: value, at: max(System.os_time(), previous_at + 1), node: node()}
+
+          def merge(a, b), do: if({a.at, a.node} > {b.at, b.node}, do: a, else: b)
+        end`,
+      ],
+    },
   ],
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
@@ -129,15 +163,18 @@ export default {
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
       const part = comparedPart(file, comparison, scope);
-      const write = part && !hasVersion(scope) ? wallWrite(file, module, part) : undefined;
-      if (!write) continue;
+      const written = part && !hasVersion(scope) ? writtenTo(file, module, part) : [];
+      const writes = written.filter((value) => isReading(file, value, 'wall'));
+      const [write] = writes;
+      if (!part || !write || written.some(isHybrid)) continue;
       judged.add(scope);
       const reading = readingOf(file, write);
       yield {
         range: comparison.expr.range,
         message:
-          'These times come from the clocks of different nodes: the node whose clock is ahead wins, and newer writes are lost. Compare versions.',
+          'Last write wins by wall clock: the node whose clock is ahead wins, and newer writes are lost. Use a hybrid logical clock or versions.',
         ...(reading && { related: [{ message: 'The clock of the node that writes.', range: reading.range }] }),
+        suggestions: hybridClockSuggestions(file, comparison, part, writes),
       };
     }
   },
@@ -183,15 +220,13 @@ const tuplesIn = onceFor((module: ModuleDef, file: FileFacts) => {
   return groupBy(tuples as readonly Tuple[], (tuple) => tuple.items.length);
 });
 
-/** Where the module sets the part, a field or a place of a tuple, from the wall clock. */
-function wallWrite(file: FileFacts, module: ModuleDef, part: Step): Expr | undefined {
-  if (part.step === 'key') return fieldWritesIn(file, module, part.key).find((write) => isReading(file, write, 'wall'));
-  if (part.step !== 'tuple') return undefined;
-  for (const e of tuplesIn(module, file).get(part.size) ?? []) {
-    const item = e.items[part.index];
-    if (item && isReading(file, item, 'wall')) return item;
-  }
-  return undefined;
+/** What the module puts into the part, a field or a place of a tuple. */
+function writtenTo(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
+  if (part.step === 'key') return fieldWritesIn(file, module, part.key);
+  return part.step === 'tuple' ? (tuplesIn(module, file).get(part.size) ?? []).flatMap(({ items }) => items[part.index] ?? []) : [];
 }
+
+/** `max(now, previous + 1)` */
+const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
 const hasVersion = onceFor((scope: Expr) => wordsOf(scope).has('version'));

@@ -14,16 +14,17 @@ import {
   readersOf,
   readingOf,
 } from './shared/clocks';
-import { elapsedSuggestions } from './shared/elapsed-suggestion';
+import { elapsedSuggestions, helperSuggestions } from './shared/elapsed-suggestion';
 import { decidesLease, decidesLiveness } from './shared/lease-words';
 import { useMonotonicTime } from './shared/monotonic-fix';
 import { purposeOf } from './shared/purposes';
 import { timeChecksIn } from './shared/time-checks';
 
-const message = 'When the clock is set between these two readings, this elapsed time is wrong. Measure with `System.monotonic_time/1`.';
+const message =
+  'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Use `System.monotonic_time/1`.';
 
 const keptMessage =
-  'When the clock is set between these two readings, this elapsed time is wrong. Read `System.monotonic_time/1` beside the date.';
+  'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Read `System.monotonic_time/1` beside the date.';
 
 const timeOfDayMessage = 'Over midnight this elapsed time is negative: `Time` has no date. Measure with `System.monotonic_time/1`.';
 
@@ -35,21 +36,22 @@ export default {
   summary: 'Elapsed time is the difference of two wall-clock readings.',
   category: 'time',
   severity: 'info',
+  hasSuggestions: true,
   fixable: 'safe',
   rationale: `
     NTP steps the wall clock, a suspended VM wakes up with it minutes ahead, an operator sets it. A difference of two readings is then
     negative, or hours long: retries stop at once or never, a latency alarm fires for a request that took 3 ms, a rate limiter lets
     everything through. Since OTP 26 the runtime no longer smooths such steps out by default (\`+C multi_time_warp\`), so code that seemed
     to work before is now exposed: with OTP 26 or later this is a warning where a comparison or a branch depends on the time, and else
-    information. A difference of \`Time\` is always a warning, being wrong every midnight. What only ends in a log line, a text or a metric is for
+    information. It is always a warning where it decides a lease or whether a peer is dead. A difference of \`Time\` is always a warning, being wrong every midnight. What only ends in a log line, a text or a metric is for
     the strict profile.
 
     Only a difference of *two readings in this run* is reported. A reading minus a database timestamp, a token's expiry or a constant epoch
     needs the wall clock and is left alone; so is what was stored and is read with a reading in its place, \`job.failed_at || now\`.
 
     The fix replaces both readings, and is offered when they are used for nothing else; whole seconds may be rounded to one more or less. Where the
-    start is also stored or sent as a date,
-    add a monotonic reading beside it instead. A public function that only reads the wall clock is reported where it stands when other
+    readings stand in different functions, a suggestion changes them all; where the start is also stored or sent as a date, it adds a monotonic
+    reading beside it. A public function that only reads the wall clock is reported where it stands when other
     modules measure with it: fixing it fixes them all.`,
   references: ['https://hexdocs.pm/elixir/System.html#module-time', 'https://www.erlang.org/doc/apps/erts/time_correction.html'],
   examples: [
@@ -157,6 +159,20 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Poller do
+          def poll(url), do: loop(url, System.monotonic_time(:second))
+
+          defp loop(url, started) do
+            if System.monotonic_time(:second) - started > 60 do
+              :timeout
+            else
+              fetch(url) || loop(url, started)
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'A private helper reads the clock',
@@ -171,6 +187,18 @@ export default {
 
           defp now, do: System.system_time(:millisecond)
         end`,
+      suggested: [
+        `
+        defmodule Stats do
+          def measure(fun) do
+            t0 = now()
+            fun.()
+            now() - t0
+          end
+
+          defp now, do: System.monotonic_time(:millisecond)
+        end`,
+      ],
     },
     {
       title: 'The age of something stored, or the time left of a token, needs the wall clock',
@@ -291,7 +319,8 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
         .gatherCalling(name, measurementsIn)
         .filter(({ clock, path }) => clock === name && path !== file.path)
         .map(({ path, range }) => ({ message: 'Here the time between two readings is taken.', range, path }));
-      if (related.length > 0) yield { range: reading.range, message: sharedMessage, related };
+      if (related.length === 0) continue;
+      yield { range: reading.range, message: sharedMessage, related, suggestions: helperSuggestions(file, reading, name) };
     }
   }
 }

@@ -1,16 +1,20 @@
-import { atomsIn, callsTo, isProcess, type ModuleDef } from '../../elixir/facts';
-import type { Rule } from '../../lint/rule';
+import { atomsIn, callsTo, type FileFacts, isProcess, type ModuleDef, textOf } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import { addCallbackClause, elixir, insertBefore, statementOf, suggest } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
 
 export default {
   id: 'amqp-connection-unwatched',
   summary: 'A consumer of RabbitMQ does not notice that its connection is gone.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`AMQP.Connection.open\` neither links the caller to the connection nor connects again. When the broker restarts or the network is cut, the consumer
     stays alive and gets no more messages. No supervisor restarts it, and the queue grows until the next deploy.
 
-    Monitor \`channel.pid\`, which also ends with the connection. On \`:DOWN\`, connect and subscribe again.
+    Monitor \`channel.pid\`, which also ends with the connection. On \`:DOWN\`, connect and subscribe again. The suggestion stops the process
+    there, so that its supervisor restarts it; for long outages, retry with a delay as the example does.
 
     Reported for a process that opens a connection and consumes, and that monitors and links nothing.
 
@@ -32,6 +36,32 @@ export default {
             {:ok, channel}
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Orders do
+          use GenServer
+          use AMQP
+
+          require Logger
+
+          def init(url) do
+            {:ok, connection} = Connection.open(url)
+            {:ok, channel} = Channel.open(connection)
+            Process.monitor(channel.pid)
+            {:ok, _tag} = Basic.consume(channel, "orders")
+            {:ok, channel}
+          end
+
+          def handle_info({:DOWN, _ref, :process, _pid, reason}, state) do
+            {:stop, {:channel_down, reason}, state}
+          end
+
+          def handle_info(message, state) do
+            Logger.warning("Unexpected message: #{inspect(message)}")
+            {:noreply, state}
+          end
+        end`,
+      ],
       good: `
         defmodule Shop.Orders do
           use GenServer
@@ -67,16 +97,35 @@ export default {
     if (file.broken) return;
     for (const module of file.modules.filter(isProcess)) {
       const [open] = callsTo(file, namesOf('Connection.open', module), module);
-      if (!open || callsTo(file, namesOf('Basic.consume', module), module).length === 0) continue;
+      const [consume] = callsTo(file, namesOf('Basic.consume', module), module);
+      if (!open || !consume) continue;
       if (callsTo(file, watching, module).length > 0 || atomsIn(module, file).has('DOWN')) continue;
       yield {
         range: open.callee,
         message:
           'When the connection to the broker is lost, this consumer stays alive and gets no more messages. Monitor the channel’s `pid`, and connect again.',
+        suggestions: stopWithChannel(file, module, consume),
       };
     }
   },
 } satisfies Rule;
+
+function stopWithChannel(file: FileFacts, module: ModuleDef, consume: Call): readonly Suggestion[] {
+  const [channel] = consume.args;
+  if ((channel?.kind !== 'variable' && channel?.kind !== 'field') || !module.behaviours.includes('GenServer')) return [];
+  // In a `with`, the channel exists only in the body.
+  const statement = statementOf(file, consume);
+  const next = statement.kind !== 'with' ? consume : statement.body.kind === 'block' ? statement.body.body[0] : statement.body;
+  const clause = elixir`
+    def handle_info({:DOWN, _ref, :process, _pid, reason}, state) do
+      {:stop, {:channel_down, reason}, state}
+    end`;
+  return suggest(
+    'Monitor the channel, and stop so that the supervisor reconnects',
+    next && insertBefore(file, next, `Process.monitor(${textOf(file, channel.range)}.pid)`),
+    ...addCallbackClause(file, module, 'handle_info', ['DOWN', undefined, 'process', undefined, undefined], clause),
+  );
+}
 
 const watching = ['Process.monitor', 'Process.link', 'Process.alive?', ':erlang.monitor', ':erlang.link'];
 

@@ -1,6 +1,7 @@
-import type { Expr } from '../../elixir/ir';
+import { type FileFacts, textOf } from '../../elixir/facts';
+import { children, type Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
-import type { Finding, Fix, Rule } from '../../lint/rule';
+import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from './shared/node-events';
 
 export default {
@@ -8,6 +9,7 @@ export default {
   summary: 'A clause for node events has another size than the messages that were subscribed to.',
   category: 'partition-tolerance',
   severity: 'error',
+  hasSuggestions: true,
   fixable: 'safe',
   rationale: `
     \`:net_kernel.monitor_nodes(true)\` sends \`{:nodedown, node}\`. With options, even \`node_type: :visible\`, it sends
@@ -17,7 +19,8 @@ export default {
     Reported when the module subscribes in one way only and no clause has the right size. \`Node.monitor/2\` and \`:global_group.monitor_nodes/1\`
     send 2-tuples too; a module that uses them may have both. An empty list of options counts as none.
 
-    The fix gives the pattern the size of the messages.`,
+    The fix gives the pattern the size of the messages. Where the clause uses the third element, the suggestion changes the subscription instead; a
+    map of options needs OTP 25.1.`,
   references: ['https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/2'],
   examples: [
     {
@@ -104,6 +107,21 @@ export default {
             {:noreply, [{node, reason} | state]}
           end
         end`,
+      suggested: [
+        `
+        defmodule Watcher do
+          use GenServer
+
+          def init(state) do
+            :net_kernel.monitor_nodes(true, %{nodedown_reason: true})
+            {:ok, state}
+          end
+
+          def handle_info({:nodedown, node, %{nodedown_reason: reason}}, state) do
+            {:noreply, [{node, reason} | state]}
+          end
+        end`,
+      ],
     },
     {
       title: 'An empty list of options asks for pairs',
@@ -145,29 +163,32 @@ export default {
       const [first, ...others] = subscriptions;
       if (!first || others.some((s) => s?.size !== first.size || s.info !== first.info)) continue;
       const patterns = eventPatternsOf(file, module);
+      const suggestions = others.length === 0 ? subscribeAsMatched(file, first, patterns) : [];
       if (first.size === 3 && monitorsNodesOtherwise(file, module)) continue;
       for (const event of ['nodeup', 'nodedown'] as const) {
         const ofEvent = patterns.filter((p) => p.event === event);
         if (ofEvent.some((p) => p.size === first.size)) continue;
-        yield* ofEvent.filter((p) => p.size === 2 || p.size === 3).map((p) => wrongSize(p, first));
+        yield* ofEvent.filter((p) => p.size === 2 || p.size === 3).map((p) => wrongSize(p, first, suggestions));
       }
       for (const pattern of patterns) {
         const info = pattern.tuple.items[2];
-        if (first.info === 'list' && info?.kind === 'map' && pattern.size === 3) yield wrongInfo(info, first, 'a keyword list', 'a map');
-        if (first.info === 'map' && info?.kind === 'list' && pattern.size === 3) yield wrongInfo(info, first, 'a map', 'a list');
+        if (first.info === 'list' && info?.kind === 'map' && pattern.size === 3)
+          yield { ...wrongInfo(info, first, 'a keyword list', 'a map'), suggestions };
+        if (first.info === 'map' && info?.kind === 'list' && pattern.size === 3)
+          yield { ...wrongInfo(info, first, 'a map', 'a list'), suggestions };
       }
     }
   },
 } satisfies Rule;
 
-function wrongSize({ tuple, event }: EventPattern, subscription: Subscription): Finding {
+function wrongSize({ tuple, event }: EventPattern, subscription: Subscription, suggestions: readonly Suggestion[]): Finding {
   const sent = subscription.size === 3 ? `{:${event}, node, info}` : `{:${event}, node}`;
   const fix = resize(tuple, subscription.size);
   return {
     range: tuple.range,
     message: `This clause never matches: the subscription sends \`${sent}\`. Match that.`,
     related: [{ message: 'Subscribed here.', range: subscription.call.range }],
-    ...(fix && { fix }),
+    ...(fix ? { fix } : { suggestions }),
   };
 }
 
@@ -178,6 +199,25 @@ function resize(tuple: EventPattern['tuple'], size: 2 | 3): Fix | undefined {
   // What the body uses of the third element cannot be had from the pair.
   if (info?.kind !== 'variable' || !info.name.startsWith('_')) return undefined;
   return { title: 'Match the pair', edits: [replace({ start: node.range.end, end: info.range.end }, '')] };
+}
+
+/** Subscribes to the 3-tuples that the clauses match, if they agree. */
+function subscribeAsMatched(file: FileFacts, { call, info }: Subscription, patterns: readonly EventPattern[]): readonly Suggestion[] {
+  const [on, options] = call.args;
+  const thirds = patterns.map(({ tuple }) => tuple.items[2]);
+  const kinds = new Set(thirds.flatMap((e) => (e?.kind === 'variable' && e.name.startsWith('_') ? [] : (e?.kind ?? 'none'))));
+  const wanted = kinds.has('map') ? 'map' : 'list';
+  // A variable is used as what the subscription sends today.
+  if (!on || kinds.has('none') || wanted === info || (kinds.size > 1 && (info !== undefined || wanted === 'map'))) return [];
+  const written = options && info ? children(options).map((option) => textOf(file, option.range)) : [':nodedown_reason'];
+  const entries = written.map((option) =>
+    option.replace(/^:nodedown_reason$/, 'nodedown_reason: true').replace(/^\{:(\w+), (.*)\}$/, '$1: $2'),
+  );
+  const isReason = (entry: string): boolean => entry === 'nodedown_reason: true';
+  const list = [...entries.filter(isReason).map(() => ':nodedown_reason'), ...entries.filter((entry) => !isReason(entry))];
+  const code = wanted === 'map' ? `%{${entries.join(', ')}}` : `[${list.join(', ')}]`;
+  const edit = options ? replace(options.range, code) : insertAt(on.range.end, `, ${code}`);
+  return [{ title: `Subscribe with a ${wanted} of options${wanted === 'map' ? ' (needs OTP 25.1)' : ''}`, edits: [edit] }];
 }
 
 function wrongInfo(info: Expr, subscription: Subscription, sent: string, matched: string): Finding {

@@ -1,7 +1,9 @@
 import { isTruthTest, isUnread } from '../../analysis/answers';
-import { callsTo, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
-import type { Finding, Rule } from '../../lint/rule';
+import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import type { Call, Capture } from '../../elixir/ir';
+import { insertAt, replace } from '../../lint/fix';
+import { codeOf, elixir, freshName, replaceCode, requireLogger, statementOf, suggest } from '../../lint/rewrite';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
 
 const connects = ['Node.connect/1', ':net_kernel.connect_node/1'];
 
@@ -10,6 +12,7 @@ export default {
   summary: 'The result of connecting to a node is ignored, or `:ignored` is taken for success.',
   category: 'partition-tolerance',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     \`Node.connect/1\` answers \`true\`, \`false\`, or \`:ignored\` when the local node is not alive. \`:ignored\` is truthy, so \`if Node.connect(node)\`
     takes the branch for success on a node that cannot talk to anyone; and a call whose result is dropped hides that the peer refused the
@@ -25,6 +28,12 @@ export default {
           if Node.connect(node), do: :ok, else: {:error, :unreachable}
           #  ^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        def join(node) do
+          if Node.connect(node) == true, do: :ok, else: {:error, :unreachable}
+        end`,
+      ],
       good: `
         def join(node) do
           if Node.connect(node) == true, do: :ok, else: {:error, :unreachable}
@@ -39,6 +48,23 @@ export default {
         # ^^^^^^^^^^^^^^^^^^
           Worker.start_link(node)
         end`,
+      suggested: [
+        `
+        require Logger
+
+        def start(node) do
+          if Node.connect(node) != true do
+            Logger.warning("Could not connect to #{inspect(node)}")
+          end
+
+          Worker.start_link(node)
+        end`,
+        `
+        def start(node) do
+          true = Node.connect(node)
+          Worker.start_link(node)
+        end`,
+      ],
     },
     {
       title: 'Dropped for a list',
@@ -65,29 +91,64 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, connects)) {
-      if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthy(call);
-      else if (isUnread(file, call)) yield dropped(call);
+      if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthy(file, call);
+      else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield dropped(file, call);
     }
     for (const name of ['Node.connect', ':net_kernel.connect_node']) {
       for (const capture of file.captures.get(name) ?? []) {
         const parent = parentOf(file, capture);
-        if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(capture);
+        if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(file, capture);
       }
     }
   },
 } satisfies Rule;
 
-function truthy(call: Call): Finding {
+function truthy(file: FileFacts, call: Call): Finding {
+  const parent = parentOf(file, call);
+  const edit =
+    parent?.kind === 'unary' ? replace(parent.range, `${textOf(file, call.range)} != true`) : insertAt(call.range.end, ' == true');
   return {
     range: call.range,
-    message: '`:ignored`, the answer when this node is not alive, counts as success here. Compare with `true`.',
+    message: '`:ignored` counts as success here: it is returned when this node is not alive, and is truthy. Compare with `true`.',
+    suggestions: suggest('Compare with `true`', edit),
   };
 }
 
-function dropped(at: Expr): Finding {
+function dropped(file: FileFacts, at: Call | Capture): Finding {
   return {
     range: at.range,
-    message:
-      'Whether the connection was made is not looked at: a wrong cookie or name goes unnoticed. Match `true`, or handle `false` and `:ignored`.',
+    message: 'Connection result ignored: a wrong cookie or node name goes unnoticed. Match `true`, or handle `false` and `:ignored`.',
+    suggestions: checkResult(file, at),
   };
+}
+
+/** Logging comes first: a node that is down at the moment is usually no reason to crash. */
+function checkResult(file: FileFacts, at: Call | Capture): readonly Suggestion[] {
+  const [node] = at.kind === 'call' ? at.args : [];
+  const fn =
+    at.kind === 'capture' ? at : node?.kind === 'variable' && node.name === '&1' ? parentOf(file, parentOf(file, at) ?? at) : undefined;
+  if (fn ? fn.kind !== 'capture' && fn.kind !== 'fn' : statementOf(file, at) !== at || textOf(file, at.range).includes('&')) return [];
+  const isPlain = node !== undefined && /^(?:variable|attribute|field|atom)$/.test(node.kind);
+  const name = isPlain && !fn ? textOf(file, node.range) : freshName(file, at, 'node');
+  const call = `${at.module}.${at.name}(${name})`;
+  const binding = node && !isPlain ? `${name} = ${codeOf(file, node.range)}\n\n` : '';
+  const logged = elixir`
+    if ${call} != true do
+      Logger.warning("Could not connect to #{inspect(${name})}")
+    end`;
+  const [logging, matching] = fn
+    ? [
+        elixir`
+          fn ${name} ->
+            ${logged}
+          end`,
+        `fn ${name} -> true = ${call} end`,
+      ]
+    : [binding + logged, `true = ${codeOf(file, at.range)}`];
+  const { range } = fn ?? at;
+  const module = moduleOf(file, at);
+  return [
+    ...(module ? suggest('Log a failed connection', ...requireLogger(file, module), replaceCode(file, range, logging)) : []),
+    ...suggest('Raise if the connection fails', replaceCode(file, range, matching)),
+  ];
 }

@@ -10,6 +10,9 @@ export default {
   summary: 'Cutting one connection makes `:global` cut both nodes off from all others.',
   category: 'partition-tolerance',
   severity: 'info',
+  whyNoEdit: `
+    The remedy is an operation, and the code does not show which node is meant to leave. Stop that node, or set
+    \`-kernel prevent_overlapping_partitions false\` on every node if the cluster does not rely on \`:global\`.`,
   rationale: `
     Since OTP 25 \`:global\` prevents overlapping partitions by default: when two nodes lose their connection while a third one sees both, it
     disconnects nodes until no such view is left. \`Node.disconnect/1\` on one link therefore does not cut one link: both nodes can end up alone, and
@@ -19,7 +22,7 @@ export default {
     (\`prevent_overlapping_partitions: false\`), for projects that say they run on an older OTP, and where \`Node.connect\` in the same module makes the
     connection for itself, as a tool does that attaches to a node.
 
-    To take a node out of the cluster, stop it (\`System.stop/1\` there) or let it leave on its own. There is no fix.`,
+    To take a node out of the cluster, stop it (\`System.stop/1\` there) or let it leave on its own.`,
   references: [
     'https://www.erlang.org/doc/apps/kernel/global.html#prevent_overlapping_partitions',
     'https://hexdocs.pm/elixir/Node.html#disconnect/1',

@@ -3,12 +3,14 @@ import type { Fix, Rule } from '../../lint/rule';
 import { type UnhandledEvents, unhandledEventsOf } from './shared/event-clauses';
 import { ignoreEvents } from './shared/event-fix';
 import { eventPatternsOf } from './shared/node-events';
+import { nodedownSuggestions } from './shared/nodedown-suggestion';
 
 export default {
   id: 'node-event-unhandled',
   summary: 'A process subscribes to node events of which no clause of its `handle_info/2` takes some, and crashes on them.',
   category: 'partition-tolerance',
   severity: 'error',
+  hasSuggestions: true,
   fixable: 'unsafe',
   rationale: `
     \`:net_kernel.monitor_nodes(true)\` sends \`:nodeup\` and \`:nodedown\` of *every* node. There is no way to ask for one of the two, nor for one
@@ -24,7 +26,8 @@ export default {
     at all, where a macro of the project may add some, where the process also unsubscribes, and where the clauses have the wrong size:
     monitor-nodes-message-shape tells of those.
 
-    The fix adds clauses that ignore what no clause takes, but never the only one for \`:nodedown\`: something has to be forgotten then.`,
+    The fix adds clauses that ignore what no clause takes, but never the only one for \`:nodedown\`: the node has to be removed from something then.
+    The suggestion adds a clause that undoes what the one for \`:nodeup\` does, or marks the place for that.`,
   references: [
     'https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1',
     'https://hexdocs.pm/elixir/GenServer.html#c:handle_info/2',
@@ -204,6 +207,83 @@ export default {
           def handle_info({:nodedown, node}, nodes), do: {:noreply, List.delete(nodes, node)}
         end`,
     },
+    {
+      title: 'Nodes are added, and there is no clause to remove them',
+      bad: `
+        defmodule Shop.Members do
+          use GenServer
+
+          def init(_) do
+            :net_kernel.monitor_nodes(true)
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {:ok, %{nodes: MapSet.new(Node.list())}}
+          end
+
+          def handle_info({:nodeup, node}, state) do
+            send({__MODULE__, node}, :hello)
+            nodes = MapSet.put(state.nodes, node)
+            {:noreply, %{state | nodes: nodes}}
+          end
+        end`,
+      suggested: [
+        `
+        defmodule Shop.Members do
+          use GenServer
+
+          def init(_) do
+            :net_kernel.monitor_nodes(true)
+            {:ok, %{nodes: MapSet.new(Node.list())}}
+          end
+
+          def handle_info({:nodeup, node}, state) do
+            send({__MODULE__, node}, :hello)
+            nodes = MapSet.put(state.nodes, node)
+            {:noreply, %{state | nodes: nodes}}
+          end
+
+          def handle_info({:nodedown, node}, state) do
+            nodes = MapSet.delete(state.nodes, node)
+            {:noreply, %{state | nodes: nodes}}
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'What happens for a new node is not visible',
+      bad: `
+        defmodule Shop.Sync do
+          use GenServer
+
+          def init(state) do
+            :net_kernel.monitor_nodes(true)
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {:ok, state}
+          end
+
+          def handle_info({:nodeup, node}, state), do: {:noreply, Shop.Peers.join(state, node)}
+        end`,
+      suggested: [
+        `
+        defmodule Shop.Sync do
+          use GenServer
+
+          require Logger
+
+          def init(state) do
+            :net_kernel.monitor_nodes(true)
+            {:ok, state}
+          end
+
+          def handle_info({:nodeup, node}, state), do: {:noreply, Shop.Peers.join(state, node)}
+
+          def handle_info({:nodedown, node}, state) do
+            Logger.warning("Node #{node} is down")
+            # Remove what this process keeps about the node.
+            {:noreply, state}
+          end
+        end`,
+      ],
+    },
   ],
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
@@ -218,9 +298,9 @@ export default {
       const fix = addClauses(file, module, unhandled);
       yield {
         range: subscription.call.range,
-        message: `The process crashes whenever ${node} ${happens}: no clause takes that ${names}. Add one.`,
+        message: `Unhandled ${names}: the process crashes whenever ${node} ${happens}. Add a clause.`,
         related: ofOneNode.map((tuple) => ({ message: 'This clause takes the event of one node only.', range: tuple.range })),
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: nodedownSuggestions(file, module, subscription, events.includes('nodeup')) }),
       };
     }
   },

@@ -1,13 +1,16 @@
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Clause, children, descendants, type Expr, type Variable } from '../../elixir/ir';
+import { replaceCode, suggest } from '../../lint/rewrite';
 import type { Rule } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf } from './shared/node-events';
+import { removalOf } from './shared/nodedown-suggestion';
 
 export default {
   id: 'nodedown-handled-as-nodeup',
   summary: 'The clause for `:nodedown` adds the node that went down, as the clause for `:nodeup` does.',
   category: 'partition-tolerance',
   severity: 'error',
+  hasSuggestions: true,
   rationale: `
     The two clauses of a process that follows its cluster look alike, and one is often a copy of the other. Where the one for \`:nodedown\` still
     adds the node, nothing is ever removed: the list names the node twice, and the hash ring goes on to give keys to a node that is gone. The
@@ -17,7 +20,7 @@ export default {
     same function does so with the same code, and the former does nothing else with the node. Silent where it hands
     the node to a function that the other clause does not call.
 
-    There is no fix: what removes a node depends on what it was added to (\`HashRing.remove_node/2\`, \`List.delete/2\`, \`MapSet.delete/2\`).`,
+    The suggestion removes the node instead (\`HashRing.remove_node/2\`, \`List.delete/2\`, \`MapSet.delete/2\`).`,
   references: [
     'https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1',
     'https://hexdocs.pm/libring/HashRing.html#remove_node/2',
@@ -38,6 +41,20 @@ export default {
             #                          ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Owners do
+          use GenServer
+
+          def handle_info({:nodeup, node}, state) do
+            {:noreply, %{state | ring: HashRing.add_node(state.ring, node)}}
+          end
+
+          def handle_info({:nodedown, node}, state) do
+            {:noreply, %{state | ring: HashRing.remove_node(state.ring, node)}}
+          end
+        end`,
+      ],
     },
     {
       title: 'In a loop of its own',
@@ -51,6 +68,17 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Members do
+          def loop(nodes) do
+            receive do
+              {:nodeup, node} -> loop([node | nodes])
+              {:nodedown, gone} -> loop(List.delete(nodes, gone))
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'One removes what the other adds',
@@ -118,10 +146,13 @@ export default {
         for (const up of patterns.filter((p) => p.event === 'nodeup')) {
           const copied = copiedAddition(file, down, up);
           if (!copied) continue;
+          const node = down.tuple.items[1];
+          const removal = node?.kind === 'variable' ? removalOf(file, copied.down, node.name) : undefined;
           yield {
             range: copied.down.range,
             message: 'The node that went down is added, as one that came up is, and is never removed. Remove it here.',
             related: [{ message: 'The clause for `:nodeup` does the same.', range: copied.up.range }],
+            suggestions: suggest('Remove the node', removal === undefined ? undefined : replaceCode(file, copied.down.range, removal)),
           };
           break;
         }

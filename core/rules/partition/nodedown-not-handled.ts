@@ -6,12 +6,14 @@ import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { unhandledEventsOf } from './shared/event-clauses';
 import { type EventPattern, eventPatternsOf, subscriptionsOf } from './shared/node-events';
+import { nodedownSuggestions } from './shared/nodedown-suggestion';
 
 export default {
   id: 'nodedown-not-handled',
   summary: 'A process subscribes to node events but never reacts to `:nodedown`.',
   category: 'partition-tolerance',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     What the module keeps about the other nodes only grows where \`:nodedown\` falls into a catch-all clause: a ring still routes to a node that is
     gone, a list of members never shrinks, a partition goes unnoticed.
@@ -21,7 +23,9 @@ export default {
     \`:nodedown\` instead, of which node-event-unhandled tells.
 
     Reported when \`:nodeup\` is handled and \`:nodedown\` is not mentioned anywhere in the module. A clause that ignores the event on purpose,
-    \`def handle_info({:nodedown, _node}, state), do: {:noreply, state}\`, says so and is accepted.`,
+    \`def handle_info({:nodedown, _node}, state), do: {:noreply, state}\`, says so and is accepted.
+
+    The suggestion adds a clause that undoes what the one for \`:nodeup\` does, or marks the place for that.`,
   references: ['https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1'],
   examples: [
     {
@@ -39,6 +43,21 @@ export default {
           def handle_info({:nodeup, node}, nodes), do: {:noreply, [node | nodes]}
           def handle_info(_other, nodes), do: {:noreply, nodes}
         end`,
+      suggested: [
+        `
+        defmodule Members do
+          use GenServer
+
+          def init(_) do
+            :net_kernel.monitor_nodes(true)
+            {:ok, Node.list()}
+          end
+
+          def handle_info({:nodeup, node}, nodes), do: {:noreply, [node | nodes]}
+          def handle_info({:nodedown, node}, nodes), do: {:noreply, List.delete(nodes, node)}
+          def handle_info(_other, nodes), do: {:noreply, nodes}
+        end`,
+      ],
       good: `
         defmodule Members do
           use GenServer
@@ -161,6 +180,7 @@ export default {
         message:
           'Nodes that come up are noticed, nodes that go down are not: whatever `:nodeup` has set up for them stays. Handle `:nodedown`.',
         related: up.slice(0, 1).map((p) => ({ message: '`:nodeup` is handled here.', range: p.tuple.range })),
+        suggestions: nodedownSuggestions(file, module, subscription),
       };
     }
   },

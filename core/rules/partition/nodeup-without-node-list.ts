@@ -1,7 +1,7 @@
 import { bindingAt, usesOf } from '../../analysis/bindings';
 import { containedIn } from '../../analysis/contents';
 import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { calledFunction, dependsOn, resultsOf } from '../../analysis/values';
+import { calledFunction, dependsOn, precedes, resultsOf } from '../../analysis/values';
 import {
   callsTo,
   type FileFacts,
@@ -12,17 +12,20 @@ import {
   moduleOf,
   parentOf,
 } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { keywordValue } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
-import type { Rule } from '../../lint/rule';
+import { replace } from '../../lint/fix';
+import { suggest } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './shared/node-events';
+import { removalOf } from './shared/nodedown-suggestion';
 
 export default {
   id: 'nodeup-without-node-list',
   summary: 'A process keeps the nodes that join, and never asks which ones are there already.',
   category: 'availability',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     \`:net_kernel.monitor_nodes/1\` only tells of what changes from now on. A process that begins with an empty list and adds a node for each
     \`{:nodeup, node}\` knows nobody who was connected before it subscribed. That goes well while it starts before the cluster forms; after a crash and a
@@ -33,7 +36,7 @@ export default {
     unknown.
 
     Begin with \`Node.list/0\`, after the subscription, so that no node is missed in between. A node may then be told twice.
-    There is no fix: the process may keep only some of the nodes, or do more for each one that joins.`,
+    The suggestion does so, unless the process keeps only some of the nodes, or something other than their names.`,
   references: ['https://www.erlang.org/doc/apps/kernel/net_kernel.html#monitor_nodes/1'],
   examples: [
     {
@@ -51,6 +54,20 @@ export default {
           def handle_info({:nodeup, node}, peers), do: {:noreply, [node | peers]}
           def handle_info({:nodedown, node}, peers), do: {:noreply, List.delete(peers, node)}
         end`,
+      suggested: [
+        `
+        defmodule MyApp.Peers do
+          use GenServer
+
+          def init(_) do
+            :net_kernel.monitor_nodes(true)
+            {:ok, Node.list()}
+          end
+
+          def handle_info({:nodeup, node}, peers), do: {:noreply, [node | peers]}
+          def handle_info({:nodedown, node}, peers), do: {:noreply, List.delete(peers, node)}
+        end`,
+      ],
       good: `
         defmodule MyApp.Peers do
           use GenServer
@@ -85,6 +102,25 @@ export default {
             {:noreply, %{state | nodes: MapSet.delete(state.nodes, node)}}
           end
         end`,
+      suggested: [
+        `
+        defmodule Router.Members do
+          use GenServer
+
+          def init(opts) do
+            :ok = :net_kernel.monitor_nodes(true, node_type: :visible)
+            {:ok, %{service: opts[:service], nodes: MapSet.new(Node.list())}}
+          end
+
+          def handle_info({:nodeup, node, _info}, state) do
+            {:noreply, %{state | nodes: MapSet.put(state.nodes, node)}}
+          end
+
+          def handle_info({:nodedown, node, _info}, state) do
+            {:noreply, %{state | nodes: MapSet.delete(state.nodes, node)}}
+          end
+        end`,
+      ],
       good: `
         defmodule Router.Members do
           use GenServer
@@ -134,6 +170,26 @@ export default {
           end
         end`,
     },
+    {
+      title: 'Only some nodes are kept',
+      bad: `
+        defmodule MyApp.Workers do
+          use GenServer
+
+          def init(_) do
+            :net_kernel.monitor_nodes(true)
+            {:ok, []}
+            #     ^^
+          end
+
+          def handle_info({:nodeup, node}, nodes) do
+            if MyApp.worker?(node), do: {:noreply, [node | nodes]}, else: {:noreply, nodes}
+          end
+
+          def handle_info({:nodedown, node}, nodes), do: {:noreply, List.delete(nodes, node)}
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls: [':net_kernel.monitor_nodes'] },
 
@@ -151,10 +207,24 @@ export default {
         message:
           'This starts empty, and no `:nodeup` comes for nodes that are already connected: after a restart they are missing. Add those of `Node.list/0`.',
         related: [{ message: 'Only nodes that join later are added.', range: kept.at.range }],
+        suggestions: startWithNodes(file, subscription.call, kept, start),
       };
     }
   },
 } satisfies Rule;
+
+function startWithNodes(file: FileFacts, subscription: Call, { at }: Kept, start: Expr): readonly Suggestion[] {
+  const clause = functionClauseOf(file, at)?.clause;
+  const [, node] = clause?.patterns[0]?.kind === 'tuple' ? clause.patterns[0].items : [];
+  if (!clause || node?.kind !== 'variable' || clause.guard || resultsOf(clause.body).length > 1 || !precedes(file, subscription, start))
+    return [];
+  if (![...descendants(at)].some((e) => removalOf(file, e, node.name) !== undefined)) return [];
+  const type = keywordValue(subscription.args[1], 'node_type');
+  const nodes = `Node.list(${isAtom(type, 'all') ? ':connected' : isAtom(type, 'hidden') ? ':hidden' : ''})`;
+  const doesMore = clause.body.kind === 'block' && clause.body.body.some((e) => e.kind === 'call' && e.module !== 'Logger');
+  const title = `Start with the connected nodes${doesMore ? ' (also do for them what `:nodeup` does)' : ''}`;
+  return suggest(title, replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
+}
 
 function asksForNodes(file: FileFacts, module: ModuleDef): boolean {
   const asking = [...nodeLists, ':net_kernel.nodes_info', ':pg.monitor'];

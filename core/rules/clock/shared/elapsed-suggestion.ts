@@ -3,12 +3,14 @@
 import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { definitionOf } from '../../../analysis/values';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { replace } from '../../../lint/fix';
 import { freshName } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt } from '../../../text/positions';
 import type { Difference } from './clocks';
-import { MonotonicRewrite } from './monotonic-rewrite';
+import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 import { switchBothEnds } from './monotonic-suggestion';
 import type { Operation } from './time-checks';
 import { wallReadingIn } from './time-flow';
@@ -36,4 +38,11 @@ function measureBeside(file: FileFacts, operation: Operation): Suggestion | unde
     } else return undefined;
   }
   return rewrite.isComplete ? { title: 'Measure with monotonic time, and keep the date', edits: rewrite.edits() } : undefined;
+}
+
+/** For a public function that only reads the clock as an integer. */
+export function helperSuggestions(file: FileFacts, reading: Expr, name: string): readonly Suggestion[] {
+  const unit = reading.kind === 'call' ? integerUnitOf(file, reading) : undefined;
+  const title = `Return monotonic time (check that no caller of \`${name}\` needs a date)`;
+  return unit === undefined ? [] : [{ title, edits: [replace(reading.range, `System.monotonic_time(${unit})`)] }];
 }

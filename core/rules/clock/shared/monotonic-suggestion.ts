@@ -12,8 +12,8 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
-import { exposedReadings, type Operation, operationsIn, type TimeCheck } from './time-checks';
-import { isDuration, isRecorded, shiftedTime, type Trace, traceOf, wallReadingIn } from './time-flow';
+import { connectedTo, exposedReadings, type Operation, type TimeCheck } from './time-checks';
+import { isRecorded, shiftedTime, type Trace, traceOf, wallReadingIn } from './time-flow';
 
 /** Both ends where the module owns them, else a monotonic field beside the date. Not for a time that is shared. */
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
@@ -25,7 +25,7 @@ export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project:
 export function switchBothEnds(file: FileFacts, start: Operation, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, start.expr);
   if (!module) return undefined;
-  const { operations, traces } = connectedTo(file, module, start);
+  const { operations, traces } = connectedTo(file, module, [start]);
   if (!traces.every(isRecorded) || traces.some((trace) => isUsedElsewhere(file, module, trace, project))) return undefined;
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
@@ -46,24 +46,6 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   }
   const title = 'Use monotonic time where this time is recorded and where it is checked';
   return rewrite.isComplete ? { title, edits: rewrite.edits() } : undefined;
-}
-
-function connectedTo(file: FileFacts, module: ModuleDef, start: Operation) {
-  const tracesOf = ({ left, right }: Operation) => [traceOf(file, left), traceOf(file, right)];
-  const isShift = ({ expr, right }: Operation) => expr.kind === 'binary' && expr.operator === '-' && isDuration(file, right);
-  const others = new Set(
-    operationsIn(file).filter((other) => other.expr !== start.expr && moduleOf(file, other.expr) === module && !isShift(other)),
-  );
-  const operations = [start];
-  for (const operation of operations) {
-    const readings = tracesOf(operation).flatMap((trace) => [...trace.readings]);
-    for (const other of others) {
-      if (!tracesOf(other).some((trace) => readings.some((reading) => trace.readings.has(reading)))) continue;
-      others.delete(other);
-      operations.push(other);
-    }
-  }
-  return { operations, traces: operations.flatMap(tracesOf) };
 }
 
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>

@@ -1,7 +1,7 @@
 /** Where a module checks a time against the wall clock, what depends on that, and where else its readings go. */
 
 import { patternIds } from '../../../analysis/field-writes';
-import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
+import { calledFunction, definitionOf, reachedFrom, resultsOf } from '../../../analysis/values';
 import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
@@ -57,6 +57,26 @@ function freshness(file: FileFacts, e: Expr): number {
   if (e.kind !== 'variable' && e.kind !== 'binary') return 0;
   const trace = traceOf(file, e);
   return !isRecorded(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
+}
+
+/** The readings of either clock that a value may be. */
+export const readingsOf = ({ readings, monotonic }: Trace): readonly Call[] => [...readings, ...monotonic];
+
+/** The operations of the module that share a reading with `start` or with `readings`, directly or through another one, and their operands. */
+export function connectedTo(file: FileFacts, module: ModuleDef, start: readonly Operation[], readings: readonly Call[] = []) {
+  const tracesOf = ({ left, right }: Operation) => [traceOf(file, left), traceOf(file, right)];
+  const isShift = ({ expr, right }: Operation) => expr.kind === 'binary' && expr.operator === '-' && isDuration(file, right);
+  const others = operationsIn(file).filter(
+    (other) => moduleOf(file, other.expr) === module && !isShift(other) && other.expr !== start[0]?.expr,
+  );
+  const operations = new Set(start);
+  const own = (operation: Operation) => tracesOf(operation).flatMap(readingsOf);
+  const reached = reachedFrom([...readings, ...start.flatMap(own)], (reading) => {
+    const found = others.filter((other) => !operations.has(other) && own(other).includes(reading));
+    for (const other of found) operations.add(other);
+    return found.flatMap(own);
+  });
+  return { operations: [...operations], traces: [...operations].flatMap(tracesOf), readings: [...reached] };
 }
 
 /** Functions of other modules that, by their name, store or send what they are given. */

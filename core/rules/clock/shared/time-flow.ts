@@ -27,6 +27,8 @@ import { matchSpecColumn, placeRead, placesIn } from './places';
 export interface Trace {
   /** The wall-clock readings that the value may be; a call of a helper such as `now()` counts as one. */
   readonly readings: Set<Call>;
+  /** The monotonic readings that it may be; they also set `isUnknown`. */
+  readonly monotonic: Set<Call>;
   /** The additions and subtractions of a duration on the way. */
   readonly shifts: Set<Expr>;
   /** Literal numbers that stand in for a time, such as the 0 of `Map.get(seen, peer, 0)`. */
@@ -124,6 +126,7 @@ export const isStandard = (call: Call): boolean => standardModules.test(call.mod
 class Tracer {
   readonly trace: Trace = {
     readings: new Set(),
+    monotonic: new Set(),
     shifts: new Set(),
     defaults: new Set(),
     fields: new Map(),
@@ -244,6 +247,7 @@ class Tracer {
       if (path.length === 0 || isWildcard(path)) this.trace.readings.add(call);
       return [];
     }
+    if (clockOf(call) === 'monotonic' && path.length === 0) this.trace.monotonic.add(call);
     if (doesAny(call, 'shifts time', 'subtracts time')) return this.ofShift(call, path);
     const def = calledFunction(this.file, call);
     if (def && def.kind !== 'defdelegate') return def.clauses.map(({ clause }): Part => [clause.body, path]);
