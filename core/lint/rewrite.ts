@@ -234,14 +234,18 @@ export function failureAt(file: FileFacts, statement: Expr, reason: string, mess
 }
 
 /** The edit that lets the module use `Logger` macros; none if it can already, or outside of a module. */
-export function requireLogger(file: FileFacts, module: ModuleDef | undefined): readonly TextEdit[] {
+export const requireLogger = (file: FileFacts, module: ModuleDef | undefined): readonly TextEdit[] =>
+  addDirective(file, module, 'require Logger');
+
+/** The edit that adds a `require` or an `import` to the top of a module; none if it is there, or outside of a module. */
+export function addDirective(file: FileFacts, module: ModuleDef | undefined, directive: string): readonly TextEdit[] {
   if (!module) return [];
   const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));
   const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
-  if (/^\s*require Logger\b/m.test(head)) return [];
+  if (head.split('\n').some((line) => line.replace(/#.*/, '').trim() === directive)) return [];
   // Functions without a `defmodule`, as in documentation.
   if (!/^def(?:module|impl)\b/.test(head))
-    return [insertAt(module.range.start, `require Logger\n\n${indentationAt(file.text, module.range.start)}`)];
+    return [insertAt(module.range.start, `${directive}\n\n${indentationAt(file.text, module.range.start)}`)];
   const indentation = `${indentationAt(file.text, module.range.start)}  `;
   // Directives and the documentation, each with the lines that continue it.
   const opening = new RegExp(
@@ -251,7 +255,12 @@ export function requireLogger(file: FileFacts, module: ModuleDef | undefined): r
   const last = [...head.matchAll(opening)].at(-1);
   const end = module.range.start + (last ? last.index + last[0].length : head.search(/\r?\n|$/));
   const at = file.text[end - 1] === '\r' ? end - 1 : end;
-  return [insertAt(at, last ? `${last[1] === 'require' ? '' : '\n'}\n${indentation}require Logger` : `\n${indentation}require Logger\n`)];
+  return [
+    insertAt(
+      at,
+      last ? `${directive.startsWith(`${last[1]} `) ? '' : '\n'}\n${indentation}${directive}` : `\n${indentation}${directive}\n`,
+    ),
+  ];
 }
 
 /**

@@ -1,6 +1,12 @@
 import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
 import { summaryOf } from '../../analysis/summary';
-import type { Rule } from '../../lint/rule';
+import type { FileFacts } from '../../elixir/facts';
+import { type Call, descendants } from '../../elixir/ir';
+import { argumentCodeOf, insertBefore, statementOf, suggest } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
+import type { Range } from '../../text/positions';
+import { prefixOf } from './shared/critical-section';
+import { hasTableOption, tableOf } from './shared/stores';
 
 const mix = `defmodule Shop.MixProject do
   use Mix.Project
@@ -44,6 +50,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     Cachex, ConCache, ETS, an Agent, a GenServer, \`:persistent_term\` and the local adapter of Nebulex keep their entries on one node. The node that writes a row clears its own copy;
     every other node answers with the old one until its entry expires, if it ever does. Users see a change come and go with each request, a ban that holds on one node in three, a
@@ -54,7 +61,10 @@ export default {
     The whole project is asked. Silent where entries expire within an hour, where a message, a remote call or a timer renews the cache on other nodes, where the cache holds nothing that
     came from the database, and where rows of other tables are written.
 
-    Seen in supavisor, which went on with the old password of a tenant on all nodes but one.`,
+    Seen in supavisor, which went on with the old password of a tenant on all nodes but one.
+
+    The suggestion makes the same call on the other nodes with \`:erpc.multicast/4\`. It is withheld for the state of a process and for a table that
+    only its owner may write: those need a message to that process.`,
   references: ['https://github.com/supabase/supavisor/pull/948', 'https://hexdocs.pm/phoenix_pubsub/Phoenix.PubSub.html#broadcast/4'],
   examples: [
     {
@@ -149,6 +159,7 @@ export default {
             {:noreply, state}
           end
         end`,
+      suggested: [],
     },
     {
       title: 'Entries expire, or each node asks again',
@@ -234,6 +245,19 @@ export default {
           def forget(id), do: Mentat.delete(:plans, id)
           #                   ^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        defmodule Shop.PlanCache do
+          def child, do: {Mentat, name: :plans, ttl: :infinity}
+
+          def fetch(id), do: Mentat.fetch(:plans, id, fn id -> {:commit, Shop.Plans.get(id)} end)
+
+          def forget(id) do
+            :erpc.multicast(Node.list(), Mentat, :delete, [:plans, id])
+            Mentat.delete(:plans, id)
+          end
+        end`,
+      ],
     },
     {
       title: 'A map in an Agent',
@@ -264,6 +288,7 @@ export default {
           message:
             'This changes the cache of this node only: other nodes keep their copy. Broadcast the change to a process on each node that applies it.',
           about: cache,
+          suggestions: onOtherNodes(file, range),
           unless: [
             { unless: 'the cache expires', cache },
             { unless: 'the cache holds no rows', cache },
@@ -275,3 +300,18 @@ export default {
     }
   },
 } satisfies Rule;
+
+function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
+  const call = file.exprs.find((e): e is Call => e.kind === 'call' && e.callee.start === callee.start);
+  if (!call || call.local || call.module === 'Map') return [];
+  const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
+  if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];
+  const statement = statementOf(file, call);
+  // The arguments are evaluated twice.
+  const isRepeatable = call.args.every((arg) => [...descendants(arg)].every(({ kind }) => kind !== 'call' && kind !== 'fn'));
+  if (!isRepeatable || /fetch|store/.test(call.name) || (statement !== call && !(statement.kind === 'match' && statement.value === call)))
+    return [];
+  const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
+  const remote = `:erpc.multicast(Node.list(), ${prefixOf(file, call).slice(0, -1)}, :${call.name}, [${args}])`;
+  return suggest('Make the same change on the other nodes (one that is disconnected misses it)', insertBefore(file, call, remote));
+}

@@ -1,8 +1,10 @@
+import { bindingOf } from '../../analysis/bindings';
 import { definitionOf, dependenciesOf } from '../../analysis/values';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, type Part } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import type { Finding, Rule } from '../../lint/rule';
+import { codeOf, replaceCode, suggest } from '../../lint/rewrite';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
 
 /** Look for an entry, and make it with a function where there is none. */
 const fetching = functionsWhere(({ onMiss }) => onMiss === true);
@@ -12,6 +14,7 @@ export default {
   summary: 'An argument decides which row is found, and is not part of the key under which the answer is cached.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Whoever asks first fills the cache for all others with the same key. Where the search also depends on a secret, an account or a language that the key
     leaves out, the others get the answer of the first: a row of somebody else, or a login that is accepted with any password.
@@ -19,7 +22,9 @@ export default {
     Reported where an argument of the function is compared in a query, or given to \`get_by\`, and no part of the key depends on it. Other arguments,
     such as options and preloads, are left alone.
 
-    Seen in an event relay that cached API keys without their secret: for an hour after one valid request every secret was right.`,
+    Seen in an event relay that cached API keys without their secret: for an hour after one valid request every secret was right.
+
+    The suggestion adds the arguments to the key. It is withheld where the function that fills the cache is given the key.`,
   references: ['https://hexdocs.pm/nebulex/Nebulex.Caching.html', 'https://hexdocs.pm/cachex/Cachex.html#fetch/4'],
   examples: [
     {
@@ -61,6 +66,16 @@ export default {
             Cachex.fetch(:prices, "price:#{shop_id}:#{sku}", fn -> Market.Repo.get_by(Price, shop_id: shop_id, sku: sku) end)
           end
         end`,
+      suggested: [
+        `
+        defmodule Market.Prices do
+          def price(shop_id, sku) do
+            Cachex.fetch(:prices, {"price:#{sku}", shop_id}, fn ->
+              Market.Repo.get_by(Price, shop_id: shop_id, sku: sku)
+            end)
+          end
+        end`,
+      ],
     },
     {
       title: 'The key holds all that is asked for, by other names',
@@ -116,10 +131,34 @@ function* omitted(
     yield {
       range: key.range,
       message: `\`${missing}\` decides which row is found, but is not part of this key: one caller gets the answer of another. Add it to the key.`,
+      suggestions: widerKey(file, clause, key, known, code),
       related: [{ message: 'It is asked for here.', range: asked.range }],
     };
     return;
   }
+}
+
+/** The key with each argument that the query uses and the key lacks; of `user.id` only that field. */
+function widerKey(
+  file: FileFacts,
+  clause: FunctionClause,
+  key: Expr,
+  known: ReadonlySet<string>,
+  code: readonly Expr[],
+): readonly Suggestion[] {
+  const [make] = code;
+  const takesKey =
+    make?.kind === 'fn' && make.clauses.some(({ patterns }) => patterns.some((e) => e.kind !== 'variable' || !e.name.startsWith('_')));
+  const inputs = code.flatMap(askedFor).flatMap((asked) => [...dependenciesOf(file, asked)]);
+  const missing = inputs.flatMap((e) => {
+    if (e.kind !== 'variable' || bindingOf(file, e)?.source.from !== 'parameter') return [];
+    const field = inputs.find((each) => each.kind === 'field' && each.subject === e);
+    return [...argumentsBehind(file, clause, e)].some((name) => !known.has(name)) ? codeOf(file, (field ?? e).range) : [];
+  });
+  const added = [...new Set(missing)];
+  const parts = (key.kind === 'tuple' ? key.items : [key]).map(({ range }) => codeOf(file, range));
+  const title = `Add \`${added.join('`, `')}\` to the key (also where the entry is evicted)`;
+  return takesKey || added.length === 0 ? [] : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
 }
 
 /** What a query compares, and what \`get_by\` is given. */

@@ -3,11 +3,13 @@ import { calleesOf, libraryOf, placeOf, type Spot, someWayTo } from '../../analy
 import { roleOf } from '../../analysis/role';
 import { lastPart } from '../../analysis/sources';
 import type { Step } from '../../analysis/summary';
-import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
-import type { Rule } from '../../lint/rule';
+import { type FileFacts, functionClauseOf, groupBy, textOf } from '../../elixir/facts';
+import { replace } from '../../lint/fix';
+import { losesComment, suggest } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
 import { isAtStart } from '../../project/usage/startup';
-import type { Range } from '../../text/positions';
+import { contains, type Range } from '../../text/positions';
 
 const names = `
   defmodule Chat.Names do
@@ -40,6 +42,7 @@ export default {
   summary: 'A process begins to use another one that is started after it.',
   category: 'availability',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     A supervisor starts its children one after the other. One that uses a later one while it starts, or moments afterwards, finds nobody there when that takes a
     little longer: a call exits, a table does not exist, a cast is lost without a word. It works on the developer’s machine, and fails now and then after a
@@ -49,7 +52,9 @@ export default {
 
     Reported for what \`init/1\` and \`handle_continue/2\` do, and for messages that a process sends itself when it starts, at once or up to five seconds later.
 
-    The signs of Boston’s subway crashed on their first predictions in this way.`,
+    The signs of Boston’s subway crashed on their first predictions in this way.
+
+    The suggestion moves the child behind the one that it uses, unless a child between them uses it in turn.`,
   references: ['https://github.com/mbta/realtime_signs/pull/757', 'https://hexdocs.pm/elixir/Supervisor.html#module-start-and-shutdown'],
   examples: [
     {
@@ -106,6 +111,16 @@ export default {
             #                ^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Depot.Supervisor do
+          use Supervisor
+
+          def init(_) do
+            Supervisor.init([Depot.Tables, {Depot.Robots, []}], strategy: :one_for_one)
+          end
+        end`,
+      ],
     },
     {
       title: 'An hour later',
@@ -136,8 +151,11 @@ export default {
         const found = uses.find(({ name }) => (owners.get(name) ?? at) > at && children[owners.get(name) ?? at]?.module !== module);
         const other = found && children[owners.get(found.name) ?? at];
         if (!found || !other) continue;
+        const between = children.slice(at + 1, children.indexOf(other) + 1);
+        const isNeeded = between.some((child) => usesAtStart(code, child.module).some(({ name }) => owners.get(name) === at));
         yield {
           range,
+          suggestions: isNeeded ? [] : startAfter(file, range, other),
           ...(found.isLater && { severity: 'info' }),
           message: `This process uses \`${lastPart(other.module)}\` when it starts, or moments later, and may not find it yet. Put it behind that child.`,
           related: [{ message: 'It is used here.', ...placeOf(found.spot) }],
@@ -146,6 +164,18 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Rotates the items of the list that holds both. Comments between them would end up at another child. */
+function startAfter(file: FileFacts, child: Range, other: Child): readonly Suggestion[] {
+  const list = file.exprs.find((e) => e.kind === 'list' && contains(e.range, child) && contains(e.range, other.range));
+  const items = list?.kind === 'list' ? list.items : [];
+  const [from = -1, to = -1] = [child, other.range].map((range) => items.findIndex((item) => contains(item.range, range)));
+  const moved = from < 0 ? [] : items.slice(from, to + 1).map(({ range }) => range);
+  const span = { start: (items[from - 1] ?? { range: { end: list?.range.start ?? 0 } }).range.end, end: moved.at(-1)?.end ?? 0 };
+  if (moved.length < 2 || losesComment(file, span, moved)) return [];
+  const edits = moved.map((range, at) => replace(range, textOf(file, moved[(at + 1) % moved.length] as Range)));
+  return suggest(`Start it after \`${lastPart(other.module)}\``, ...edits);
+}
 
 /** The children by the function that lists them. */
 function listsOf(file: FileFacts): readonly (readonly Child[])[] {

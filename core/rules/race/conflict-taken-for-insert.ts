@@ -1,10 +1,12 @@
 import { type Branch, branchesFor, takesError } from '../../analysis/answers';
 import { described } from '../../analysis/descriptions';
+import { optionsIn } from '../../analysis/evaluation/evaluate';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, readsOneRow } from './shared/commits';
 import { schemaOf, schemasDefinedIn } from './shared/schemas';
+import { reloadSuggestions, upsertSuggestions } from './shared/upsert-suggestions';
 
 const event = (key: string): string => `
   defmodule Shop.Event do
@@ -20,6 +22,7 @@ export default {
   summary: 'A row that was there already is taken for one that was just inserted.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     \`Repo.insert(…, on_conflict: :nothing)\` answers \`{:ok, struct}\` whether it inserted the row or not. Only what the database generates is then missing in the struct.
 
@@ -30,7 +33,9 @@ export default {
     \`Repo.insert_all/3\` with \`on_conflict: :nothing\` says how many rows are new: \`{1, _}\` or \`{0, _}\`. Without \`on_conflict\`, \`unique_constraint/3\` makes an error of a second row. To get the row that is
     there, look it up after the insert, or let the conflict update something and pass \`returning: true\`.
 
-    The schema has to say that its key is generated: \`@primary_key {:id, :binary_id, autogenerate: true}\`.`,
+    The schema has to say that its key is generated: \`@primary_key {:id, :binary_id, autogenerate: true}\`.
+
+    The suggestion for a test of the key reloads the row, and for a look-up it is an upsert that returns the stored row.`,
   references: ['https://hexdocs.pm/ecto/Ecto.Repo.html#c:insert/2-upserts', 'https://hexdocs.pm/ecto/Ecto.Repo.html#c:insert_all/3'],
   examples: [
     {
@@ -81,6 +86,29 @@ export default {
             end)
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Invites do
+          alias Shop.Member
+
+          def accept(multi, changeset) do
+            Ecto.Multi.run(multi, :member, fn repo, _changes ->
+              result = changeset |> Member.changeset() |> repo.insert(on_conflict: :nothing)
+
+              # After a conflict the generated id belongs to no row.
+              result =
+                with {:ok, row} <- result do
+                  {:ok, repo.reload(row) || %{row | id: nil}}
+                end
+
+              case result do
+                {:ok, %Member{id: id}} when not is_nil(id) -> {:ok, :joined}
+                _other -> {:ok, :was_member}
+              end
+            end)
+          end
+        end`,
+      ],
     },
     {
       title: 'The look-up for the conflict never runs',
@@ -97,6 +125,19 @@ export default {
           Repo.insert!(%Settings{server_id: server_id}, on_conflict: :nothing)
           Repo.get_by!(Settings, server_id: server_id)
         end`,
+      suggested: [
+        `
+        def settings(server_id) do
+          case Repo.insert(%Settings{server_id: server_id},
+                 on_conflict: {:replace, [:server_id]},
+                 conflict_target: [:server_id],
+                 returning: true
+               ) do
+            {:ok, settings} -> settings
+            {:error, _conflict} -> Repo.get_by!(Settings, server_id: server_id)
+          end
+        end`,
+      ],
     },
     {
       title: 'The database counts the keys',
@@ -131,6 +172,7 @@ export default {
         yield {
           range: test.range,
           message: `The \`${key.name}\` is made before the insert and never nil: a second request passes for the first. \`Repo.insert_all\` tells how many rows are new.`,
+          suggestions: reloadSuggestions(file, insert, key.name),
           related,
         };
       if (lookup)
@@ -138,6 +180,7 @@ export default {
           range: lookup.callee,
           message:
             'A conflict is no error here: the second request gets a struct that is not in the database. Look the row up after the insert in any case.',
+          suggestions: upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()], true),
           related,
         };
     }

@@ -4,6 +4,7 @@ import { findIn, isCall, placeOf } from '../../analysis/linking';
 import { ancestorsOf } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { afterCommitSuggestions } from './shared/after-commit-suggestion';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './shared/commits';
 import { holdsRowLock } from './shared/repo';
 
@@ -12,12 +13,15 @@ export default {
   summary: 'A request to another system is sent while a database transaction is open.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     A transaction that is rolled back takes back its rows, not the payment, the mail or the upload. A conflict or a lost connection rolls it back after the other system has acted, and the next attempt asks it again.
 
     Until the other system answers, the transaction also keeps its locks and its connection. When that system is slow, the pool is soon empty, and requests fail that have nothing to do with it.
 
-    Commit first that it is to be done, as an Oban job in the same transaction, and let the job ask the other system.`,
+    Commit first that it is to be done, as an Oban job in the same transaction, and let the job ask the other system.
+
+    The suggestion sends the request after the commit, where the transaction does not use its result. If the request must not be lost, use the job.`,
   references: ['https://hexdocs.pm/oban/Oban.html#insert/3'],
   examples: [
     {
@@ -38,6 +42,19 @@ export default {
             Oban.insert!(Shop.Charge.new(%{order_id: order.id}))
           end)
         end`,
+      suggested: [
+        `
+        def pay(order) do
+          result =
+            Repo.transaction(fn ->
+              Repo.update!(Order.changeset(order, %{status: :paid}))
+            end)
+
+          with {:ok, _} <- result do
+            {:ok, Stripe.PaymentIntent.create(%{amount: order.total, currency: "eur"})}
+          end
+        end`,
+      ],
     },
     {
       title: 'Two functions away, as a step of an `Ecto.Multi`',
@@ -57,6 +74,7 @@ export default {
           #                                                    ^^^^^^^^^^^^^^^^^^^^^^
           |> Repo.transaction()
         end`,
+      suggested: [],
     },
     {
       title: 'Others are kept out meanwhile, on purpose',
@@ -120,6 +138,9 @@ export default {
           ...(!mayFailAfter && !isRepeated && { severity: 'info' as const }),
           message:
             'A rollback does not undo this request, and the transaction keeps its locks meanwhile. Send it from a job that the transaction inserts, or outside of it.',
+          suggestions: afterCommitSuggestions(code, file, 'Send the request after the commit (its failure no longer rolls back)', body, [
+            at,
+          ]),
           ...(!isCall(does, at) && { related: [{ message: 'It is sent here.', ...placeOf(does) }] }),
         };
         // The next ones are moved with it.

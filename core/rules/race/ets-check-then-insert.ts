@@ -1,4 +1,5 @@
 import { bindingOf } from '../../analysis/bindings';
+import { codeAround } from '../../analysis/code';
 import { clockOf } from '../../analysis/known-functions';
 import { mayBeCallback } from '../../analysis/processes';
 import { protectionOf } from '../../analysis/protection';
@@ -10,6 +11,7 @@ import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { type ConditionalInsert, conditionalInserts, harmOf } from './shared/ets-conditional-inserts';
+import { firstInsertSuggestions } from './shared/ets-suggestions';
 import { hasTableOption, isWritableByMany } from './shared/stores';
 import { unlessOneWriter } from './shared/writers';
 
@@ -26,6 +28,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   fixable: 'safe',
+  hasSuggestions: true,
   rationale: `
     Between \`:ets.member/2\` and \`:ets.insert/2\` another process can ask the same question and get the same answer. Then two callers hold the
     lock, two workers are started for one key, or a counter that has been counted up starts again at one. It needs load to show, and shows then.
@@ -39,7 +42,9 @@ export default {
     pid, code under a lock, and the callbacks of one process.
 
     The fix inserts first and asks whether that worked. It is offered where the insert comes first in its branch, and making the row does nothing
-    else.`,
+    else.
+
+    Otherwise the suggestion is \`:ets.insert_new/2\` with a retry, or a lock on this node where something is started before the insert.`,
   references: [
     'https://www.erlang.org/doc/apps/stdlib/ets.html#insert_new/2',
     'https://www.erlang.org/doc/apps/stdlib/ets.html#update_counter/4',
@@ -124,6 +129,26 @@ export default {
               pid
           end
         end`,
+      suggested: [
+        `
+        def worker(key) do
+          :global.trans(
+            {{:workers, key}, self()},
+            fn ->
+              case :ets.lookup(:workers, key) do
+                [] ->
+                  {:ok, pid} = DynamicSupervisor.start_child(Shop.Workers, {Shop.Worker, key})
+                  :ets.insert(:workers, {key, pid})
+                  pid
+
+                [{_key, pid}] ->
+                  pid
+              end
+            end,
+            [node()]
+          )
+        end`,
+      ],
     },
     {
       title: 'A counter that is made when it is needed, in a library',
@@ -139,6 +164,19 @@ export default {
               hit(table, key)
           end
         end`,
+      suggested: [
+        `
+        def hit(table, key) do
+          case :ets.lookup(table, key) do
+            [{_key, counter}] ->
+              :atomics.add_get(counter, 1, 1)
+
+            [] ->
+              :ets.insert_new(table, {key, :atomics.new(1, [])})
+              hit(table, key)
+          end
+        end`,
+      ],
     },
     {
       title: 'A cache',
@@ -195,7 +233,7 @@ export default {
         range: insert.range,
         message: `Two processes can both find this row absent: ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ', or `:ets.update_counter/4` alone' : ' and look at its answer'}.`,
         related: [{ message: 'The row is looked for here.', range: asked.range }],
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: firstInsertSuggestions(codeAround(file, project), file, found) }),
         ...unlessOneWriter(file, insert, project),
       };
     }

@@ -8,6 +8,7 @@ import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAtStart } from '../../project/usage/startup';
+import { refillSuggestions } from './shared/ets-suggestions';
 import { tableOf } from './shared/stores';
 
 const reads = [
@@ -31,10 +32,13 @@ export default {
   summary: 'An ETS table is emptied and filled again while other processes read it.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     ETS has no transactions. Between \`delete_all_objects\` and the last \`insert\` whoever reads the table finds nothing, or only some of the rows, and cannot tell that from the truth: the next train is gone, the muted user may speak, the guest is signed out. It happens at every renewal, and the longer the table is, the more readers see it.
 
-    Insert the new rows first: they replace the old ones with the same key, and \`:ets.insert/2\` takes a whole list at once. Then delete the keys that are not among them. Where rows only make sense together, fill a new table and tell the readers its reference, with \`:persistent_term\` for example.`,
+    Insert the new rows first: they replace the old ones with the same key, and \`:ets.insert/2\` takes a whole list at once. Then delete the keys that are not among them. Where rows only make sense together, fill a new table and tell the readers its reference, with \`:persistent_term\` for example.
+
+    The suggestion inserts first and then deletes the rows that are not among the new ones. It needs the insert in the same function.`,
   references: ['https://www.erlang.org/doc/apps/stdlib/ets.html#insert/2', 'https://github.com/mbta/realtime_signs/commit/771c138b'],
   examples: [
     {
@@ -87,6 +91,32 @@ export default {
             {:noreply, state}
           end
         end`,
+      suggested: [
+        `
+        defmodule Harbour.Tides do
+          use GenServer
+
+          def next(table \\\\ :tides, port) do
+            case :ets.lookup(table, port) do
+              [{_, tide}] -> tide
+              [] -> nil
+            end
+          end
+
+          def init(_) do
+            :ets.new(:tides, [:named_table, read_concurrency: true])
+            {:ok, nil, {:continue, :renew}}
+          end
+
+          def handle_info(:renew, state) do
+            tides = Harbour.Forecast.fetch()
+            stale = :ets.tab2list(:tides) -- tides
+            :ets.insert(:tides, tides)
+            Enum.each(stale, fn row -> :ets.delete_object(:tides, row) end)
+            {:noreply, state}
+          end
+        end`,
+      ],
     },
     {
       title: 'Row by row, in a function that is given the table',
@@ -214,6 +244,7 @@ export default {
         ...(!(project && between.some((call) => findIn(waits, project.code, file, call))) && { severity: 'info' as const }),
         message:
           'Whoever reads the table between this and the last insert finds rows missing. Insert the new rows first, then delete the old ones.',
+        suggestions: refillSuggestions(file, clear, fill),
         related: [
           { message: 'It is filled again here.', range: fill.range },
           { message: 'Other processes read it here.', range: read.range },

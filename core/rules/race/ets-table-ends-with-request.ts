@@ -6,6 +6,7 @@ import { lostUpdates } from '../../analysis/stores';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { etsApi, hasTableOption } from './shared/stores';
+import { tableOwnerSuggestions } from './shared/table-owner-suggestion';
 
 const controller = `
   defmodule ShopWeb.LoginController do
@@ -41,6 +42,7 @@ export default {
   summary: 'A shared ETS table is created by the first request that needs it, and is deleted when that process ends.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     An ETS table is deleted when the process that created it ends, even while other processes use it. If that is the process of a request, a page or a job,
     counters start again at zero, stored tokens are gone, and a request that runs at that moment raises \`ArgumentError\`. Tests do not show it: there one
@@ -51,13 +53,16 @@ export default {
     Reported for a named table without an heir, where no process that stays gets to the call and nothing else creates the table. It is a warning where
     the table counts something, and information where it may be a cache.
 
-    Seen in Samgita, whose rate limit never stopped a client that opened a new connection for each request.`,
+    Seen in Samgita, whose rate limit never stopped a client that opened a new connection for each request.
+
+    The suggestion creates a public table in \`Application.start/2\`.`,
   references: ['https://www.erlang.org/doc/apps/stdlib/ets.html', 'https://github.com/gsmlg-opt/Samgita'],
   examples: [
     {
       title: 'The count of failed logins ends with the connection',
-      project: { 'lib/shop_web/login_controller.ex': controller },
+      project: { 'lib/shop_web/login_controller.ex': controller, 'lib/shop/application.ex': application('Shop.Metrics.attach()') },
       bad: attempts('\n      # ^^^^^^^^'),
+      suggested: [{ 'lib/shop/application.ex': application('Shop.Attempts.ensure_table()\n      Shop.Metrics.attach()') }],
     },
     {
       title: 'The application calls it first',
@@ -105,6 +110,7 @@ export default {
         about: name,
         ...(!accumulates(file) && { severity: 'info' as const }),
         message: `The first ${lifetimeOf(first)} that gets here owns this table: when its process ends, all others lose the rows. Create it when the application starts.`,
+        suggestions: tableOwnerSuggestions(project.code, file, call, name),
         related: [{ message: 'The call comes from here.', path: first.by.path, range: first.by.places.name }],
       };
     }

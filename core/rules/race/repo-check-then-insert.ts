@@ -12,12 +12,14 @@ import { statementsIn, transactionOf } from './shared/commits';
 import { holdsRowLock } from './shared/repo';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './shared/repo-conditional-inserts';
 import { schemasDefinedIn } from './shared/schemas';
+import { upsertSuggestions } from './shared/upsert-suggestions';
 
 export default {
   id: 'repo-check-then-insert',
   summary: 'A row is inserted because none was found, and two requests can both find none.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Between \`Repo.get_by\` and \`Repo.insert\` another request, on this node or any other, finds no row either: two events of one webhook, a double click,
     a retry. A transaction does not help, because neither sees what the other has not committed. What happens next depends on the database.
@@ -30,7 +32,9 @@ export default {
 
     Migrations of the project tell which columns are unique. Silent where a unique index is there or may be and the insert returns its error, under a lock, for a key that is written in the code, in migrations and scripts, and in callbacks of a single process.
 
-    Seen in bors-ng, where GitHub sent two events of a pull request at once.`,
+    Seen in bors-ng, where GitHub sent two events of a pull request at once.
+
+    The suggestion makes the insert an upsert that returns the stored row. It needs a unique index on exactly those columns, and is withheld for MySQL.`,
   references: [
     'https://github.com/bors-ng/bors-ng/issues/956',
     'https://github.com/elixirschool/extracurricular/issues/29',
@@ -129,6 +133,22 @@ export default {
           end
         end`,
       severity: 'info',
+      suggested: [
+        `
+        def sync_patch(project_id, pr) do
+          case Repo.get_by(Patch, project_id: project_id, pr_xref: pr.number) do
+            nil ->
+              Repo.insert!(%Patch{project_id: project_id, pr_xref: pr.number},
+                on_conflict: {:replace, [:project_id]},
+                conflict_target: [:project_id, :pr_xref],
+                returning: true
+              )
+
+            patch ->
+              patch |> Patch.changeset(%{title: pr.title}) |> Repo.update!()
+          end
+        end`,
+      ],
     },
     {
       title: 'The conflict is an error that is returned',
@@ -225,6 +245,7 @@ export default {
           isSafe === false
             ? 'Two requests that both find no row both insert one, and then every look-up raises. Add a unique index, and pass `on_conflict:`.'
             : `Two requests can both find no row here, and the second insert raises${isSafe ? '' : ', or makes a second row'}. Pass \`on_conflict:\`${isSafe ? '' : ', with a unique index'}.`,
+        suggestions: upsertSuggestions(file, project, insert, found.columns, isSafe !== false),
         related: [{ message: 'Nothing was found here.', range: asked.callee }],
         ...(project && { unless: spotsIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       };

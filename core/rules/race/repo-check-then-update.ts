@@ -10,6 +10,7 @@ import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../..
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isLocked, usesOptimisticLock } from './shared/repo';
+import { rowLockSuggestions } from './shared/row-lock-suggestion';
 import { type Transition, transitionsIn } from './shared/row-transitions';
 import { additionBy, isWorth, updateText } from './shared/row-updates';
 
@@ -18,6 +19,7 @@ export default {
   summary: 'Two requests both find a row in its old state, and both do what must be done once.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Between the query that reads the row and \`Repo.update\` another request, on this node or any other, reads it too, and still finds \`status: :pending\`:
     a double click, a webhook that comes again, a webhook and the page to which the customer returns. Both pay out. A transaction alone does not help: the second
@@ -35,7 +37,10 @@ export default {
     It is a warning where money, points or stock change twice, or two get one row; a second mail, job or request is information. Silent where no harm is seen in doing it twice, under a lock, where anything in the project uses \`optimistic_lock\`, for jobs that are \`unique\`, in jobs, and in callbacks of
     a single process.
 
-    Seen in Glific, where two organizations got the same trial account.`,
+    Seen in Glific, where two organizations got the same trial account.
+
+    The suggestion locks the row in a transaction. It is withheld where the function's head tests the state, since that is not checked again, and
+    where a broadcast would then come before the commit.`,
   references: [
     'https://github.com/glific/glific/commit/003397615',
     'https://hexdocs.pm/ecto/Ecto.Repo.html#c:update_all/3',
@@ -91,6 +96,24 @@ export default {
             #                                                          ^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        def assign_locker(visitor) do
+          outcome =
+            Repo.transaction(fn ->
+              locker =
+                Repo.one(
+                  from(l in Locker, where: is_nil(l.visitor_id), limit: 1, lock: "FOR UPDATE SKIP LOCKED")
+                )
+
+              if locker do
+                locker |> Ecto.Changeset.change(visitor_id: visitor.id) |> Repo.update()
+              end
+            end)
+
+          with {:ok, result} <- outcome, do: result
+        end`,
+      ],
     },
     {
       title: 'Money is sent where the state allows it',
@@ -141,7 +164,7 @@ export default {
     if (usesOptimisticLock(file, project)) return;
     const noticed = new Map<FunctionClause, readonly Twice[]>();
     for (const transition of transitionsIn(file, project)) {
-      const { update, field, test, read } = transition;
+      const { row, update, field, test, read } = transition;
       const clause = functionClauseOf(file, update);
       if (!clause || isInOwnProcess(file, update) || isOneOff(file, update) || isLocked(file, update, project)) continue;
       const all = noticed.get(clause) ?? noticedIn(file, clause, project);
@@ -156,6 +179,13 @@ export default {
         message: twice
           ? `Two requests can both read the old \`${field}\`, and ${twice.what}. Lock the row, or put the old value in \`where\`.`
           : 'Two requests can both find this row free, and both take it. Read it with `lock: "FOR UPDATE SKIP LOCKED"`, in a transaction with the update.',
+        suggestions: rowLockSuggestions(file, project, {
+          row,
+          update,
+          read,
+          guarded: twice ? [test, twice.at] : [test],
+          lock: twice ? 'FOR UPDATE' : 'FOR UPDATE SKIP LOCKED',
+        }),
         related: [
           { message: 'Only the old state gets past this.', range: test.range },
           ...(twice && twice.at !== update ? [{ message: 'This happens twice.', range: twice.at.callee }] : []),

@@ -4,6 +4,8 @@ import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { handedSums } from './shared/handed-sums';
 import { isLocked, usesOptimisticLock } from './shared/repo';
+import { rowIncrementSuggestions } from './shared/row-increment-suggestion';
+import { rowLockSuggestions } from './shared/row-lock-suggestion';
 import { fieldUpdates, isWorth, spendable } from './shared/row-updates';
 
 const field = String.raw`\w{0,30}(?:${spendable.join('|')})\w{0,30}`;
@@ -13,6 +15,7 @@ export default {
   summary: 'A field of a row is read, computed with, and written back.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Between \`Repo.get\` and \`Repo.update\` another process, on this node or any other, can change the same field; \`UPDATE … SET balance = 70\`
     then overwrites what it did. A transaction alone does not help: with PostgreSQL's default isolation both read the old row, and both commit.
@@ -24,7 +27,10 @@ export default {
     It is a warning for what somebody can spend, and would miss: money, credits, stock. Of a counter of views it is information.
 
     Silent where the function takes a lock, or one that calls it, where anything in the project uses \`optimistic_lock\`, and where it is not seen what the
-    row is.`,
+    row is.
+
+    The suggestions are \`update_all\` with \`inc:\`, where a bare \`change/2\` sets the one field and nothing checks its old value, and a row lock
+    in a transaction.`,
   references: [
     'https://hexdocs.pm/ecto/Ecto.Changeset.html#optimistic_lock/3',
     'https://hexdocs.pm/ecto/Ecto.Repo.html#c:update_all/3',
@@ -43,6 +49,36 @@ export default {
           |> Repo.update()
         end`,
       severity: 'warning',
+      suggested: [
+        `
+        import Ecto.Query, only: [from: 2]
+
+        def withdraw(id, amount) do
+          account = Repo.get!(Account, id)
+
+          {1, [balance]} =
+            from(r in Account, where: r.id == ^account.id, select: r.balance)
+            |> Repo.update_all(inc: [balance: -amount])
+
+          {:ok, %{account | balance: balance}}
+        end`,
+        `
+        import Ecto.Query, only: [lock: 2]
+
+        def withdraw(id, amount) do
+          Repo.transaction(fn ->
+            account = Repo.get!(lock(Account, "FOR UPDATE"), id)
+
+            account
+            |> Ecto.Changeset.change(balance: account.balance - amount)
+            |> Repo.update()
+            |> case do
+              {:ok, updated} -> updated
+              {:error, changeset} -> Repo.rollback(changeset)
+            end
+          end)
+        end`,
+      ],
     },
     {
       title: 'Stock, by a function of the schema',
@@ -68,6 +104,25 @@ export default {
           #                                                                  ^^^^^^^^^^^
         end`,
       severity: 'warning',
+      suggested: [
+        `
+        defmodule Warehouse.Orders do
+          alias Warehouse.{Part, Repo}
+
+          import Ecto.Query, only: [lock: 2]
+
+          def ship(%Part{} = part, amount) do
+            Repo.transaction(fn ->
+              part = Repo.get!(lock(Part, "FOR UPDATE"), part.id)
+
+              case part |> Part.take(amount) |> Repo.update() do
+                {:ok, updated} -> updated
+                {:error, changeset} -> Repo.rollback(changeset)
+              end
+            end)
+          end
+        end`,
+      ],
     },
     {
       title: 'In a transaction, through the schema',
@@ -154,13 +209,14 @@ export default {
     // One update writes all of its fields at once: they are one finding.
     for (const [first, ...others] of groupBy(updates, ({ update }) => update).values()) {
       if (!first) continue;
-      const { update, field, value, read } = first;
+      const { update, row, field, value, read } = first;
       if (isOneOff(file, update) || isLocked(file, update, project)) continue;
       yield {
         range: value?.range ?? update.callee,
         about: field,
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
-        message: `What others do to ${nounFor([field, ...others.map((other) => other.field)])} between the read and this update is lost. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
+        message: `Lost update: a concurrent change of ${nounFor([field, ...others.map((other) => other.field)])} is overwritten. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
+        suggestions: [...rowIncrementSuggestions(file, project, first), ...rowLockSuggestions(file, project, { row, update, read })],
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       };
     }

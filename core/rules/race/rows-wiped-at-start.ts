@@ -3,15 +3,21 @@ import { codeAround } from '../../analysis/code';
 import { findIn, libraryOf, placeOf, searchFor } from '../../analysis/linking';
 import { roleOf } from '../../analysis/role';
 import type { Step } from '../../analysis/summary';
-import { functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import { libraryFunctions } from '../../libraries/functions';
-import type { Rule } from '../../lint/rule';
+import { codeOf, replaceCode, suggest } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
+import { isRepo } from './shared/commits';
+import { queryMacro } from './shared/ecto-query';
 
 export default {
   id: 'rows-wiped-at-start',
   summary: 'A process that starts deletes all rows of a table that others still use.',
   category: 'consistency',
   severity: 'info',
+  hasSuggestions: true,
   rationale: `
     Rows outlive the process that wrote them. One that begins with an empty table of the database does so after every crash, and on every node that
     starts: what the other nodes and the clients that are still connected have written is gone, and none of them writes it again.
@@ -21,7 +27,9 @@ export default {
     Reported where \`init/1\`, \`handle_continue/2\` or \`start/2\` of an application deletes every row of a table, directly or in a function that it calls. Silent with SQLite, whose tables
     are the node’s own.
 
-    Supabase Realtime lost all subscriptions of a tenant in this way when the process that keeps them was started again.`,
+    Supabase Realtime lost all subscriptions of a tenant in this way when the process that keeps them was started again.
+
+    The suggestion limits a direct \`Repo.delete_all\` to the rows of this node. The table needs a column that names the node.`,
   references: ['https://github.com/supabase/realtime/pull/1931', 'https://hexdocs.pm/ecto/Ecto.Repo.html#c:delete_all/2'],
   examples: [
     {
@@ -36,6 +44,19 @@ export default {
             {:ok, %{}}
           end
         end`,
+      suggested: [
+        `
+        defmodule Chat.Online do
+          use GenServer
+
+          import Ecto.Query, only: [from: 2]
+
+          def init(_) do
+            Chat.Repo.delete_all(from(r in Chat.Visitor, where: r.node == ^to_string(node())))
+            {:ok, %{}}
+          end
+        end`,
+      ],
     },
     {
       title: 'SQL, in another module',
@@ -96,6 +117,7 @@ export default {
         range: e.callee,
         message:
           'Each start of this process, also after a crash, deletes the rows that others still use. Delete only those that nobody needs.',
+        suggestions: ownRowsOnly(file, e),
         ...((place.path !== file.path || place.range.start !== e.range.start) && {
           related: [{ message: 'They are deleted here.', ...place }],
         }),
@@ -103,6 +125,18 @@ export default {
     }
   },
 } satisfies Rule;
+
+function ownRowsOnly(file: FileFacts, call: Call): readonly Suggestion[] {
+  const [schema] = call.args;
+  if (!isRepo(call) || schema?.kind !== 'alias') return [];
+  const from = queryMacro(file, call, 'from');
+  const query = `${from.name}(r in ${codeOf(file, schema.range)}, where: r.${tabStop('node')} == ^to_string(node()))`;
+  return suggest(
+    'Delete only the rows of this node (needs a column that names the node)',
+    ...from.edits,
+    replaceCode(file, schema.range, query),
+  );
+}
 
 const starting = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continue\/2))$/;
 

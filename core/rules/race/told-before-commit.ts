@@ -5,6 +5,7 @@ import { precedes } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
+import { afterCommitSuggestions, afterWriteSuggestions } from './shared/after-commit-suggestion';
 import { type Early, mayBeEarly, statementsIn, tooEarly, writes } from './shared/commits';
 
 const messages: Readonly<Record<Early['kind'], string>> = {
@@ -42,6 +43,7 @@ export default {
   summary: 'A cache is cleared, or other processes are told to look, while the database still shows the old row.',
   category: 'consistency',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     Until a transaction commits everybody else reads the old row. A cache that is cleared before is filled again by the next request, on this node or
     another, with what was to be forgotten, and keeps it until it expires or the row changes again. A subscriber that is told "row 7 has changed" reads row 7,
@@ -59,7 +61,9 @@ export default {
     The same holds for the response of a controller: a client that goes on at once does not find what it has just made.
 
     Seen in hexpm, where a release was not there right after it was published, in oli-torus, whose editors were told of a lock that the database still showed, and in supavisor, whose nodes went on with the old settings of a
-    tenant.`,
+    tenant.
+
+    The suggestion moves the calls behind the transaction or the write. It is withheld where they stand in a branch, or write rows themselves.`,
   references: [
     'https://github.com/Simon-Initiative/oli-torus/issues/909',
     'https://github.com/Simon-Initiative/oli-torus/pull/5101',
@@ -114,6 +118,22 @@ export default {
           {:ok, release} = Repo.transaction(fn -> Repo.insert!(Release.changeset(%Release{}, params)) end)
           conn |> put_status(201) |> render(:show, release: release)
         end`,
+      suggested: [
+        `
+        def create(conn, params) do
+          result =
+            Repo.transaction(fn ->
+              Repo.insert!(Release.changeset(%Release{}, params))
+            end)
+
+          {:ok, conn} =
+            with {:ok, release} <- result do
+              {:ok, conn |> put_status(201) |> render(:show, release: release)}
+            end
+
+          conn
+        end`,
+      ],
     },
     {
       title: 'Before the write, on all nodes, in a Phoenix application',
@@ -168,6 +188,20 @@ export default {
           end)
           |> Repo.transaction()
         end`,
+      suggested: [
+        `
+        def unlock(document) do
+          result =
+            Ecto.Multi.new()
+            |> Ecto.Multi.update(:document, Ecto.Changeset.change(document, locked_by: nil))
+            |> Repo.transaction()
+
+          with {:ok, _changes} <- result do
+            Phoenix.PubSub.broadcast(Editor.PubSub, "documents", {:unlocked, document.id})
+            result
+          end
+        end`,
+      ],
     },
     {
       title: 'The message carries what has changed',
@@ -256,6 +290,16 @@ export default {
         # ^^^^^^^^^^^^^^^^^^^^^^^^^^^
           Repo.delete(post)
         end`,
+      suggested: [
+        `
+        def keep(post), do: Cachex.put(:posts, post.id, post, expire: 5_000)
+
+        def delete(post) do
+          result = Repo.delete(post)
+          Cachex.del(:posts, post.id)
+          result
+        end`,
+      ],
     },
     {
       title: 'It expires, and the cache is not named there',
@@ -286,11 +330,14 @@ export default {
 
   *check(file, { project }) {
     const seen = new Set<number>();
-    for (const early of tooEarly(file, project)) {
-      const { kind, at, does, body } = early;
+    const code = codeAround(file, project);
+    const all = tooEarly(file, project);
+    for (const early of all) {
+      const { kind, at, does, body, write } = early;
       if (seen.has(at.id)) continue;
       seen.add(at.id);
       const message = kind === 'told in transaction' && does ? stepAt(does).args.at(-1)?.constant : undefined;
+      const together = [...new Set(all.filter((each) => each.body === body).map((each) => each.at))];
       yield {
         range: at.range,
         // What one transaction does too early is moved together.
@@ -298,8 +345,13 @@ export default {
         ...(project &&
           isApplication(project) &&
           message?.startsWith(':') && { unless: [{ unless: 'no listener reads rows', message } as const] }),
-        ...(!showsHarm(codeAround(file, project), file, early) && { severity: 'info' as const }),
+        ...(!showsHarm(code, file, early) && { severity: 'info' as const }),
         message: messages[kind],
+        suggestions: body
+          ? afterCommitSuggestions(code, file, 'Move it after the commit', body, together)
+          : write
+            ? afterWriteSuggestions(file, at, write)
+            : [],
         ...(does &&
           !isCall(does, at) && {
             related: [{ message: kind.startsWith('told') ? 'It is sent here.' : 'The cache is cleared here.', ...placeOf(does) }],

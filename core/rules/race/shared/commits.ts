@@ -47,6 +47,8 @@ export interface Early {
   readonly does?: Spot;
   /** What the transaction runs. */
   readonly body?: Expr;
+  /** The last write that comes after the call, outside of a transaction. */
+  readonly write?: Call | undefined;
 }
 
 /** The first call of a kind that runs when an expression of the file does. */
@@ -218,7 +220,7 @@ function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): read
             writing.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
             !after.some((late) => clearsAgain(file, each, late)),
         );
-        return early ? [{ kind: 'cleared before write', ...early }] : [];
+        return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
       }),
     ),
   );

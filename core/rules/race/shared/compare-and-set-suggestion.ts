@@ -64,9 +64,8 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Nam
   const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
   const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
-  const edits = bound
-    ? [inner]
-    : [replaceCode(file, whole, binding + codeOf(file, whole, [inner, ...(reads === statement ? [] : hoisted)]))];
+  const rewritten = () => (reads === statement ? written : codeOf(file, whole, [inner, ...hoisted]));
+  const edits = [bound ? inner : replaceCode(file, whole, binding + rewritten())];
   const supplier = writing.via === 'message' ? 'server' : writing.via === 'raft' ? 'state machine' : 'store';
   const title = defined
     ? `Write with \`${defined}\` and retry on a conflict (check what it returns for one)`
@@ -87,7 +86,7 @@ const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): bo
   exprsIn(file, clause).filter((e) => e.kind === 'variable' && e.name === name && bindingAt(file, e)).length > 1;
 
 /** The call of the function with its own arguments. */
-function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
+export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
   const args = own.clause.patterns.map((pattern) => {
     const named = (pattern.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).find((e) => e.kind === 'variable');
     return named && !named.name.startsWith('_') && !isBoundTwice(file, own, named.name) ? named.name : undefined;

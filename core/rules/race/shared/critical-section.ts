@@ -6,7 +6,7 @@ import { hasEffect } from '../../../analysis/effects';
 import { findIn, searchFor } from '../../../analysis/linking';
 import { isInTask } from '../../../analysis/processes';
 import { calledFunction } from '../../../analysis/values';
-import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
@@ -20,10 +20,10 @@ export interface Section {
 }
 
 /** From the first to the last of the calls. Undefined where they run in different processes. */
-export function sectionOf(file: FileFacts, calls: readonly Call[]): Section | undefined {
+export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | undefined {
   const [first] = calls;
-  if (!first || calls.some((call) => isInTask(file, call) !== isInTask(file, first))) return undefined;
-  const holds = (e: Expr) => (call: Call) => contains(e.range, call.range);
+  if (!first || new Set(calls.flatMap((e) => (e.kind === 'call' ? isInTask(file, e) : []))).size > 1) return undefined;
+  const holds = (e: Expr) => (call: Expr) => contains(e.range, call.range);
   const common = [first, ...ancestorsOf(file, first)].find((e) => calls.every(holds(e)));
   if (common?.kind !== 'block') return common && sectionWith(file, [statementOf(file, common)]);
   const indexes = common.body.flatMap((statement, at) => (calls.some(holds(statement)) ? at : []));
@@ -64,7 +64,7 @@ export function wrap(file: FileFacts, given: Section, around: (body: string) => 
   const last = statements.at(-1) as Expr;
   if (section.exports.length > 0) {
     const body = [codeOf(file, range), lastStep ?? [], exportsOf(section)].flat().join('\n');
-    return replaceCode(file, range, `${exportsOf(section)} =\n  ${around(body).replace(/\n(?=.)/g, '\n  ')}`);
+    return replaceCode(file, range, assigned(exportsOf(section), around(body)));
   }
   if (!lastStep) return replaceCode(file, range, around(codeOf(file, range)));
   const isCast = last.kind === 'call' && last.name === 'cast';
@@ -77,6 +77,13 @@ export function wrap(file: FileFacts, given: Section, around: (body: string) => 
       : [`${result} = `, `\n${lastStep}\n${result}`];
   return replaceCode(file, range, around(codeOf(file, range, [replaceCode(file, last.range, before + codeOf(file, last.range) + after)])));
 }
+
+/** The module as the call names it, with its dot. */
+export const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
+
+/** `pattern = code`, with code that spans lines below the pattern. */
+export const assigned = (pattern: string, code: string): string =>
+  code.includes('\n') ? `${pattern} =\n  ${code.replace(/\n(?=.)/g, '\n  ')}` : `${pattern} = ${code}`;
 
 export interface Lock {
   /** Code for what is locked. */

@@ -17,7 +17,7 @@ export function* handedSums(code: Code, file: FileFacts): Iterable<FieldUpdate> 
     for (const { key, value } of [{ key: undefined, value: given }, ...pairsOf(definitionOf(file, given))]) {
       const old = addedTo(definitionOf(file, value));
       if (!old || (key && textOf(key) !== old.name) || !sameValue(file, old.subject, row)) continue;
-      const sum = { update, value, field: old.name, isMoney: false };
+      const sum = { update, row, value, field: old.name, isMoney: false };
       const spot = isWorth(sum) ? spotOf(file, update) : undefined;
       if (spot && updatesWith(code, stepAt(spot), [0], [1]) && isRunByMany(code, file, update)) yield sum;
     }

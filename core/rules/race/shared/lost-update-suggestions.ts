@@ -5,13 +5,13 @@ import { isNamed, type NamedUpdate } from '../../../analysis/named-updates';
 import { backingOf } from '../../../analysis/store-backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores';
 import { definitionOf } from '../../../analysis/values';
-import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import { codeOf, elixir } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { compareAndSetSuggestion } from './compare-and-set-suggestion';
-import { exprsOf, isKnownBefore, lockSuggestion, type Section, sectionOf, wrap } from './critical-section';
+import { exprsOf, isKnownBefore, lockSuggestion, prefixOf, type Section, sectionOf, wrap } from './critical-section';
 import { type Increment, incrementSuggestion } from './increment-suggestion';
 import { redisCommandOf } from './stores';
 import { agentFunctions, updateFunctionSuggestion } from './update-function-suggestion';
@@ -50,9 +50,6 @@ export function lostUpdateSuggestions(code: Code, file: FileFacts, update: LostU
   const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || update.write.call.local));
   return [atomic, ...(isMissing ? [lock, optimistic] : [optimistic, lock])].flatMap((each) => each ?? []);
 }
-
-/** The module as the call names it, with its dot. */
-const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
 
 function lockFor({ code, file, update, section }: Subject, isOneKey: boolean): Suggestion | undefined {
   const { read, write } = update;

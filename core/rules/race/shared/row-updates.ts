@@ -58,6 +58,7 @@ interface Addition {
 /** A field that an update sets to a number computed from the same field of the same row. */
 export interface FieldUpdate extends Addition {
   readonly update: Call;
+  readonly row: Expr;
   /** The new value, where it stands in this file. */
   readonly value: Expr | undefined;
   /** Where the row is read; absent where it is handed in. */
@@ -72,7 +73,7 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
       changes.flatMap(({ field, value, written = -1 }) => {
         const sum = row && value.addends?.find((old) => old.field === field && (!old.row || refersTo(file, old.row, row)));
         const read = sum && readOf(file, row, project);
-        return sum && (read || isHandedIn(file, row)) ? { update, field, isMoney: sum.isMoney, value: file.byId[written], read } : [];
+        return sum && (read || isHandedIn(file, row)) ? { update, row, field, isMoney: sum.isMoney, value: file.byId[written], read } : [];
       }),
     );
   });

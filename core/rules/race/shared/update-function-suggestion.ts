@@ -11,7 +11,7 @@ import { replace } from '../../../lint/fix';
 import { codeOf, elixir, freshName, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
-import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
+import { assigned, exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
 
 export interface UpdateFunctions {
   /** Both return what the write returns, or else what their function does: `Agent.update`, `Agent.get_and_update`. */
@@ -97,7 +97,7 @@ export function updateFunctionSuggestion(
     : `fn ${argument} -> ${body} end`;
   const args = [...how.place.map((e) => codeOf(file, e.range)), fun, ...(how.options ?? []).map((e) => codeOf(file, e.range))];
   const call = `${name}(${args.join(', ')})`;
-  const bound = section.exports.length === 0 ? call : `${exportsOf(section)} =\n  ${call.replace(/\n(?=.)/g, '\n  ')}`;
+  const bound = section.exports.length === 0 ? call : assigned(exportsOf(section), call);
   return { title: `Read and write in one \`${name}\`${how.note ?? ''}`, edits: [replaceCode(file, range, bound)] };
 }
 
