@@ -10,6 +10,8 @@ defmodule Ecto.Query do
 
     quote(do: {unquote(source), unquote(pinned)})
   end
+
+  defmacro lock(source, clause) when is_binary(clause), do: quote(do: {unquote(source), []})
 end
 
 defmodule Ecto.Repo do
