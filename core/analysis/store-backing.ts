@@ -1,10 +1,10 @@
 /** Where a function of the project keeps what it is given. */
 
 import type { Call } from '../elixir/ir';
-import { splitName } from '../libraries/functions';
+import { modulesThat, splitName } from '../libraries/functions';
 import { type Code, onceInCode } from './code';
 import { calleesOf, depth, libraryOf } from './linking';
-import { privateModules } from './store-operations';
+import { privateModules, serverModules } from './store-operations';
 import type { Step } from './summary';
 
 /**
@@ -14,6 +14,8 @@ import type { Step } from './summary';
 export type Backing = 'server' | 'cast' | 'table' | 'private' | 'unknown';
 
 type Asked = Pick<Step, 'calls' | 'arity'>;
+
+const keeping = new Set(['Agent', ':rpc', ':erpc', ...serverModules, ...modulesThat('writes store')]);
 
 const known = onceInCode<string, ReadonlySet<Backing>>();
 
@@ -32,7 +34,7 @@ function backingOfLibrary(code: Code, call: Asked): readonly Backing[] | undefin
   if (/^(?:File|:file|Process)$/.test(module)) return module !== 'Process' || name === 'put' ? ['private'] : [];
   if (privateModules.has(module) || module === 'GenServer.State') return [];
   if (/^(?::ets|:dets|:persistent_term|:counters|:atomics)$/.test(module)) return ['table'];
-  if (/^(?:GenServer|GenStateMachine|Agent|:gen_server|:gen_statem|:mnesia|:rpc|:erpc|:ra|:khepri)$/.test(module)) {
+  if (keeping.has(module)) {
     return /^(?:cast|pipeline_command)$/.test(name) ? ['cast'] : ['server'];
   }
   const does = libraryOf(code, call)?.does;
@@ -43,5 +45,5 @@ function backingOfLibrary(code: Code, call: Asked): readonly Backing[] | undefin
 export function isPureCall(code: Code, { module, name, args }: Call): boolean {
   if (module === 'Kernel') return !/^(?:send|spawn|apply)/.test(name);
   if (module === undefined || module === 'Process' || module === 'IO') return false;
-  return /^(?:Decimal|Money)$/.test(module) || backingOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
+  return module === 'Money' || backingOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
 }

@@ -2,7 +2,8 @@
 
 import { type FileFacts, textOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../elixir/ir';
-import { libraryFunctionOf, libraryModuleOf } from '../libraries/functions';
+import { libraryFunctionOf, libraryModuleOf, servers } from '../libraries/functions';
+import { libraries } from '../libraries/index';
 import { plain } from './summary';
 import { definitionOf } from './values';
 
@@ -37,20 +38,22 @@ function nounOf(verbs: RegExp, name: string): string | undefined {
 /** Values that are passed around, and what belongs to one process. */
 export const privateModules: ReadonlySet<string> = new Set([
   ...plain,
-  ...'Process File Module Macro Code System Plug.Conn Ecto.Changeset Phoenix.Component Phoenix.LiveView Phoenix.Controller'.split(' '),
+  ...'Process File Module Macro Code System'.split(' '),
   ...':erlang :maps :lists :array :queue :dict :orddict :proplists :gb_trees :gb_sets :sets :binary :file :io :digraph'.split(' '),
 ]);
 
 /** Stores that have rules of their own. */
-const judgedElsewhere = /^(?::ets|:mnesia|Ecto\.Repo|Ecto\.Multi|DeltaCrdt|Agent|Memento\..*)$/;
+const judgedElsewhere = new Set(['Agent', ...libraries.flatMap(({ storesWithOwnRule = [] }) => storesWithOwnRule)]);
+
+export const serverModules = [...servers, ':gen_statem'];
 
 export function operationOf(file: FileFacts, call: Call): Operation | undefined {
   const [target, second, third, fourth] = call.args;
-  const does = libraryFunctionOf(call)?.does;
-  if (/^(?:GenServer|GenStateMachine|:gen_server|:gen_statem)\.(?:call|cast)$/.test(`${call.module}.${call.name}`)) {
+  const { does, raft } = libraryFunctionOf(call) ?? {};
+  if (serverModules.includes(call.module ?? '') && /^(?:call|cast)$/.test(call.name)) {
     return second && messageOf(file, call, 'message', second);
   }
-  if (call.module === ':ra') {
+  if (raft) {
     if (call.name.endsWith('_query')) return { call, via: 'raft', module: '', target, name: 'query', args: [] };
     return call.name.endsWith('_command') && second ? messageOf(file, call, 'raft', second) : undefined;
   }
@@ -63,7 +66,7 @@ export function operationOf(file: FileFacts, call: Call): Operation | undefined 
     return { call, via: 'rpc', module, target, name: withoutBang(third.value), args: args.items };
   }
   const module = call.module ?? (call.receiver ? textOf(file, call.receiver.range) : '');
-  if (privateModules.has(module) || judgedElsewhere.test(libraryModuleOf(module))) return undefined;
+  if (privateModules.has(module) || judgedElsewhere.has(libraryModuleOf(module))) return undefined;
   return { call, via: 'function', module, name: withoutBang(call.name), args: call.args };
 }
 

@@ -5,6 +5,7 @@ import type { Call, Expr } from '../elixir/ir';
 import { summaryAround } from './linking';
 import { originsOf } from './origins';
 import { protectionOf } from './protection';
+import { plain } from './summary';
 import { branchEndsOf, definitionOf, dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom, resultsOf, sameValue } from './values';
 import { namesProcess } from './words';
 
@@ -60,7 +61,7 @@ export const isSumOf = (file: FileFacts, value: Expr, read: Call): boolean =>
 const isSum = (e: Expr): boolean =>
   e.kind === 'binary'
     ? /^[-+]$/.test(e.operator)
-    : e.kind === 'call' && /^(?:Decimal|Money|Kernel)\.(?:add|sub|subtract|[-+])!?$/.test(`${e.module}.${e.name}`);
+    : e.kind === 'call' && /^(?:add|sub|subtract|[-+])!?$/.test(e.name) && (plain.has(e.module ?? '') || e.module === 'Money');
 
 function samePlace(file: FileFacts, a: StoreAccess, b: StoreAccess): boolean {
   return sameOrAbsent(file, a.store, b.store) && sameOrAbsent(file, a.key, b.key);

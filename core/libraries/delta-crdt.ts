@@ -85,3 +85,5 @@ export const addToCounter = (name: string): string =>
 /** A function that reads such a counter. */
 export const counterValue = (name: string): string =>
   [`def ${name}(crdt, key) do`, '  Enum.sum(for {{^key, _replica}, count} <- DeltaCrdt.to_map(crdt), do: count)', 'end'].join('\n');
+
+export const storesWithOwnRule = ['DeltaCrdt'];

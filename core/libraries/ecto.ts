@@ -37,3 +37,5 @@ export const parts: readonly PartKind[] = [
 export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: { version: '3.13', requirement: '~> 3.10' } };
 
 export const ectoFunctions = /(?:^|\.)Repo\.|^Ecto\./;
+
+export const storesWithOwnRule = ['Ecto.Repo', 'Ecto.Multi'];

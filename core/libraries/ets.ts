@@ -43,3 +43,5 @@ export const parts: readonly PartKind[] = [
     found: [{ calls: [':ets.new'], name: '{0}', when: { given: 1, is: ':named_table' } }],
   },
 ];
+
+export const storesWithOwnRule = [':ets'];

@@ -32,6 +32,8 @@ export interface LibraryFile {
   readonly inputs?: Readonly<Record<string, { index: number; from: 'socket' | 'request' | 'queue'; key?: string }>>;
   /** Modules that only compute values. Summaries leave their calls out. */
   readonly pureModules?: readonly string[];
+  /** Stores whose lost updates a rule of their own reports. */
+  readonly storesWithOwnRule?: readonly string[];
   /** By plug or child, where it keeps sessions on one node: with this `store:`, or `unless` an option or setting (`below` a key) is there. */
   readonly sessions?: Readonly<Record<string, { advice: string; store?: string; unless?: readonly string[]; below?: string }>>;
 }
@@ -132,6 +134,8 @@ export interface LibraryFunction {
   readonly before?: readonly [name: string, version: string];
   /** It neither isolates nor needs a cluster where its first argument is one of these atoms. */
   readonly notFor?: readonly string[];
+  /** It queries or commands the Raft state machine that its first argument names. */
+  readonly raft?: true;
   /** The list of the voters that it starts. */
   readonly members?: number;
 

@@ -131,3 +131,5 @@ export const parts: readonly PartKind[] = [
 
 /** Libraries that mend the tables after a partition. */
 export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];
+
+export const storesWithOwnRule = [':mnesia', 'Memento.Query'];

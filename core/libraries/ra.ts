@@ -18,9 +18,10 @@ export const ra: Library = {
 };
 
 export const functions: Functions = [
-  [':ra', 'writes store', 'process_command', { value: 1, onlyValue: true, leaves: 'goes into the Raft log', waits: true }],
-  [':ra', 'writes store', 'pipeline_command', { value: 1, onlyValue: true, leaves: 'goes into the Raft log' }],
-  [':ra', 'reads store', 'consistent_query leader_query local_query members', { waits: true }],
+  [':ra', 'writes store', 'process_command', { raft: true, value: 1, onlyValue: true, leaves: 'goes into the Raft log', waits: true }],
+  [':ra', 'writes store', 'pipeline_command', { raft: true, value: 1, onlyValue: true, leaves: 'goes into the Raft log' }],
+  [':ra', 'reads store', 'consistent_query leader_query local_query', { raft: true, waits: true }],
+  [':ra', 'reads store', 'members', { waits: true }],
   [':ra', 'starts voters', 'start_cluster/3 start_or_restart_cluster/3', { members: 2 }],
   [':ra', 'starts voters', 'start_cluster start_or_restart_cluster', { members: 3 }],
   [':ra', 'starts voters', 'start_server/5', { members: 4 }],

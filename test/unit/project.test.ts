@@ -120,6 +120,8 @@ const about: Readonly<Record<string, string>> = {
   // A word for a lease here, not the library.
   'clock-wall-lease': 'Mutex',
   mnesia: ':mnesia Memento',
+  'lost-update-': 'Cachex ConCache CubDB Nebulex :ra',
+  'ecto-|row-increment-': 'Ecto Decimal',
   'crdt-|neighbours': 'DeltaCrdt',
   'repo|row-|migration-|commits|schemas': 'Ecto',
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',

@@ -7,6 +7,7 @@ import { isPureCall } from '../../../analysis/store-backing';
 import { precedes, resultsOf } from '../../../analysis/values';
 import { ancestorsOf, callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/fix';
 import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
@@ -100,7 +101,7 @@ function boundValueOf(file: FileFacts, read: Call): string | undefined {
   const patterns =
     parent?.kind === 'case' ? parent.clauses.flatMap((c) => c.patterns) : parent && 'pattern' in parent ? [parent.pattern] : [];
   const held = patterns.find((pattern) => tagOf(pattern) === 'ok') ?? patterns.at(-1);
-  if (held?.kind === 'tuple' && held.items.length !== (read.module === ':ra' ? 3 : 2)) return undefined;
+  if (held?.kind === 'tuple' && held.items.length !== (libraryFunctionOf(read)?.raft ? 3 : 2)) return undefined;
   const value = held?.kind === 'tuple' && tagOf(held) === 'ok' ? held.items[1] : held;
   const named = value?.kind === 'match' ? [value.pattern, value.value].find((e) => e.kind === 'variable') : value;
   return named?.kind === 'variable' && !named.name.startsWith('_') ? named.name : undefined;

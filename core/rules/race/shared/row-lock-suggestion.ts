@@ -3,6 +3,7 @@
 import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
 import { insertAt } from '../../../lint/fix';
 import { codeOf, elixir, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
@@ -53,7 +54,11 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if ([...ancestorsOf(file, read ?? update)].some((e) => e.kind === 'call' && transactionOf(file, e).length > 0)) {
     return [{ title, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
   }
-  if (exprsOf(section).some((e) => e.kind === 'call' && /broadcast|notify|^(?:Cachex|ConCache)\.|Cache\./.test(`${e.module}.${e.name}`)))
+  if (
+    exprsOf(section).some(
+      (e) => e.kind === 'call' && (doesAny(e, 'clears cache') || /broadcast|notify|Cache\./.test(`${e.module}.${e.name}`)),
+    )
+  )
     return [];
   return [{ title, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits))] }];
 }

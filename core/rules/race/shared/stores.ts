@@ -6,7 +6,7 @@ import type { Api } from '../../../analysis/stores';
 import { definitionOf, resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, stringValue } from '../../../elixir/ir';
-import { argumentOf, functionsWhere, libraryFunctionOf } from '../../../libraries/functions';
+import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
 
 export function etsApi(file: FileFacts): Api {
   return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap((call): Api => {
@@ -61,10 +61,11 @@ export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb
   return list?.kind === 'list' && verb ? { verb, words: list.items } : undefined;
 }
 
+const commands = [...libraryFunctions.values()].find((known) => known.commands)?.commands;
+
 /** The field of a hash counts as the key, and the hash as its store. */
 function redisAccess(file: FileFacts, call: Call): Api {
   const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
-  const commands = libraryFunctionOf({ module: 'Redix', name: 'command' })?.commands;
   const value = words[commands?.writes[verb] ?? -1];
   if (!value && !commands?.reads.includes(verb)) return [];
   return [verb.startsWith('H') ? { call, store: words[1], key: words[2], value } : { call, key: words[1], value }];
