@@ -301,6 +301,7 @@ function callOrigins(file: FileFacts, call: Call, hops: number): readonly Origin
   if (first && second && name === 'Kernel.then' && second.kind === 'fn') {
     return second.clauses.flatMap((c) => resultsOf(c.body).flatMap((r) => originsWithin(file, r, hops)));
   }
+  if (first && second && /^Kernel\.(?:\+\+?|--?)$/.test(name)) return binaryOrigins(file, call.name, first, second, call, hops);
   if (first && transparent.has(name)) return originsWithin(file, first, hops);
   if (first && doesAny(call, 'shifts time')) {
     return originsWithin(file, first, hops).map((o) => (o.kind === 'clock' ? { ...o, shifted: true } : o));

@@ -6,6 +6,7 @@
 import { ancestorsOf, type FileFacts, groupBy, onceFor, textOf } from '../elixir/facts';
 import type { Binary, Call, Expr } from '../elixir/ir';
 import { bindingAt, bindingOf, usesOf } from './bindings';
+import { isAboutVotes } from './counted-nodes';
 import { numberOf } from './evaluation/evaluate';
 import { operationOf } from './evaluation/functions';
 import { fieldWrites } from './field-writes';
@@ -30,9 +31,12 @@ export interface HalfBased {
   readonly through: readonly Expr[];
 }
 
+/** The parts of `a >= b`, or of `a |> Kernel.>=(b)`. */
+type Sides = Pick<Binary, 'operator' | 'operatorRange' | 'left' | 'right'>;
+
 /** A comparison of a count with a half of a total, or with a number near it. */
-export interface QuorumComparison extends HalfBased {
-  readonly expr: Binary;
+export interface QuorumComparison extends HalfBased, Sides {
+  readonly expr: Expr;
   readonly count: Expr;
   /** It holds where there are too few. */
   readonly refuses: boolean;
@@ -48,7 +52,15 @@ export interface Change {
 type Evaluate = (values: readonly number[]) => number;
 
 const comparing: ReadonlySet<string> = new Set(['>=', '>', '<=', '<', '==']);
-const halving: ReadonlySet<string> = new Set(['Kernel.div', 'Integer.floor_div', 'Integer.ceil_div', 'Bitwise.bsr', '/', '>>>']);
+const halving: ReadonlySet<string> = new Set([
+  'Kernel.div',
+  ':erlang.div',
+  'Integer.floor_div',
+  'Integer.ceil_div',
+  'Bitwise.bsr',
+  '/',
+  '>>>',
+]);
 
 /** How many names are followed to one definition. */
 const hopLimit = 6;
@@ -79,7 +91,7 @@ export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumCom
 /** Whether something is halved or doubled here: without that nothing in the file is compared with a half. */
 function halves(e: Expr): boolean {
   if (e.kind === 'float') return e.value === 0.5;
-  if (e.kind === 'call') return /^(?:(?:floor_|ceil_)?div|bsr)$/.test(e.name);
+  if (e.kind === 'call') return /^(?:(?:floor_|ceil_)?div|bsr|[/*]|>>>)$/.test(e.name);
   return e.kind === 'binary' && (e.operator === '/' || e.operator === '>>>' || (e.operator === '*' && (isTwo(e.left) || isTwo(e.right))));
 }
 
@@ -92,33 +104,50 @@ export function isMajorityAfter(file: FileFacts, comparison: QuorumComparison, c
 }
 
 /** The operator that differs where both sides are equal: `>=` and `>`, `<` and `<=`. */
-export function oppositeAtEquality({ expr: { operator } }: QuorumComparison): string | undefined {
+export function oppositeAtEquality({ operator }: QuorumComparison): string | undefined {
   return { '>=': '>', '>': '>=', '<=': '<', '<': '<=' }[operator];
 }
 
 /** The comparison as a quorum's, or undefined where it is none. */
 export function comparisonOf(file: FileFacts, e: Expr, change: Change = {}, bound?: Expr): QuorumComparison | undefined {
-  if (e.kind !== 'binary' || !comparing.has(e.operator)) return undefined;
+  const sides = sidesOf(e);
+  if (!sides) return undefined;
   const shifted = bound && change.add ? { at: bound, by: change.add } : undefined;
   for (const countIsLeft of [true, false]) {
-    const [countSide, totalSide] = countIsLeft ? [e.left, e.right] : [e.right, e.left];
+    const [countSide, totalSide] = countIsLeft ? [sides.left, sides.right] : [sides.right, sides.left];
     const leaves: Expr[] = [];
     const counting = reading(file, leaves, true, shifted);
     const count = compile(counting, countSide);
     const counted = leaves.length;
     const totalling = reading(file, leaves, false, shifted);
     const total = compile(totalling, totalSide);
-    if (leaves.length !== 2 || counted === 0 || (counted === 2) !== isNumber(totalSide)) continue;
+    if (leaves.length !== 2 || counted === 0 || (counted === 2) !== (factorOf(file, totalSide) !== undefined)) continue;
     if (!counting.scaled && !totalling.scaled) continue;
     const passes = (values: readonly number[]): boolean =>
-      compare(change.operator ?? e.operator, count(values), total(values), countIsLeft);
+      compare(change.operator ?? sides.operator, count(values), total(values), countIsLeft);
     const result = needsOf(file, leaves[1] as Expr, totalling.offset, passes);
     if (!result) continue;
     const halves = (totalling.scaled ? totalling : counting).bound ?? totalSide;
     const through = [...totalling.through, ...counting.through.filter((name) => name !== leaves[0])];
-    return { expr: e, count: leaves[0] as Expr, total: leaves[1] as Expr, bound: halves, through, ...result };
+    return { ...sides, expr: e, count: leaves[0] as Expr, total: leaves[1] as Expr, bound: halves, through, ...result };
   }
   return undefined;
+}
+
+function sidesOf(e: Expr): Sides | undefined {
+  if (e.kind === 'binary') {
+    const { operator, operatorRange, left, right } = e;
+    return comparing.has(operator) ? { operator, operatorRange, left, right } : undefined;
+  }
+  if (e.kind !== 'call' || !comparing.has(e.name)) return undefined;
+  const [left, right] = e.args;
+  return left && right && { operator: e.name, operatorRange: { start: e.callee.end - e.name.length, end: e.callee.end }, left, right };
+}
+
+/** A number, or a name for a fraction: `@quorum_ratio`. A named whole number is a size. */
+function factorOf(file: FileFacts, e: Expr): number | undefined {
+  const value = e.kind === 'attribute' ? definitionOf(file, e) : e;
+  return isNumber(value) && (value === e || value.kind === 'float') ? value.value : undefined;
 }
 
 /** The value as something near half of a total, or undefined where it is not: as the number that a count has to reach. */
@@ -210,7 +239,8 @@ function compile(state: Reading, e: Expr): Evaluate {
 }
 
 function operation(state: Reading, e: Expr): Evaluate {
-  if (isNumber(e)) return () => e.value;
+  const factor = factorOf(state.file, e);
+  if (factor !== undefined) return () => factor;
   const parts = partsOf(e);
   if (parts) {
     if (isCount(state, parts)) return leaf(state, e);
@@ -222,18 +252,18 @@ function operation(state: Reading, e: Expr): Evaluate {
       // What is halved is a size, also where it is a literal.
       i === 0 && parts.halves && isNumber(operand) ? leaf(state, operand) : compile(state, operand),
     );
-    if (parts.sum) state.offset ||= offsetOf(state, e);
+    if (parts.sum) state.offset ||= offsetOf(state, parts);
     return (values) => parts.compute(a?.(values) ?? Number.NaN, b?.(values) ?? Number.NaN);
   }
   const next = nextDefinition(state.file, e);
   if (!next || state.through.length >= hopLimit || !reachesArithmetic(state, next, hopLimit)) return leaf(state, e);
-  state.through.push(e);
+  if (!passedOn(e)) state.through.push(e);
   return compile(state, next);
 }
 
 /** A sum that is one count: on the side of what is counted, and where two counts are added. */
 function isCount(state: Reading, { sum, operands }: Parts): boolean {
-  return sum && (state.sumsAreCounts || !operands.some(isNumber));
+  return sum && (state.sumsAreCounts || !operands.some((operand) => isNumber(operand) || partsOf(operand)?.halves));
 }
 
 /** The sum in which `div(n, 2)` of `div(n, 2) + 1` stands. */
@@ -248,11 +278,11 @@ function outermost(state: Reading, e: Expr): Expr {
 }
 
 /** 1 for `others + 1`, -1 for `members - 1`; zero for any other sum. */
-function offsetOf(state: Reading, e: Expr): number {
-  if (e.kind !== 'binary') return 0;
-  const [number, other] = isNumber(e.right) ? [e.right, e.left] : [e.left, e.right];
+function offsetOf(state: Reading, { name, operands }: Parts): number {
+  const [left, right] = operands as [Expr, Expr];
+  const [number, other] = isNumber(right) ? [right, left] : [left, right];
   if (!isNumber(number) || !state.leaves.includes(other)) return 0;
-  return e.operator === '+' ? number.value : number === e.right ? -number.value : 0;
+  return name === '+' ? number.value : number === right ? -number.value : 0;
 }
 
 function leaf(state: Reading, e: Expr): Evaluate {
@@ -262,6 +292,7 @@ function leaf(state: Reading, e: Expr): Evaluate {
 }
 
 interface Parts {
+  readonly name: string;
   readonly operands: readonly Expr[];
   readonly sum: boolean;
   readonly halves: boolean;
@@ -282,9 +313,19 @@ function reachesArithmetic(state: Reading, e: Expr, hops: number): boolean {
   return next !== undefined && reachesArithmetic(state, next, hops - 1);
 }
 
+/** The arithmetic in `then(n, &div(&1, 2))` and in `max(div(n, 2), 1)`. */
+function passedOn(e: Expr): Expr | undefined {
+  const [first, second] = e.kind === 'call' && e.module === 'Kernel' ? e.args : [];
+  if (e.kind !== 'call' || !first || !second) return undefined;
+  if (e.name === 'then')
+    return second.kind === 'fn' && second.clauses.length === 1 ? resultsOf(second.clauses[0]?.body ?? e)[0] : undefined;
+  const isOne = (side: Expr) => isNumber(side) && side.value === 1;
+  return e.name !== 'max' ? undefined : isOne(first) ? second : isOne(second) ? first : undefined;
+}
+
 /** What a name stands for: as `definitionOf`, also a field that is set once, and the parameter of a private function that is called once. */
 function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
-  const definition = definitionOf(file, e, 1);
+  const definition = passedOn(e) ?? definitionOf(file, e, 1);
   if (definition !== e) return definition;
   if (e.kind === 'field') {
     const written = fieldWrites(file, e, e.name);
@@ -301,6 +342,10 @@ export function namesQuorum(name: string): boolean {
   return /(?:^|_)(?:quorum|majority)(?:_size)?$/.test(name);
 }
 
+/** `votes_needed`, `required_acks`, `threshold`: a quorum only where it is about votes or nodes. */
+const namesThreshold = (name: string): boolean =>
+  /(?:^|_)(?:quorum|majority|threshold|needed|required|min_(?:acks|votes))(?:_|$)/.test(name);
+
 /** A value with a name: `name = value`, `@name value`, `name: value`, the result of `def name`, `:name -> value`. */
 export interface NamedValue {
   readonly name: string;
@@ -314,9 +359,9 @@ export interface NamedQuorum extends HalfBased, NamedValue {}
 
 /** Every half-based value of the file that is called a quorum. */
 export const namedQuorumsIn = onceFor((file: FileFacts): readonly NamedQuorum[] =>
-  namedValuesIn(file, namesQuorum).flatMap((named) => {
-    const half = partsOf(named.value) && halfBased(file, named.value);
-    return half ? [{ ...half, ...named }] : [];
+  namedValuesIn(file, (name) => namesQuorum(name) || namesThreshold(name)).flatMap((named) => {
+    const half = partsOf(passedOn(named.value) ?? named.value) && halfBased(file, named.value);
+    return half && (namesQuorum(named.name) || isAboutVotes(file, named.name, half.total)) ? [{ ...half, ...named }] : [];
   }),
 );
 
@@ -359,13 +404,13 @@ const readsIn = onceFor((file: FileFacts) =>
 
 /** Parts of identifiers of which one stands in every file that decides for nodes: triggers. */
 export const quorumParts: readonly string[] = (
-  'quorum majorit vote ballot elect consensus acks acked ack_ _ack grant promise raft paxos leader cluster nodes node_ members member_ ' +
-  'servers server_ peers peer_ replica participant instances acceptor'
+  'quorum majorit vote ballot elect consensus acks acked ack_ _ack confirm approv grant promise raft paxos leader cluster members member_ ' +
+  'node servers server_ peers peer_ replica participant instances acceptor'
 ).split(' ');
 
 /** Half of something, as every quorum is written: triggers. */
 export const halfPattern =
-  /(?<![</])(?:\b|_)div\b|\bbsr\b|\/\s*2\b(?<![&`-][\w.?!]{1,80}\/2)|>>>|(?<![-\w])0\.5\b|\b(?:2|100)\s*\*|\*\s*(?:2|100)\b/;
+  /(?<![</])(?:\b|_)div\b|\bbsr\b|Kernel\.[/*]|\/\s*2\b(?<![&`-][\w.?!]{1,80}\/2)|>>>|(?<![-\w])0\.5\b|\b(?:2|100)\s*\*|\*\s*(?:2|100)\b/;
 
 /** Whether every reading of it needs that much. */
 export function needsOnly(half: HalfBased, need: Need): boolean {

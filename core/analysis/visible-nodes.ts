@@ -1,12 +1,16 @@
 /** Counts and lists of nodes: of those that are visible now, or written down. */
 
-import type { FileFacts } from '../elixir/facts';
+import { type FileFacts, functionClauseOf } from '../elixir/facts';
 import { type Call, children, type Expr } from '../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../libraries/functions';
+import { bindingOf } from './bindings';
 import { evaluate } from './evaluation/evaluate';
 import { listOf, lookUp, textOf } from './evaluation/value';
+import { fieldWrites } from './field-writes';
+import { counting, filtering, transparent } from './known-functions';
 import { allOrigins, type Origin, originsOf } from './origins';
-import { definitionOf, ingredientsOf } from './values';
+import { namesTag } from './patterns';
+import { branchEndsOf, callSitesOf, definitionOf, definitionsOf, exprsRunBy, ingredientsOf, reachedFrom, resultsOf } from './values';
 
 /** Whether the value is certainly the number of nodes that `Node.list` names: without this one. */
 export function countsNodesWithoutSelf(file: FileFacts, e: Expr): boolean {
@@ -26,6 +30,62 @@ export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefine
   const isRemote = (e: Expr) => e.kind === 'call' && (libraryFunctionOf(e)?.waits || doesAny(e, 'runs on other nodes'));
   const origins = ingredientsOf(file, list, isRemote).flatMap((e) => originsOf(file, e));
   return origins.flatMap((o) => (o.kind === 'nodes' && !o.counted && doesAny(o.at, 'lists nodes') ? o.at : []))[0];
+}
+
+/**
+ * What makes a list of nodes, or their number, shrink in a partition: `Node.list/0`, a ping that filters them, or their removal on `:nodedown`.
+ * Undefined where configured members are part of it.
+ */
+export function shrinkingSourceOf(file: FileFacts, total: Expr): Expr | undefined {
+  for (const e of reachedFrom([total], (at) => sizedBy(file, at))) {
+    if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return e;
+    const tests = e.kind === 'for' ? e.steps.filter((step) => step.kind !== 'arrow') : isSelection(e) ? e.args.slice(1) : [];
+    const probe = exprsRunBy(file, tests).find(isLivenessTest);
+    if (probe) return probe;
+    if (isRemoval(e) && handlesNodedown(file, e)) return e;
+  }
+  return undefined;
+}
+
+const nameOf = (e: Expr): string => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : '');
+const isSelection = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(nameOf(e));
+const isLivenessTest = (e: Expr): boolean => /^(?:Node\.(?:ping|connect|list)|:net_adm\.ping|:erlang\.nodes)$/.test(nameOf(e));
+const isRemoval = (e: Expr): boolean =>
+  /^(?:List|MapSet|Map)\.delete$|^Enum\.reject$/.test(nameOf(e)) || (e.kind === 'binary' && e.operator === '--');
+
+function handlesNodedown(file: FileFacts, e: Expr): boolean {
+  return functionClauseOf(file, e)?.clause.patterns.some((pattern) => namesTag(pattern, 'nodedown')) ?? false;
+}
+
+/** The expressions whose size, or number, that of `e` follows. */
+function sizedBy(file: FileFacts, e: Expr): readonly Expr[] {
+  // A literal adds a fixed number; anything else may add the configured members.
+  const variablePart = (parts: readonly Expr[]): readonly Expr[] => {
+    const open = parts.filter((part) => part.kind !== 'integer' && (part.kind !== 'list' || part.tail));
+    return open.length === 1 ? open : [];
+  };
+  if (e.kind === 'list') return e.tail ? [e.tail] : [];
+  if (e.kind === 'binary') return e.operator === '--' ? [e.left] : /^(?:\+\+?|-)$/.test(e.operator) ? variablePart([e.left, e.right]) : [];
+  if (e.kind === 'for') return e.steps.flatMap((step) => (step.kind === 'arrow' ? step.value : [])).slice(0, 1);
+  if (e.kind === 'field') return fieldSources(file, e, e.name);
+  if (e.kind === 'variable') {
+    const source = bindingOf(file, e)?.source;
+    if (source?.from !== 'parameter') return definitionsOf(file, e);
+    const last = source.path.at(-1);
+    if (last) return last.step === 'key' ? fieldSources(file, e, last.key) : [];
+    return callSitesOf(file, source.clause.def).flatMap(({ args }) => args[source.index] ?? []);
+  }
+  if (e.kind !== 'call') return branchEndsOf(e) ?? definitionsOf(file, e);
+  const [name, [first, second]] = [nameOf(e), e.args];
+  if (name === 'Kernel.then' && second?.kind === 'fn') return second.clauses.flatMap(({ body }) => resultsOf(body));
+  if (/^(?:Kernel\.(?:\+\+?|max)|Enum\.concat)$/.test(name)) return variablePart(e.args);
+  if (name === 'List.insert_at' || name === 'MapSet.put' || name === 'Enum.map' || name === 'Enum.into') return first ? [first] : [];
+  return first && (counting.has(name) || transparent.has(name) || filtering.has(name)) ? [first] : definitionsOf(file, e);
+}
+
+/** What a field is set to while the process runs: a snapshot from `init/1` does not shrink. */
+function fieldSources(file: FileFacts, at: Expr, name: string): readonly Expr[] {
+  return fieldWrites(file, at, name).filter((write) => functionClauseOf(file, write)?.def.name !== 'init');
 }
 
 /** How many voting members a list has, where that is known. */

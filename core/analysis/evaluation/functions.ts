@@ -196,6 +196,8 @@ const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
   '/': (a, b) => a / b,
   '>>>': (a, b) => a >> b,
   'Kernel.div': (a, b) => Math.trunc(a / b),
+  ':erlang.div': (a, b) => Math.trunc(a / b),
+  'Kernel.rem': (a, b) => a % b,
   'Integer.floor_div': (a, b) => Math.floor(a / b),
   'Integer.ceil_div': (a, b) => Math.ceil(a / b),
   'Bitwise.bsr': (a, b) => a >> b,
@@ -210,7 +212,8 @@ const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
 
 /** The arithmetic that an operator or a call does. */
 export function operationOf(e: Expr) {
-  const name = e.kind === 'binary' ? e.operator : e.kind === 'call' ? `${e.module}.${e.name}` : '';
+  // `Kernel.+(a, b)` is `a + b`.
+  const name = e.kind === 'binary' ? e.operator : e.kind === 'call' ? (/^\w/.test(e.name) ? `${e.module}.${e.name}` : e.name) : '';
   const compute = arithmetic[name];
   return compute && children(e).length === compute.length ? { name, operands: children(e), compute } : undefined;
 }

@@ -1,6 +1,12 @@
 import { protectionOf } from '../../analysis/protection';
+import { branchesAround } from '../../analysis/values';
+import { type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
-import type { Rule } from '../../lint/rule';
+import { appAtomOf, codeOf, elixir, replaceCode, requireLogger, statementOf, statementsAfter, suggest } from '../../lint/rewrite';
+import type { Rule, Suggestion } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
+import type { ProjectFacts } from '../../project/project';
 import { bootstrapsIn } from './shared/cluster-bootstrap';
 
 export default {
@@ -9,6 +15,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     “Wait a little, and if no one else is there, I am the first”: two nodes that start together, or on two sides of a split, both wait,
     both see no one, and both form a cluster. The two never become one: consensus groups of different founders refuse each other, and
@@ -18,8 +25,8 @@ export default {
     Looking at the visible nodes without waiting has the same race. Silent where a lock is held around the decision, and where it is
     made from a configured list.
 
-    There is no small fix: name the members in the configuration and form the cluster from them on every node (with \`:ra\`, all start
-    with the same list), let one configured node found it, or run a bootstrap command once by hand.`,
+    The suggestion lets only one configured node form the cluster; the others have to try again. Alternatively, name the members
+    in the configuration and form the cluster from them on every node (with \`:ra\`, all start with the same list), or run a bootstrap command once by hand.`,
   references: ['https://raft.github.io/raft.pdf'],
   examples: [
     {
@@ -36,6 +43,27 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Raft do
+          def start(name) do
+            Process.sleep(500)
+
+            case :pg.get_members(name) do
+              [] ->
+                if node() == Application.fetch_env!(:my_app, :seed_node) do
+                  :ra.start_cluster(:default, name, machine(), [{name, node()}])
+                else
+                  # Retry until the seed node is visible, then join it.
+                  {:error, :seed_not_visible}
+                end
+
+              [member | _] ->
+                :ra.add_member(member, {name, node()})
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'A timer is a sleep too',
@@ -101,7 +129,7 @@ export default {
   ],
   triggers: { calls: nodeLists },
 
-  *check(file) {
+  *check(file, { project }) {
     const reported = new Set<number>();
     for (const { asked, forms, waits } of bootstrapsIn(file)) {
       if (reported.has(asked.id) || protectionOf(file, forms)?.kind === 'lock') continue;
@@ -114,7 +142,30 @@ export default {
           ...(waits ? [{ message: 'Waits for others.', range: waits.range }] : []),
           { message: 'The cluster is formed here.', range: forms.callee },
         ],
+        suggestions: seedSuggestions(file, asked, forms, project),
       };
     }
   },
 } satisfies Rule;
+
+/** Wraps the branch that forms the cluster, so that what follows the call there is skipped with it. */
+function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const { branch, within } = [...branchesAround(file, forms)].find((around) => around.branch === parentOf(file, asked)) ?? {};
+  if (!branch || !within) return [];
+  const body = within.kind === 'clause' ? within.body : within;
+  const statements = body.kind === 'block' ? body.body : [body];
+  const range = { start: (statements[0] ?? body).range.start, end: (statements.at(-1) ?? body).range.end };
+  const isReturned = statementsAfter(file, statementOf(file, branch)).length === 0;
+  const code = elixir`
+    if node() == Application.fetch_env!(${appAtomOf(file, project)}, ${tabStop(':seed_node')}) do
+      ${codeOf(file, range)}
+    else
+      # Retry until the seed node is visible, then join it.
+      ${tabStop(isReturned ? '{:error, :seed_not_visible}' : 'Logger.warning("The seed node is not visible yet")')}
+    end`;
+  return suggest(
+    'Let only a seed node form the cluster (set :seed_node in config)',
+    replaceCode(file, range, code),
+    ...(isReturned ? [] : requireLogger(file, moduleOf(file, forms))),
+  );
+}

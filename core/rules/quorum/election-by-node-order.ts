@@ -1,29 +1,35 @@
 import { bindingOf, usesOf } from '../../analysis/bindings';
 import { allOrigins, originsOf } from '../../analysis/origins';
-import { namedValuesIn } from '../../analysis/quorum';
-import { definitionOf } from '../../analysis/values';
+import { namedValuesIn, namesQuorum } from '../../analysis/quorum';
+import { callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values';
+import { wordsIn } from '../../analysis/words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Binary, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
-import { isThisNode, namesLeader } from './shared/claims';
-import { firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
+import { isThisNode, mentionsRole, namesLeader, role } from './shared/claims';
+import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
+import { firstNodeSuggestions, namedLeaderSuggestions } from './shared/node-order-suggestion';
 
 export default {
   id: 'election-by-node-order',
   summary: 'Leader that is the first of the nodes visible from here.',
   category: 'partition-tolerance',
-  severity: 'info',
+  severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     “The leader is the first node of the sorted list” needs no messages and agrees on every node, as long as every node sees the same
     list. When the network splits, each side sees a list of its own and has a first node of its own: two leaders run the same jobs
     and write the same rows, and nobody notices until the data is compared. It also happens without a split, while nodes join and
     leave at a deploy. The same holds for the members of a \`:pg\` group, which converge only in time.
 
-    Silent where a quorum, a lock or a lease stands beside it. There is no small fix: elect with a consensus library
-    (\`:ra\`), with a lock that the database holds (a Postgres advisory lock, Oban's peers), or act only while a majority of the
-    configured nodes is visible.`,
+    A warning where the code asks whether this node is the leader; otherwise information. Silent where a quorum, a lock or a lease is checked
+    in the same function, in one that it calls, or in all of its callers.
+
+    The suggestion lets a node lead only while a majority of the configured nodes is visible. Two leaders can still overlap until a partition is
+    detected, which takes about \`net_ticktime\`. Where that is too long, elect with a consensus library (\`:ra\`) or with a lock that the database
+    holds (a Postgres advisory lock, Oban's peers).`,
   references: ['https://www.erlang.org/doc/apps/kernel/pg.html', 'https://github.com/elixir-horde/horde/issues/45'],
   examples: [
     {
@@ -33,9 +39,22 @@ export default {
           def leader?, do: node() == Enum.min([node() | Node.list()])
           #                ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        defmodule Shop.Scheduler do
+          def leader?, do: quorum?() and node() == Enum.min([node() | Node.list()])
+
+          # Only one side of a partition has a majority.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
     },
     {
       title: 'The first of the sorted list',
+      severity: 'info',
       bad: `
         defmodule Shop.Scheduler do
           def run(job) do
@@ -47,6 +66,7 @@ export default {
     },
     {
       title: 'Answered by name',
+      severity: 'info',
       bad: `
         defmodule Shop.Cluster do
           def leader do
@@ -54,9 +74,26 @@ export default {
           # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Cluster do
+          def leader do
+            if quorum?() do
+              [node() | Node.list()] |> Enum.sort() |> List.first()
+            end
+          end
+
+          # Only one side of a partition has a majority.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
     },
     {
       title: 'The oldest of the connected nodes',
+      severity: 'info',
       bad: `
         defmodule Shop.Election do
           def leader(connected_nodes, starts) do
@@ -68,6 +105,7 @@ export default {
     },
     {
       title: 'Members of a group',
+      severity: 'info',
       bad: `
         defmodule Shop.Workers do
           def first?(group) do
@@ -83,7 +121,7 @@ export default {
           def leader?, do: quorum?() and node() == Enum.min([node() | Node.list()])
 
           defp quorum? do
-            length([node() | Node.list()]) >= div(Application.fetch_env!(:shop, :cluster_size), 2) + 1
+            length(Node.list()) + 1 >= div(Application.fetch_env!(:shop, :cluster_size), 2) + 1
           end
         end`,
     },
@@ -107,31 +145,37 @@ export default {
     },
   ],
   triggers: {
-    calls: nodeLists,
+    calls: [...nodeLists, 'Node.ping'],
     parts: ['connected_nodes', 'visible_nodes', 'alive_nodes', 'live_nodes', 'online_nodes', 'reachable_nodes', 'available_nodes'],
   },
 
-  *check(file) {
+  *check(file, { project }) {
     const reported = new Set<number>();
     for (const e of file.exprs) {
       const pick = e.kind === 'binary' ? comparedPick(file, e) : firstNodeBranch(file, e);
       if (!pick || isProtected(file, e)) continue;
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
-      yield { range, message, ...related(pick, range) };
+      yield {
+        range,
+        message,
+        ...(!decidesWhoLeads(file, e) && { severity: 'info' }),
+        ...related(pick, range),
+        suggestions: firstNodeSuggestions(file, e, project),
+      };
     }
     for (const { value } of namedValuesIn(file, namesLeader)) {
       const pick = pickBehind(file, value);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id) || isProtected(file, value)) continue;
       reported.add(pick.at.id);
       // Only its name says that it leads.
-      yield { range: pick.at.range, message };
+      yield { range: pick.at.range, message, severity: 'info', suggestions: namedLeaderSuggestions(file, value, project) };
     }
   },
 } satisfies Rule;
 
 const message =
-  'Each side of a netsplit elects the first node that it sees: two leaders. Require a quorum of the configured nodes, or elect by consensus.';
+  'Leader picked from the visible nodes: each side of a partition picks its own. Require a majority of the configured nodes, or elect by consensus.';
 
 /** The pick with which this node, or this process, is compared. */
 function comparedPick(file: FileFacts, { operator, left, right }: Binary): Pick | undefined {
@@ -154,10 +198,28 @@ function asksForPlace(file: FileFacts, e: Expr): boolean {
   return binding !== undefined && usesOf(file, binding).length > 1;
 }
 
-/** A quorum, a lock or a lease stands in the same function. */
-function isProtected(file: FileFacts, e: Expr): boolean {
-  const clause = functionClauseOf(file, e)?.clause;
-  return clause !== undefined && isGuarded(descendants(clause));
+/** Whether the function, its module or a caller names the role. */
+function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
+  const own = functionClauseOf(file, e);
+  const callers = own ? callSitesOf(file, own.def).flatMap((call) => functionClauseOf(file, call) ?? []) : [];
+  return [...(own ? [own] : []), ...callers].some(
+    ({ def, clause }) =>
+      mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => role.test(word) || /^elect/.test(word)),
+  );
+}
+
+/** A quorum, a lock or a lease is checked in the function, in one that it calls, or in all of its callers. */
+function isProtected(file: FileFacts, e: Expr, hops = 2): boolean {
+  const own = functionClauseOf(file, e);
+  if (!own) return false;
+  const run = exprsRunBy(file, [own.clause]);
+  if (
+    isGuarded(descendants(own.clause)) ||
+    run.some((part) => checksQuorum(file, part) || (part.kind === 'call' && namesQuorum(part.name.replace('?', ''))))
+  )
+    return true;
+  const callers = hops > 0 ? callSitesOf(file, own.def) : [];
+  return callers.length > 0 && callers.every((call) => isProtected(file, call, hops - 1));
 }
 
 function related(pick: Pick, at: Range) {

@@ -1,6 +1,7 @@
 import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { hasGuard, visibleCandidatesIn } from './shared/election';
+import { candidatesSuggestions } from './shared/node-order-suggestion';
 import { takeoverSuggestions } from './shared/takeover-suggestion';
 import { takeoversIn } from './shared/takeovers';
 
@@ -23,7 +24,8 @@ export default {
     The first suggestion requires a majority of the configured nodes and lets only the lowest of them take over, since a majority alone lets
     every node of the larger side claim. Where the code already ranks nodes or has a single standby, the majority alone comes first. A leader must
     also step down when it loses its majority: the suggestion adds that where the role is a field of the state and the module handles \`:nodedown\`.
-    A cluster of two has no majority once either node is gone, so it needs a third node or an external lock.
+    A cluster of two has no majority once either node is gone, so it needs a third node or an external lock. Every visible node counts,
+    so connect remote shells as hidden nodes.
 
     Even with a majority two nodes of one side can elect themselves in the same moment: what must never be done twice needs consensus
     (\`:ra\`), or a lock in the database with a fencing token.`,
@@ -263,6 +265,19 @@ export default {
           #                   ^^^^^^^^^^^^^^^^^^^^^^
           def elect(strategy), do: strategy.leader(candidates())
         end`,
+      suggested: [
+        `
+        defmodule Shop.Elector do
+          def candidates, do: if(quorum?(), do: [node() | Node.list()], else: [])
+          def elect(strategy), do: strategy.leader(candidates())
+
+          # Only one side of a partition has a majority.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
     },
     {
       title: 'A majority votes',
@@ -300,10 +315,10 @@ export default {
     },
   ],
   triggers: {
-    parts: ['leader', 'leading', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
+    parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
     // Primary keys and selects are in every second file.
     pattern:
-      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader/,
+      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|\blead\(|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader/,
   },
 
   *check(file, { project }) {
@@ -323,6 +338,7 @@ export default {
     for (const nodes of visibleCandidatesIn(file)) {
       yield {
         range: nodes.range,
+        suggestions: candidatesSuggestions(file, nodes, project),
         message:
           'Each side of a netsplit sees other nodes and elects one of its own. ' +
           'Elect among the configured nodes, and only with a quorum of them, or by consensus.',

@@ -10,6 +10,9 @@ export default {
   summary: 'This version of Horde does not stop the children of a node that has lost its quorum.',
   category: 'partition-tolerance',
   severity: 'warning',
+  whyNoEdit: `
+    The defect is in Horde, and none of its options avoids it. Protect the work itself with a lease and a fencing token, a lock in the database,
+    or \`:ra\`.`,
   rationale: `
     \`Horde.UniformQuorumDistribution\` is chosen so that in a partition only the larger side runs the children. In Horde 0.8.4 to 0.10.0 the smaller
     side refuses new children and keeps the running ones: the function that decides whether there is anything to stop looks for entries in a form

@@ -1,11 +1,14 @@
 import { constantOf } from '../../analysis/evaluation/evaluate';
 import { namesTag } from '../../analysis/patterns';
 import { exprsRunBy } from '../../analysis/values';
-import { visibleNodesBehind } from '../../analysis/visible-nodes';
-import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { visibleListBehind, visibleNodesBehind } from '../../analysis/visible-nodes';
+import { callsTo, exprsAt, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
+import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
+import { withoutLeftovers } from '../../lint/leftovers';
+import { codeOf, configuredNodes, replaceCode, suggest } from '../../lint/rewrite';
 import type { Finding, Rule } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
 
 export default {
@@ -13,6 +16,7 @@ export default {
   summary: 'The quorum of Horde is counted among the nodes that are visible, and so each side of a partition has one.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     With \`members: :auto\` (or a list made from \`Node.list/0\`, or \`set_members\` in the clause for \`:nodedown\`) every node that goes away also
     stops being a member: a node that is cut off from the two others is one of one, has its quorum, and starts the children that are still running
@@ -22,7 +26,8 @@ export default {
     and never removed are fine.
 
     Know also that Horde 0.8.4 to 0.10.0 does not stop the children of a node that has lost its quorum, whatever the members are. Where two copies
-    must not run, use \`:ra\`, a lease with a fencing token, or a lock in the database. That is why there is no fix.`,
+    must not run, use \`:ra\`, a lease with a fencing token, or a lock in the database. The suggestion names the members, which makes the smaller
+    side refuse new children.`,
   references: [
     'https://github.com/elixir-horde/horde/issues/45',
     'https://hexdocs.pm/horde/Horde.UniformQuorumDistribution.html',
@@ -40,6 +45,16 @@ export default {
          # ^^^^^^^^^^^^^^
            distribution_strategy: Horde.UniformQuorumDistribution}
         ]`,
+      suggested: [
+        `
+        children = [
+          {Horde.DynamicSupervisor,
+           name: MyApp.Sup,
+           strategy: :one_for_one,
+           members: Enum.map(Application.fetch_env!(:my_app, :cluster_nodes), &{MyApp.Sup, &1}),
+           distribution_strategy: Horde.UniformQuorumDistribution}
+        ]`,
+      ],
     },
     {
       title: 'In a callback module',
@@ -56,6 +71,20 @@ export default {
 
           defp members, do: Enum.map([node() | Node.list()], &{__MODULE__, &1})
         end`,
+      suggested: [
+        `
+        defmodule MyApp.Sup do
+          use Horde.DynamicSupervisor
+
+          def init(_) do
+            [strategy: :one_for_one, members: members()]
+            |> Keyword.put(:distribution_strategy, Horde.UniformQuorumDistribution)
+            |> Horde.DynamicSupervisor.init()
+          end
+
+          defp members, do: Enum.map(Application.fetch_env!(:my_app, :cluster_nodes), &{__MODULE__, &1})
+        end`,
+      ],
     },
     {
       title: 'The strategy stands elsewhere',
@@ -146,9 +175,15 @@ export default {
     if (project?.apps.some((app) => app.name === 'horde')) return;
     const supervisors = startsOf('Horde.DynamicSupervisor', { file, project });
     const quorate = supervisors.filter(({ given }) => given.distribution_strategy?.constants.includes(quorumStrategy));
-    for (const { path, range, constants, visibleNodes } of quorate.flatMap(({ given }) => given.members ?? [])) {
-      if (path === file.path && (visibleNodes || constants.includes(':auto')))
-        yield finding(range, visibleNodes && [{ message: 'Only nodes that are visible now.', range: visibleNodes }]);
+    for (const { given, callback } of quorate) {
+      if (given.members?.path !== file.path) continue;
+      const { range, constants, visibleNodes } = given.members;
+      if (!visibleNodes && !constants.includes(':auto')) continue;
+      const pair = exprsAt(file, range).find((e) => e.kind === 'pair');
+      yield {
+        ...finding(range, visibleNodes && [{ message: 'Only nodes that are visible now.', range: visibleNodes }]),
+        suggestions: pair ? configuredMembers(file, pair.value, nameBeside(file, pair, callback), project) : [],
+      };
     }
     const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
     for (const call of membersSetOnNodedown(file)) {
@@ -156,11 +191,29 @@ export default {
       const name = constantOf(file, supervisor);
       const nodes = members && visibleNodesBehind(file, members);
       if (nodes && names.some((other) => !other || (name ? name === other : supervisor?.kind === 'variable'))) {
-        yield finding(call.callee, [{ message: 'The node that went down is no longer among these.', range: nodes.range }]);
+        yield {
+          ...finding(call.callee, [{ message: 'The node that went down is no longer among these.', range: nodes.range }]),
+          suggestions: configuredMembers(file, members, supervisor && codeOf(file, supervisor.range), project),
+        };
       }
     }
   },
 } satisfies Rule;
+
+/** The name of the supervisor whose option this is. */
+function nameBeside(file: FileFacts, option: Expr, callback: string | undefined): string | undefined {
+  const name = keywordValue(parentOf(file, option), 'name');
+  return name ? codeOf(file, name.range) : callback !== undefined && callback === moduleOf(file, option)?.name ? '__MODULE__' : undefined;
+}
+
+function configuredMembers(file: FileFacts, members: Expr, name: string | undefined, project: ProjectFacts | undefined) {
+  const title = 'Take the members from the configuration (list the nodes there)';
+  const nodes = configuredNodes(file, project, 'cluster_nodes');
+  const visible = visibleListBehind(file, members);
+  if (visible && members.kind !== 'variable') return suggest(title, replaceCode(file, visible.range, nodes));
+  if (name === undefined) return [];
+  return suggest(title, replaceCode(file, members.range, `Enum.map(${nodes}, &{${name}, &1})`), ...withoutLeftovers(file, [members]));
+}
 
 function finding(range: Finding['range'], related: Finding['related']): Finding {
   return {

@@ -16,6 +16,9 @@ export default {
   summary: 'Even number of voting members.',
   category: 'availability',
   severity: 'info',
+  whyNoEdit: `
+    The remedy is an operation: a machine has to be added or retired, and a running cluster changes its members through its own protocol, not
+    through an edited list. Run an odd number of voting members, at least three, or make the extra one a non-voter.`,
   rationale: `
     A majority of four is three, so four members survive one failure, as three do. The fourth makes every write wait for one more answer
     and is one more machine that can fail. Two members are worse than one: a majority of two is two, and the failure of either stops
@@ -23,9 +26,7 @@ export default {
 
     Reported for the members of a \`:ra\` cluster, for tables of Mnesia with \`majority: true\`, and for Horde's and Swarm's quorum
     strategies, where the number is written down: in the list itself or a setting of the project, or, where the code leaves it open, in a
-    deployment file, which is where it is reported then. Silent for members that do not vote, and where the number is not known.
-
-    There is nothing to fix in the code: run an odd number of members, at least three, or make the extra one a non-voter.`,
+    deployment file, which is where it is reported then. Silent for members that do not vote, and where the number is not known.`,
   references: ['https://etcd.io/docs/v3.5/faq/', 'https://github.com/rabbitmq/ra'],
   examples: [
     {

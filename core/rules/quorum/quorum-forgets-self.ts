@@ -1,4 +1,5 @@
 import { bindingOf, usesOf } from '../../analysis/bindings';
+import { operationOf } from '../../analysis/evaluation/functions';
 import {
   actualTotal,
   isWhole,
@@ -9,13 +10,15 @@ import {
   quorumComparisonsIn,
 } from '../../analysis/quorum';
 import { definitionOf } from '../../analysis/values';
-import { countsNodesWithoutSelf, visibleNodesOf } from '../../analysis/visible-nodes';
+import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../../analysis/visible-nodes';
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Binary, Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
 import { insertAt, replace } from '../../lint/fix';
+import { codeOf, replaceCode, suggest } from '../../lint/rewrite';
 import type { Fix, Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
+import { pipedIncrement } from './shared/majority-suggestion';
 
 export default {
   id: 'quorum-forgets-self',
@@ -24,6 +27,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     \`Node.list/0\` names the *other* nodes: compared with a majority it is one too low. Three nodes of which one is down see one other each, one is
     less than two, and the healthy two stop although they are a majority. Used as the size of the cluster it makes replication factors, ring sizes
@@ -34,7 +38,8 @@ export default {
 
     A field of a map that the file never reads is information.
 
-    The fix counts this node where the count is compared and used for nothing else. It is unsafe, like every change of a quorum.`,
+    The fix counts this node where the count is compared and used for nothing else. It is unsafe, like every change of a quorum. Elsewhere
+    a suggestion adds one to the count.`,
   references: ['https://hexdocs.pm/elixir/Node.html#list/0'],
   examples: [
     {
@@ -119,6 +124,17 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Replicas do
+          def factor(options) do
+            case options.factor do
+              :cluster_size -> length(Node.list()) + 1
+              number -> number
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'This node is counted',
@@ -161,11 +177,12 @@ export default {
     for (const e of file.exprs) {
       const found = e.kind === 'binary' ? countWithoutSelf(file, e) : undefined;
       if (e.kind !== 'binary' || !found) continue;
-      const fix = fixOf(file, found.count, found.operator === undefined ? [] : [replace(e.operatorRange, found.operator)]);
+      const others = found.operator === undefined ? [] : [replace(e.operatorRange, found.operator)];
+      const fix = fixOf(file, found.count, others);
       yield {
         range: found.count.range,
         message: messageOf(file, found.count, ', so that this count is one too low'),
-        ...(fix && { fix }),
+        ...(fix ? { fix } : { suggestions: suggest(title, plusOne(file, found.count), ...others) }),
       };
     }
     for (const { value, uses } of namedValuesIn(file, (name) => clusterSize.test(name))) {
@@ -176,6 +193,7 @@ export default {
         range: value.range,
         ...(isOnlyReported && { severity: 'info' }),
         message: messageOf(file, value, ': the cluster is one larger'),
+        suggestions: suggest(title, plusOne(file, value)),
       };
     }
   },
@@ -188,7 +206,7 @@ function messageOf(file: FileFacts, count: Expr, effect: string): string {
 
 function isAddedTo(file: FileFacts, use: Expr): boolean {
   const parent = parentOf(file, use);
-  return parent?.kind === 'binary' && parent.operator === '+';
+  return parent !== undefined && operationOf(parent)?.name === '+';
 }
 
 /** Counts this node too, where all visible nodes are counted. */
@@ -206,7 +224,17 @@ function fixOf(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix |
     inList ? replace(nodes.at.range, `[node() | ${textOf(file, nodes.at.range)}]`) : insertAt(counted.range.end, ' + 1'),
     ...others,
   ];
-  return { title: 'Count this node too', edits };
+  return { title, edits };
+}
+
+const title = 'Count this node too';
+
+function plusOne(file: FileFacts, count: Expr): TextEdit {
+  const parent = parentOf(file, count);
+  const isFactor = parent?.kind === 'binary' && /^[-*/]$/.test(parent.operator);
+  const isPiped = (count.kind === 'call' && count.piped) || (parent?.kind === 'call' && parent.piped && parent.args[0] === count);
+  if (isFactor && !isPiped) return replaceCode(file, count.range, `(${codeOf(file, count.range)} + 1)`);
+  return insertAt(count.range.end, isPiped ? pipedIncrement(textOf(file, count.range)) : ' + 1');
 }
 
 /** Names of the number of all nodes. */
@@ -226,7 +254,7 @@ function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefi
   const comparison = quorumComparisonsIn(file).find(({ expr }) => expr === e);
   if (comparison) {
     const { count } = comparison;
-    if (!countsNodesWithoutSelf(file, count) || visibleNodesOf(file, actualTotal(file, comparison)).length > 0) return undefined;
+    if (!countsNodesWithoutSelf(file, count) || shrinkingSourceOf(file, actualTotal(file, comparison))) return undefined;
     if (needsOnly(comparison, 'majority') || needsOnly(comparison, 'over')) return { count };
     // Of the others `div(n, 2)` are right; `n / 2` asks for one too many of an odd number.
     const operator = oppositeAtEquality(comparison);

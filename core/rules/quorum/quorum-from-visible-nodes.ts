@@ -1,10 +1,12 @@
 import { decidesForNodes } from '../../analysis/counted-nodes';
-import { actualTotal, type HalfBased, namedQuorumsIn, quorumComparisonsIn } from '../../analysis/quorum';
-import { visibleNodesOf } from '../../analysis/visible-nodes';
+import { actualTotal, type HalfBased, halfPattern, namedQuorumsIn, quorumComparisonsIn } from '../../analysis/quorum';
+import { shrinkingSourceOf } from '../../analysis/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
+import { configuredTotalSuggestions } from './shared/configured-total-suggestion';
 
 export default {
   id: 'quorum-from-visible-nodes',
@@ -12,14 +14,18 @@ export default {
   category: 'partition-tolerance',
   severity: 'error',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     \`Node.list/0\` is what this node can reach: when the network splits, it shrinks on both sides, and a majority of it shrinks with it. Five nodes
     split three and two: the two compute that they need two of two, and both sides go on writing. The condition always holds, so it protects from
-    nothing; the damage shows when the sides meet again. Members of Horde, \`:pg\`, \`:syn\` and Partisan shrink in the same way.
+    nothing; the damage shows when the sides meet again. Members of Horde, \`:pg\`, \`:syn\` and Partisan shrink in the same way,
+    and so does a list that is filtered by pings, or from which \`:nodedown\` removes nodes.
 
     The size of a cluster is a decision, not an observation: take it from the configuration, change it when a node is added for good,
     and compare the visible nodes with it. Silent where the total comes from configuration, from \`:ra.members\` or from the tables of
-    Mnesia, which keep the members that are down.`,
+    Mnesia, which keep the members that are down.
+
+    The suggestion uses the size that the module or the configuration already has, or else reads a new \`:cluster_size\` setting.`,
   references: ['https://github.com/elixir-horde/horde/issues/45', 'https://hexdocs.pm/elixir/Node.html#list/0'],
   examples: [
     {
@@ -39,6 +45,15 @@ export default {
             alive >= quorum
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Cluster do
+          def quorum?(alive) do
+            quorum = div(Application.fetch_env!(:my_app, :cluster_size), 2) + 1
+            alive >= quorum
+          end
+        end`,
+      ],
     },
     {
       title: 'Compared directly',
@@ -69,6 +84,17 @@ export default {
           def majority(n), do: div(n, 2) + 1
           #                    ^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+        defmodule Shop.Election do
+          def won?(votes) do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(votes) >= majority(cluster_size)
+          end
+
+          def majority(n), do: div(n, 2) + 1
+        end`,
+      ],
     },
     {
       title: 'What is visible, compared with what is configured',
@@ -109,13 +135,13 @@ export default {
         end`,
     },
   ],
-  triggers: { calls: nodeLists },
+  triggers: { calls: [...nodeLists, 'Node.ping', 'Node.connect', ':net_adm.ping'], words: ['nodedown'], pattern: halfPattern },
 
-  *check(file) {
+  *check(file, { project }) {
     const reported = new Set<number>();
     for (const half of [...quorumComparisonsIn(file), ...namedQuorumsIn(file)]) {
       if ('count' in half && !decidesForNodes(file, half)) continue;
-      const finding = findingFor(file, half);
+      const finding = findingFor(file, half, project);
       if (!finding || reported.has(finding.range.start)) continue;
       reported.add(finding.range.start);
       yield finding;
@@ -123,16 +149,16 @@ export default {
   },
 } satisfies Rule;
 
-function findingFor(file: FileFacts, half: HalfBased): Finding | undefined {
+function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | undefined): Finding | undefined {
   const total = actualTotal(file, half);
-  const [nodes] = visibleNodesOf(file, total);
+  const nodes = shrinkingSourceOf(file, total);
   if (!nodes) return undefined;
   const range = contains(half.bound.range, half.total.range) ? half.bound.range : total.range;
   return {
     range,
     message:
-      `\`${nodes.at.module}.${nodes.at.name}\` shrinks with a partition, so that each side of it has a majority of itself. ` +
-      'Compute the quorum from the configured size of the cluster.',
-    ...(!contains(range, nodes.at.range) && { related: [{ message: 'Only the nodes that are visible now.', range: nodes.at.range }] }),
+      'Quorum computed from the reachable nodes: their number shrinks in a partition, so both sides have a majority. Use the configured cluster size.',
+    suggestions: configuredTotalSuggestions(file, total, project),
+    ...(!contains(range, nodes.range) && { related: [{ message: 'Only the nodes that are visible now.', range: nodes.range }] }),
   };
 }

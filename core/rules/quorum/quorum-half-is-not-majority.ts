@@ -255,8 +255,8 @@ export default {
     const compared = new Set<number>();
     for (const comparison of quorumComparisonsIn(file)) {
       compared.add(comparison.bound.id);
-      const { expr, total, bound, through } = comparison;
-      if (expr.operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
+      const { expr, operator, total, bound, through } = comparison;
+      if (operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
       if (countsOthers(file, comparison) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
       if (isTime(comparison) || isQuorum(total) || halfIsRefused(file, comparison)) continue;
       const fix = fixOf(file, comparison);
@@ -272,14 +272,22 @@ export default {
       };
     }
     for (const quorum of namedQuorumsIn(file)) {
-      if (compared.has(quorum.bound.id) || !needsOnly(quorum, 'half')) continue;
+      if (
+        compared.has(quorum.bound.id) ||
+        isQuorum(quorum.total) ||
+        others.test(quorum.name.split('_').at(-1) ?? '') ||
+        !needsOnly(quorum, 'half')
+      )
+        continue;
       // Someone may ask for more than this number.
-      if (quorum.uses().some((use) => parentOf(file, use)?.kind === 'binary')) continue;
+      if (quorum.uses().some((use) => isOperand(parentOf(file, use)))) continue;
       const message = messageFor(shortName(file, quorum.total, 'members'));
       yield { range: quorum.value.range, message, suggestions: majoritySuggestions(file, quorum) };
     }
   },
 } satisfies Rule;
+
+const isOperand = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
 
 function messageFor(total: string): string {
   return `Half of ${total} is not a majority: both sides of a split can reach it. Require \`div(n, 2) + 1\`.`;
@@ -308,7 +316,7 @@ function fails(branch: Expr | undefined): boolean {
 function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { project }: Context): boolean {
   const { expr, refuses } = comparison;
   for (const other of quorumComparisonsIn(file)) {
-    if (other.expr.operator === '==') return true;
+    if (other.operator === '==') return true;
     const isAlike = other.refuses === refuses && needsOnly(other, 'half');
     if (!isAlike && (countsTheSame(file, other, comparison) || askedByOne(file, other, comparison))) return true;
   }
@@ -338,13 +346,13 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
 
 /** The smallest edit after which exactly a majority is enough, or undefined where none of them does. */
 function fixOf(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
-  const { expr, bound } = comparison;
+  const { operatorRange, bound } = comparison;
   if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
   }
   const operator = oppositeAtEquality(comparison);
   if (operator !== undefined && isMajorityAfter(file, comparison, { operator })) {
-    return { title: 'Require more than half', edits: [replace(expr.operatorRange, operator)] };
+    return { title: 'Require more than half', edits: [replace(operatorRange, operator)] };
   }
   return undefined;
 }

@@ -13,20 +13,22 @@ const limit = 50;
 
 export default {
   id: 'full-mesh-too-large',
-  summary: 'More nodes are connected than a full mesh bears.',
+  summary: 'More than 50 nodes in a full mesh.',
   category: 'availability',
   severity: 'info',
-  strict: true,
+  whyNoEdit: `
+    The remedy changes how the nodes communicate, and depends on what they need from each other. Move to an overlay (Partisan with HyParView),
+    keep a small core with hidden nodes around it, or split the cluster. Turn the rule off for a mesh that you have tuned and load-tested.`,
   rationale: `
     Distributed Erlang connects every node with every other one: 50 nodes are 1,225 connections, 100 are 4,950. Each carries a heartbeat and
     takes part in every change of membership; \`:global\` locks all nodes for every name. Clusters of 60 to 100 nodes are where reports of
-    nodes that drop each other in waves, and of \`:global\` that hangs, begin.
+    nodes that drop each other in waves, and of \`:global\` that hangs, begin. That is no hard limit: meshes of several hundred nodes run well on a
+    reliable network where \`:global\` is avoided and \`net_ticktime\` and the buffers are tuned.
 
-    Reported where the hosts of libcluster's topologies, or the replicas in a deployment file, are more than ${limit}. Topologies that one
+    Reported where the hosts of libcluster's topologies, or the replicas in a deployment file, are more than ${limit}. Replicas count only
+    where libcluster or \`dns_cluster\` connects them. Topologies that one
     node starts together join the same mesh, so several of them do not help. Silent where the nodes are hidden, the VM runs with
-    \`-connect_all false\`, or Partisan is configured with a manager whose overlay is not a full mesh.
-
-    There is no fix: the ways out are an overlay (Partisan with HyParView), hidden nodes around a small core, or several clusters.`,
+    \`-connect_all false\`, or Partisan is configured with a manager whose overlay is not a full mesh.`,
   references: [
     'https://www.usenix.org/conference/atc19/presentation/meiklejohn',
     'https://github.com/erlang/otp/issues/6214',
@@ -89,6 +91,49 @@ export default {
               containers:
                 - name: app
                   image: registry.example.com/app:1.0.0`,
+    },
+    {
+      title: 'Replicas that dns_cluster connects',
+      path: 'deploy/app.yaml',
+      project: {
+        'mix.exs': 'defmodule App.MixProject do\n  def project, do: [app: :app, deps: [{:dns_cluster, "~> 0.2"}]]\nend',
+        'rel/env.sh.eex': 'export DNS_CLUSTER_QUERY=app.internal\n',
+      },
+      bad: `
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata:
+          name: app
+        spec:
+          replicas: 60
+          #         ^^`,
+    },
+    {
+      title: 'dns_cluster without a query',
+      path: 'deploy/app.yaml',
+      project: { 'mix.exs': 'defmodule App.MixProject do\n  def project, do: [app: :app, deps: [{:dns_cluster, "~> 0.2"}]]\nend' },
+      good: `
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata:
+          name: app
+        spec:
+          replicas: 60`,
+    },
+    {
+      title: 'A release without distribution',
+      path: 'deploy/app.yaml',
+      project: {
+        'config/runtime.exs': 'config :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]',
+        'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=none\n',
+      },
+      good: `
+        apiVersion: apps/v1
+        kind: Deployment
+        metadata:
+          name: app
+        spec:
+          replicas: 60`,
     },
     {
       title: 'A few hosts',
@@ -166,10 +211,10 @@ export default {
     const most = [...project.replicas].sort((a, b) => b.count - a.count)[0];
     if (!most || most.count <= limit) return;
     const meshes = project.topologies.flatMap(({ path }) => project.code.gatherIn(path, meshesIn));
-    const [first] = meshes;
+    const first = meshes[0] ?? dnsQueryOf(project);
     // Hosts that are listed are counted where they stand.
-    if (!first || !isFullMesh(project) || meshes.some(({ isListed }) => isListed)) return;
-    const related = [{ message: 'This topology connects them.', range: first.range, path: first.path }];
+    if (!first || !isFullMesh(project) || isUndistributed(project, most.path) || meshes.some(({ isListed }) => isListed)) return;
+    const related = [{ message: 'This connects them.', range: first.range, path: first.path }];
     yield { path: most.path, ...finding(most.range, most.count), related };
   },
 } satisfies Rule;
@@ -183,15 +228,25 @@ function meshedIn(file: FileFacts): readonly TopologyExpr[] {
 function meshesIn(file: FileFacts) {
   const isListed = largestList(file, meshedIn(file)) !== undefined;
   return meshedIn(file).flatMap(({ strategy, strategyName }) =>
-    strategy && strategyName ? { path: file.path, range: strategy.value.range, isListed } : [],
+    strategy && strategyName && !strategyName.endsWith('.LocalEpmd') ? { path: file.path, range: strategy.value.range, isListed } : [],
   );
 }
+
+/** Phoenix applications have `dns_cluster` whether they use it or not: it connects nodes only with a query. */
+const dnsQueryOf = ({ dependencies, release }: ProjectFacts) =>
+  dependencies.has('dns_cluster') ? release.find(({ name, value }) => name === 'DNS_CLUSTER_QUERY' && value !== '') : undefined;
+
+/** Whether the release, or the workload in this file, runs without distribution. */
+const isUndistributed = ({ release }: ProjectFacts, workload: string): boolean =>
+  release.some(
+    ({ name, value, path }) => name === 'RELEASE_DISTRIBUTION' && value === 'none' && (path === workload || /env\.sh/.test(path)),
+  );
 
 function finding(range: Range, count: number): Finding {
   const connections = ((count * (count - 1)) / 2).toLocaleString('en-US');
   return {
     range,
-    message: `${count} nodes in a full mesh are ${connections} connections, more than distribution and \`:global\` bear. Use a partial overlay, hidden nodes or several clusters.`,
+    message: `Full mesh of ${count} nodes (${connections} connections): above ${limit} nodes, distribution and \`:global\` need tuning. Consider Partisan with HyParView, or smaller clusters.`,
   };
 }
 

@@ -1,9 +1,10 @@
-import { type Origin, originsOf } from '../../analysis/origins';
+import { allOrigins, type Origin, originsOf } from '../../analysis/origins';
 import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { rendezvousSuggestions } from './shared/rendezvous-suggestion';
 
 const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
 const hashes = [
@@ -23,6 +24,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   onlyInCluster: true,
+  hasSuggestions: true,
   rationale: `
     \`Enum.at(nodes, :erlang.phash2(key, length(nodes)))\` moves nearly all keys whenever a node joins or leaves, at the moment the cluster is
     busiest: caches are cold, processes are started again elsewhere, and during a deploy this happens once per node. While two nodes see different
@@ -31,19 +33,27 @@ export default {
     A consistent hash ring (\`ex_hash_ring\`, \`libring\`) or rendezvous hashing moves only the keys of the node that came or went. It does not make
     nodes with different views agree: what must have one owner needs a quorum or a lock.
 
-    A warning where this node itself is missing in the list, so that no two nodes agree; else information. Silent for partitions,
+    The suggestion uses rendezvous hashing, which needs no dependency. It moves keys once, so deploy it to all nodes together.
+
+    A warning where the list is the visible nodes; information where it may be a fixed one. Silent for partitions,
     pools and schedulers, for counters (round robin), and where the key is this process, this node or the time: those spread load.`,
   references: ['https://hexdocs.pm/libring/HashRing.html', 'https://hexdocs.pm/ex_hash_ring'],
   examples: [
     {
       title: 'The owner of a user',
-      severity: 'info',
       bad: `
         def owner(user_id) do
           nodes = Enum.sort([node() | Node.list()])
           Enum.at(nodes, :erlang.phash2(user_id, length(nodes)))
         # ^^^^^^^
         end`,
+      suggested: [
+        `
+        def owner(user_id) do
+          nodes = Enum.sort([node() | Node.list()])
+          Enum.max_by(nodes, &:erlang.phash2({user_id, &1}))
+        end`,
+      ],
     },
     {
       title: 'In steps, without this node',
@@ -54,6 +64,13 @@ export default {
           Enum.at(nodes, index)
         # ^^^^^^^
         end`,
+      suggested: [
+        `
+        def owner(user_id) do
+          nodes = Node.list()
+          Enum.max_by([node() | nodes], &:erlang.phash2({user_id, &1}))
+        end`,
+      ],
     },
     {
       title: 'A list that is called nodes',
@@ -110,8 +127,9 @@ export default {
         range: call.callee,
         message: lacksSelf
           ? '`Node.list/0` lacks the node that asks, so any two nodes name different owners for this key. Use a hash ring over all nodes.'
-          : 'Nodes that see different members name different owners, and one that joins or leaves moves almost every key. Use a consistent hash ring.',
-        ...(!lacksSelf && { severity: 'info' as const }),
+          : 'Hash modulo the node count: almost every key changes its owner when a node joins or leaves. Use rendezvous hashing or a consistent hash ring.',
+        ...(!lacksSelf && !allOrigins(originsOf(file, list), ({ kind }) => kind === 'nodes') && { severity: 'info' as const }),
+        suggestions: rendezvousSuggestions(file, call, list, modulus.key, lacksSelf),
         related: [{ message: 'The owner is computed here.', range: modulus.at.range }],
       };
     }
@@ -146,7 +164,7 @@ function modulusOf(file: FileFacts, index: Expr): Modulus | undefined {
   if (name === ':erlang.phash2' || name === ':erlang.phash') return { key, size, at };
   if (name !== 'Kernel.rem' && name !== 'Integer.mod') return undefined;
   const hash = [...dependenciesOf(file, key)].find((e): e is Call => e.kind === 'call' && hashes.includes(`${e.module}.${e.name}`));
-  return hash && { key: hash.args[0] ?? key, size, at };
+  return hash && { key: hash.args[hash.module === ':crypto' ? 1 : 0] ?? key, size, at };
 }
 
 /** Whether `size` is the number of the elements of `list`. */

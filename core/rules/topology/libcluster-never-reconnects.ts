@@ -1,14 +1,18 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { entriesOf, textOf as knownText, lookUp, type Value } from '../../analysis/evaluation/value';
-import { branchesAround } from '../../analysis/values';
+import { branchesAround, definitionOf } from '../../analysis/values';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Pair } from '../../elixir/ir';
-import { appendItem } from '../../lint/fix';
+import { keywordValue, type Pair } from '../../elixir/ir';
+import { appendItem, replace } from '../../lint/fix';
+import { suggest } from '../../lint/rewrite';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import { tabStop } from '../../lint/suggestion';
 import { compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import type { TextEdit } from '../../text/positions';
 
 const interval = 'timeout: 30_000';
+const title = 'Try again every 30 seconds';
 
 export default {
   id: 'libcluster-never-reconnects',
@@ -16,6 +20,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'warning',
   fixable: 'unsafe',
+  hasSuggestions: true,
   rationale: `
     \`Cluster.Strategy.Epmd\` and \`Cluster.Strategy.ErlangHosts\` connect when they start. They only try again where \`timeout:\` is a number of
     milliseconds; its default is \`:infinity\`. So when the network splits and heals, both sides stay apart until someone restarts a node, and
@@ -24,8 +29,8 @@ export default {
     Silent for development and tests, for nodes that are all on one host, beside another topology that does reconnect, and where the project
     calls \`Node.connect/1\` itself. Information where the configuration can choose another strategy.
 
-    The fix makes it try every 30 seconds; a node that is connected already costs nothing. \`Epmd\` reads \`timeout:\` since libcluster 3.3.3: with an
-    older one, or one that is not known, there is no fix.`,
+    The fix makes it try every 30 seconds; a node that is connected already costs nothing. \`Epmd\` reads \`timeout:\` since libcluster 3.3.3: where
+    the version is not known the edit is a suggestion, and an older locked version has to be updated first.`,
   references: ['https://hexdocs.pm/libcluster/Cluster.Strategy.Epmd.html', 'https://github.com/bitwalker/libcluster/issues/148'],
   examples: [
     {
@@ -100,6 +105,39 @@ export default {
           topologies: [
             shop: [strategy: Cluster.Strategy.ErlangHosts, config: [timeout: 30_000]]
           ]`,
+    },
+    {
+      title: 'The version of libcluster is not known',
+      path: 'config/prod.exs',
+      bad: `
+        config :libcluster,
+          topologies: [
+            shop: [
+              strategy: Cluster.Strategy.Epmd,
+              #         ^^^^^^^^^^^^^^^^^^^^^
+              config: [hosts: [:"shop@10.0.0.1", :"shop@10.0.0.2"], timeout: :infinity]
+            ]
+          ]`,
+      suggested: [
+        `
+        config :libcluster,
+          topologies: [
+            shop: [
+              strategy: Cluster.Strategy.Epmd,
+              config: [hosts: [:"shop@10.0.0.1", :"shop@10.0.0.2"], timeout: 30_000]
+            ]
+          ]`,
+      ],
+    },
+    {
+      title: 'A libcluster that ignores the option',
+      project: { 'mix.lock': '%{"libcluster": {:hex, :libcluster, "3.3.0", "", [:mix], [], "hexpm", ""}}' },
+      bad: `
+        def topologies(hosts) do
+          [shop: [strategy: Cluster.Strategy.Epmd, config: [hosts: hosts]]]
+          #                 ^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
     },
     {
       title: 'With an interval',
@@ -236,6 +274,9 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   const version = topology.strategyName === 'Cluster.Strategy.Epmd' ? versionOf(project, 'libcluster') : '3.3.3';
   const readsTimeout = version !== undefined && compareVersions(version, '3.3.3') >= 0;
   const fix = !readsTimeout ? undefined : addInterval(file, topology);
+  // With an older libcluster the option would only hide the finding.
+  const mayRead = readsTimeout || project?.dependencies.get('libcluster')?.locked === undefined;
+  const edits = fix || !mayRead ? [] : (addInterval(file, topology)?.edits ?? [replacedInfinity(file, topology)]);
   const advice =
     version === undefined || readsTimeout
       ? 'Set `timeout:` to an interval.'
@@ -243,7 +284,7 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   return {
     range: strategy.value.range,
     message: `This strategy connects once at boot: after a netsplit nothing reconnects. ${advice}`,
-    ...(fix && { fix }),
+    ...(fix ? { fix } : { suggestions: suggest(readsTimeout ? title : `${title} (needs libcluster 3.3.3 or later)`, ...edits) }),
   };
 }
 
@@ -251,5 +292,10 @@ function addInterval(file: FileFacts, { config, options }: TopologyExpr): Fix | 
   const list = config ? config.value : options;
   if (list.kind !== 'list' || entriesOf(evaluate(file, list))?.some(({ name }) => name === 'timeout')) return undefined;
   const edit = appendItem(file, list, config ? interval : `config: [${interval}]`);
-  return edit && { title: 'Try again every 30 seconds', edits: [edit] };
+  return edit && { title, edits: [edit] };
+}
+
+function replacedInfinity(file: FileFacts, { config }: TopologyExpr): TextEdit | undefined {
+  const timeout = config && keywordValue(definitionOf(file, config.value), 'timeout');
+  return timeout && replace(timeout.range, tabStop('30_000'));
 }

@@ -8,6 +8,7 @@ import { type Call, type Clause, descendants, type Expr, tagOf } from '../../eli
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import { connectAllSuggestions, handleFailureSuggestions, rescheduleSuggestions } from './shared/strategy-suggestion';
 
 const connecting = ['Cluster.Strategy.connect_nodes/4', '?.connect_nodes/4', 'Node.connect/1', ':net_kernel.connect_node/1'];
 
@@ -16,6 +17,7 @@ export default {
   summary: 'A cluster strategy of the project’s own leaves nodes apart after a lost connection, or after one failed look for them.',
   category: 'partition-tolerance',
   severity: 'warning',
+  hasSuggestions: true,
   rationale: `
     One lost connection, or one failed answer of the service that names the nodes, can keep the cluster apart for good. Three mistakes in a strategy
     do that:
@@ -28,6 +30,9 @@ export default {
 
     Reported in modules that \`use Cluster.Strategy\` or call \`connect_nodes/4\`; the first also wherever \`Node.connect/1\` gets the difference. Silent where the
     module takes \`:nodedown\`, or looks at the nodes that are connected.
+
+    The suggestions connect to all nodes, handle the error, and start the timer after a failure too. There is none where the timer belongs to a
+    resource that the failed step was to open: that step needs a retry of its own.
 
     Seen in [libcluster](https://github.com/bitwalker/libcluster/issues/148), [libcluster_ec2](https://github.com/kyleaa/libcluster_ec2/pull/27) and
     Firezone ([a dead strategy](https://github.com/firezone/firezone/pull/6443), [a silent one](https://github.com/firezone/firezone/pull/9319)).`,
@@ -50,6 +55,27 @@ export default {
             {:noreply, %{state | meta: found}}
           end
         end`,
+      suggested: [
+        `
+        defmodule ClusterCloud.Strategy do
+          use GenServer
+          use Cluster.Strategy
+
+          def handle_info(:load, %{topology: topology, meta: _known} = state) do
+            found = MapSet.new(instances(state.config))
+
+            Cluster.Strategy.connect_nodes(
+              topology,
+              state.connect,
+              state.list_nodes,
+              MapSet.to_list(found)
+            )
+
+            Process.send_after(self(), :load, 5_000)
+            {:noreply, %{state | meta: found}}
+          end
+        end`,
+      ],
     },
     {
       title: 'Without libcluster',
@@ -91,6 +117,37 @@ export default {
             end
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Cluster.Consul do
+          use GenServer
+          use Cluster.Strategy
+
+          require Logger
+
+          def handle_info(:load, state) do
+            case nodes_from_consul(state.config) do
+              {:ok, nodes} ->
+                Cluster.Strategy.connect_nodes(state.topology, state.connect, state.list_nodes, nodes)
+                Process.send_after(self(), :load, 5_000)
+                {:noreply, state}
+
+              {:error, reason} ->
+                Logger.error("Node discovery failed: #{inspect(reason)}")
+                Process.send_after(self(), :load, 5_000)
+                {:noreply, state}
+            end
+          end
+
+          defp nodes_from_consul(config) do
+            case Shop.Http.get(config[:url]) do
+              {:ok, %{status: 200, body: body}} -> {:ok, Enum.map(body, &String.to_atom(&1["Node"]))}
+              {:ok, %{status: status}} -> {:error, status}
+              {:error, reason} -> {:error, reason}
+            end
+          end
+        end`,
+      ],
     },
     {
       title: 'It looks again only after it went well',
@@ -115,6 +172,28 @@ export default {
             {:noreply, state}
           end
         end`,
+      suggested: [
+        `
+        defmodule Shop.Cluster.Gce do
+          use GenServer
+          use Cluster.Strategy
+          require Logger
+
+          def handle_info(:load, state) do
+            case Shop.Gce.instances(state.config) do
+              {:ok, nodes} ->
+                Cluster.Strategy.connect_nodes(state.topology, state.connect, state.list_nodes, nodes)
+                Process.send_after(self(), :load, 10_000)
+
+              {:error, reason} ->
+                Process.send_after(self(), :load, 10_000)
+                Logger.error("no instances: #{inspect(reason)}")
+            end
+
+            {:noreply, state}
+          end
+        end`,
+      ],
     },
     {
       title: 'The first look decides',
@@ -138,6 +217,7 @@ export default {
 
           defp announce(interval), do: Process.send_after(self(), :announce, interval)
         end`,
+      suggested: [],
     },
     {
       title: 'All nodes, whatever happens',
@@ -247,13 +327,17 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
     'A node that was there before is not connected again after its connection is lost. Connect to all that are found, not to new ones.';
   for (const call of callsTo(file, connecting, module)) {
     const nodes = call.args.at(-1);
-    if (nodes && moduleOf(file, call) === module && isNewOnly(file, collectionOf(file, nodes))) yield { range: call.callee, message };
+    if (nodes && moduleOf(file, call) === module && isNewOnly(file, collectionOf(file, nodes))) {
+      yield { range: call.callee, message, suggestions: connectAllSuggestions(file, collectionOf(file, nodes)) };
+    }
   }
   for (const capture of exprsIn(file, module)) {
     if (capture.kind !== 'capture' || !/^(?:Node\.connect|:net_kernel\.connect_node)$/.test(`${capture.module}.${capture.name}`)) continue;
     const by = parentOf(file, capture);
     const nodes = by?.kind === 'call' && by.module === 'Enum' ? by.args[0] : undefined;
-    if (nodes && moduleOf(file, capture) === module && isNewOnly(file, nodes)) yield { range: capture.range, message };
+    if (nodes && moduleOf(file, capture) === module && isNewOnly(file, nodes)) {
+      yield { range: capture.range, message, suggestions: connectAllSuggestions(file, nodes) };
+    }
   }
 }
 
@@ -301,6 +385,7 @@ function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | unde
       range: call.callee,
       message:
         'When this fails, the strategy dies, and after three attempts `Cluster.Supervisor` with it. Log the error, and look again later.',
+      suggestions: handleFailureSuggestions(file, call, (e) => e.kind === 'call' && plansLook(file, e)),
     };
   }
 }
@@ -342,6 +427,7 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
         range: at.kind === 'call' ? at.callee : at.range,
         message: 'When this fails, nothing looks for nodes again, and lost ones stay apart. Plan the next look in every branch.',
         related: [{ message: 'The next look is planned only here.', range: call.callee }],
+        suggestions: rescheduleSuggestions(file, call, failed),
       };
       break;
     }

@@ -6,6 +6,7 @@ import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleO
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { clusterStarts } from '../../../libraries/ra';
+import { isThisNode } from './claims';
 
 /** A decision to form a cluster because no one else is seen. */
 export interface Bootstrap {
@@ -42,6 +43,7 @@ function formsCluster(call: Call): boolean {
 /** What the innermost branch around the call asks, where the answer there means that no one else is seen. */
 function askedAround(file: FileFacts, call: Call): Expr | undefined {
   for (const { branch, within } of branchesAround(file, call)) {
+    if (branch.kind === 'if' && within === branch.consequent && isFounder(file, branch.condition)) return undefined;
     if (branch.kind === 'if' && saysAlone(file, branch.condition, within === branch.consequent)) return branch.condition;
     if (branch.kind === 'case' && within.kind === 'clause') {
       const [pattern] = within.patterns;
@@ -63,6 +65,12 @@ function saysAlone(file: FileFacts, e: Expr, holds: boolean): boolean {
   if (e.kind !== 'call' || !e.args[0]) return false;
   if (e.module === 'Enum' && e.name === 'empty?') return holds && asksNodes(file, e.args[0]);
   return e.module === 'Enum' && e.name === 'any?' && !holds && asksNodes(file, e.args[0]);
+}
+
+/** `node() == seed`, where the seed is not picked from the visible nodes: only one node founds the cluster. */
+function isFounder(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return false;
+  return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !asksNodes(file, e);
 }
 
 const isNone = (e: Expr): boolean => (e.kind === 'list' && e.items.length === 0 && !e.tail) || (e.kind === 'integer' && e.value === 0);

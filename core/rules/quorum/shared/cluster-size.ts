@@ -3,6 +3,7 @@
 import { bindingAt } from '../../../analysis/bindings';
 import { settings } from '../../../analysis/known-functions';
 import { ingredientsOf } from '../../../analysis/values';
+import { shrinkingSourceOf } from '../../../analysis/visible-nodes';
 import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
@@ -32,7 +33,7 @@ export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts
 }
 
 const isFixed = (file: FileFacts, e: Expr): boolean =>
-  !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
+  !shrinkingSourceOf(file, e) && !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
 
 /** A parameter, or a field of one that the function reads anyway. */
 function sizeInScope(file: FileFacts, near: Expr): string | undefined {
@@ -69,8 +70,9 @@ function sizeInModule(file: FileFacts, near: Expr): string | undefined {
   });
   return sizeAmong([
     ...attributes.map(([name]) => ({ name, code: `@${name}` })),
-    // A function that lists nodes may filter them by any test of liveness.
-    ...functions.filter(({ name }) => sizeName.test(name)).map(({ name }) => ({ name, code: `${name}()` })),
+    ...functions
+      .filter(({ name }) => sizeName.test(name) || /^(?:configured|expected)_/.test(name))
+      .map(({ name }) => ({ name, code: `${name}()` })),
     ...reads,
   ]);
 }

@@ -3,8 +3,8 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { allOrigins, originsOf } from '../../../analysis/origins';
 import { quorumComparisonsIn } from '../../../analysis/quorum';
-import { calledFunction, definitionOf, dependenciesOf, resultsOf } from '../../../analysis/values';
-import { visibleNodesOf } from '../../../analysis/visible-nodes';
+import { calledFunction, definitionOf, dependenciesOf, ingredientsOf, resultsOf } from '../../../analysis/values';
+import { shrinkingSourceOf } from '../../../analysis/visible-nodes';
 import { wordsIn } from '../../../analysis/words';
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
@@ -31,7 +31,8 @@ export function checksQuorum(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'binary' || !/^[<>]=?$/.test(e.operator)) return false;
   const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
   return (
-    (visibleNodesOf(file, e.left).length > 0 && isRequired(e.right)) || (visibleNodesOf(file, e.right).length > 0 && isRequired(e.left))
+    (shrinkingSourceOf(file, e.left) !== undefined && isRequired(e.right)) ||
+    (shrinkingSourceOf(file, e.right) !== undefined && isRequired(e.left))
   );
 }
 
@@ -116,9 +117,15 @@ function picks(file: FileFacts, call: Call): boolean {
   );
 }
 
+/** A list of something about each node, such as its load. */
+const isMapped = (file: FileFacts, e: Expr): boolean =>
+  ingredientsOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
+
 /** Certainly the visible nodes; or a part of what a parameter calls connected nodes. */
 function areVisible(file: FileFacts, e: Expr): boolean {
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
+  const source = shrinkingSourceOf(file, e);
+  if (source?.kind === 'call' && /^(?:Node|:erlang|:net_adm)$/.test(source.module ?? '') && !isMapped(file, e)) return true;
   for (const part of descendants(e)) if (part.kind === 'variable' && part.name === 'connected_nodes') return true;
   return false;
 }

@@ -1,6 +1,6 @@
 /** Suggestions for a takeover: it needs a majority of the configured nodes, and of those only one may take over. */
 
-import { branchesAround, exprsRunBy, resultsOf } from '../../../analysis/values';
+import { branchesAround, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values';
 import { wordsIn, wordsOf } from '../../../analysis/words';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Clause, descendants, type Expr } from '../../../elixir/ir';
@@ -13,7 +13,7 @@ import { claimedField, claimsIn, isThisNode } from './claims';
 import { type ClusterSize, clusterSizeAt, quorumCheck, visibleNodes } from './cluster-size';
 import { stepDownOf } from './step-down-suggestion';
 import { fallbackOf } from './takeover-fallback';
-import { comparesWithSelf, type Takeover, timers } from './takeovers';
+import { comparesWithSelf, type Takeover, timers, timersFor } from './takeovers';
 
 export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: ProjectFacts | undefined): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
@@ -41,10 +41,13 @@ function isOnlyStandby(file: FileFacts, { def: { module } }: FunctionClause): bo
 }
 
 /** A timeout or a failed call can come a minute before the distribution drops the node from `Node.list/0`. */
-function precedesNodedown(file: FileFacts, { clause }: FunctionClause, { reason }: Takeover): boolean {
-  const words = wordsOf(...clause.patterns, ...exprsRunBy(file, [reason]).filter((e) => e.kind !== 'clause'));
+function precedesNodedown(file: FileFacts, own: FunctionClause, { reason }: Takeover): boolean {
+  const { clause } = own;
+  const words = wordsOf(...clause.patterns, ...ingredientsOf(file, reason));
   if (words.has('nodedown')) return false;
-  const waits = [...descendants(clause)].some((e) => (e.kind === 'receive' && e.after) || e.kind === 'try');
+  const waits =
+    (clause.patterns[0] === reason && timersFor(file, own, reason).length > 0) ||
+    [...descendants(clause)].some((e) => (e.kind === 'receive' && e.after) || e.kind === 'try');
   return (
     waits ||
     [...words].some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|failures|e?rpc|call|time)$/.test(word))
@@ -82,6 +85,9 @@ function suggestionOf(
   const comment = [
     `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`,
     ...(stepDown ? [] : ['# A leader must also step down when it loses the majority: check it on every :nodedown.']),
+    ...(breaksTie && !recorded && isUnannounced(file, clause, claim)
+      ? ['# The new leader has to tell the other nodes, which still hold the old one.']
+      : []),
   ].join('\n');
   const definitions = [...(needsDecision ? [decision] : []), quorum.definition, ...(stepDown ? [stepDown.definition] : [])];
 
@@ -92,6 +98,13 @@ function suggestionOf(
     title: `${breaksTie ? 'Require a majority and let only its lowest node lead' : 'Require a majority, without a tie-break'}${size.note}`,
     edits: [...withFirstStatements(file, gate, stepDown?.statements ?? new Map()), helpers],
   };
+}
+
+/** Whether the state names the leader, and nothing tells the nodes that lose the tie-break who has won. */
+function isUnannounced(file: FileFacts, { clause }: FunctionClause, claim: Expr): boolean {
+  const value = claimedField(file, claim)?.value;
+  const sends = (e: Expr) => e.kind === 'call' && /cast|send$|announce|notify|multi_?call/.test(e.name);
+  return value !== undefined && value.kind !== 'atom' && !exprsRunBy(file, [clause]).some(sends);
 }
 
 /** The gate, and the statements that clauses have to begin with; one edit where both touch a one-line clause. */

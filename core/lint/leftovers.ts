@@ -1,0 +1,52 @@
+/** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
+
+import { bindingOf, usesOf } from '../analysis/bindings';
+import { calledFunction, callSitesOf, everyCallSeen } from '../analysis/values';
+import { type FileFacts, parentOf } from '../elixir/facts';
+import { descendants, type Expr } from '../elixir/ir';
+import { contains, type Range, type TextEdit } from '../text/positions';
+import { insertAt, replace } from './fix';
+
+/**
+ * Edits that remove the assignments and private functions which only `replaced` used, and prefix such pattern variables with `_`. `kept` is the
+ * code that the replacement repeats. Only for values whose computation has no effect that matters.
+ */
+export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kept: readonly Expr[] = []): readonly TextEdit[] {
+  const gone = new Set(replaced);
+  const isIn = (all: Iterable<Expr>, { range }: Expr): boolean => [...all].some((e) => contains(e.range, range));
+  const isGone = (e: Expr): boolean => isIn(gone, e) && !isIn(kept, e);
+  const edits = new Map<Expr, TextEdit>();
+  for (const root of gone) {
+    for (const e of descendants(root)) {
+      const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
+      if (binding && !isIn(gone, binding.at) && usesOf(file, binding).every(isGone)) {
+        const match = parentOf(file, binding.at);
+        const isStatement = match?.kind === 'match' && match.pattern === binding.at && parentOf(file, match)?.kind === 'block';
+        if (isStatement) gone.add(match);
+        edits.set(binding.at, isStatement ? replace(withSpaceAfter(file, match.range), '') : insertAt(binding.at.range.start, '_'));
+      }
+      const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
+      if (!def || !everyCallSeen(file, def) || !callSitesOf(file, def).every(isGone)) continue;
+      for (const { clause } of def.clauses) {
+        gone.add(clause);
+        edits.set(clause, replace(withPreamble(file, clause.range), ''));
+      }
+    }
+  }
+  const all = [...edits.values()];
+  return all.filter(
+    (edit) => !all.some((other) => other !== edit && other.range.start < edit.range.start && edit.range.end < other.range.end),
+  );
+}
+
+const withSpaceAfter = ({ text }: FileFacts, { start, end }: Range): Range => ({ start, end: end + text.slice(end).search(/[^\s;]|$/) });
+
+/** A function with the `@spec`, comments and blank lines above it. */
+function withPreamble({ text }: FileFacts, range: Range): Range {
+  let start = text.slice(0, range.start).trimEnd().length;
+  for (let line = text.lastIndexOf('\n', start - 1); line >= 0 && /^\s*(?:#|@spec )/.test(text.slice(line, start)); ) {
+    start = text.slice(0, line).trimEnd().length;
+    line = text.lastIndexOf('\n', start - 1);
+  }
+  return { start, end: text.slice(0, range.end).trimEnd().length };
+}

@@ -1,0 +1,27 @@
+/** Replaces a pick by `hash modulo size` with rendezvous hashing: the node with the highest hash of key and node. */
+
+import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { withoutLeftovers } from '../../../lint/leftovers';
+import { codeOf, freshName, replaceCode, suggest } from '../../../lint/rewrite';
+import type { Suggestion } from '../../../lint/rule';
+
+export function rendezvousSuggestions(file: FileFacts, pick: Call, list: Expr, key: Expr, lacksSelf: boolean): readonly Suggestion[] {
+  const keyCode = codeOf(file, key.range);
+  if (functionClauseOf(file, key) !== functionClauseOf(file, pick) || pick.applied) return [];
+  // Captures do not nest.
+  const isCaptured = keyCode.includes('&') || [...ancestorsOf(file, pick)].some((e) => e.kind === 'fn' && e.capture);
+  const node = freshName(file, pick, 'candidate');
+  const score = isCaptured ? `fn ${node} -> :erlang.phash2({${keyCode}, ${node}}) end` : `&:erlang.phash2({${keyCode}, &1})`;
+  const isTuple = pick.name === 'elem' || pick.name === 'element';
+  const others = isTuple ? `Tuple.to_list(${codeOf(file, list.range)})` : codeOf(file, list.range);
+  const owner = `Enum.max_by(${lacksSelf ? `[node() | ${others}]` : others}, ${score})`;
+  const staysPiped = pick.piped && pick.args[0] === list && !isTuple && !lacksSelf && pick.name !== 'fetch';
+  return suggest(
+    'Use rendezvous hashing (keys move once: deploy to all nodes together)',
+    staysPiped
+      ? replaceCode(file, { start: pick.callee.start, end: pick.range.end }, `Enum.max_by(${score})`)
+      : replaceCode(file, pick.range, pick.name === 'fetch' ? `{:ok, ${owner}}` : owner),
+    ...withoutLeftovers(file, [pick], [list, key]),
+  );
+}

@@ -1,0 +1,313 @@
+/** Elections and quorums in the ways that people write them: each bug is reported with an edit that clears it, and its fixed twin is silent. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { emptyConfiguration } from '../../core/lint/configuration';
+import { lint } from '../../core/lint/linter';
+import { createPrefilter } from '../../core/lint/prefilter';
+import { levelOf } from '../../core/lint/severity';
+import { rules } from '../../core/rules';
+import { applyEdits, dedent } from '../../core/text/positions';
+import { resultsOfSuggestions } from '../support/suggestions';
+
+const extract = await createExtractor();
+const prefilter = createPrefilter(rules);
+const path = 'lib/example.ex';
+
+function findingsIn(text: string) {
+  const { findings, failures } = lint(extract(path, text), {
+    rules,
+    candidates: prefilter(text),
+    context: { rpcWrappers: [] },
+    levelOf: (rule) => levelOf(emptyConfiguration, rule, path),
+  });
+  assert.deepEqual(failures, []);
+  return findings.filter(({ rule }) => /^(?:quorum|election)-/.test(rule.id));
+}
+
+/** `«bug¦twin»` marks what differs between the two. */
+const moduleOf = (code: string, side: string) =>
+  `defmodule Depot.Cluster do\n${dedent(code)
+    .replace(/«([^¦]*)¦([^»]*)»/g, side)
+    .replace(/^(?=.)/gm, '  ')}\nend\n`;
+
+const spellings = {
+  'quorum-half-is-not-majority': {
+    'float division': 'def durable?(confirmations, replicas), do: Enum.count(confirmations) «>=¦>» Enum.count(replicas) / 2',
+    'a factor': 'def commit?(replies, nodes), do: length(replies) «>=¦>» length(nodes) * 0.5',
+    'a named ratio': `
+      @ratio 0.5
+      def writable?(healthy, cluster_size), do: healthy / cluster_size «>=¦>» @ratio`,
+    'a percentage': 'def won?(yes, voters), do: yes * 100 / length(voters) «>=¦>» 50',
+    'a shift': `
+      import Bitwise
+      def quorum(n), do: «n >>> 1¦(n >>> 1) + 1»`,
+    round: 'def majority(members), do: «round(length(members) / 2)¦div(length(members), 2) + 1»',
+    ceil: 'def enough?(responses, replicas), do: responses >= ceil(«replicas¦(replicas + 1)» / 2)',
+    'the remainder added': 'def won?(votes, n), do: votes >= div(n, 2) + «rem(n, 2)¦1»',
+    'one added first': 'def won?(votes, n), do: votes >= div(n + «1¦2», 2)',
+    'a pipeline': `
+      def required_acks(replicas) do
+        replicas
+        |> length()
+        |> div(2)«¦ |> Kernel.+(1)»
+      end`,
+    'operators as functions': 'def quorum_size(nodes), do: nodes |> length() |> Kernel./(2) |> trunc()«¦ |> Kernel.+(1)»',
+    'a piped comparison': 'def committed?(acks, n), do: acks |> length() |> Kernel.«>=¦>»(Kernel.div(n, 2))',
+    'a step in then': 'def quorum(nodes), do: nodes |> length() |> then(&«div(&1, 2)¦(div(&1, 2) + 1)»)',
+    'at least one': 'def quorum(n), do: max(div(n, 2)«¦ + 1», 1)',
+    'a guard': `
+      def outcome(oks, replica_count) when oks «>=¦>» div(replica_count, 2), do: :committed
+      def outcome(_oks, _replica_count), do: :aborted`,
+    defguard: 'defguard is_majority(count, total) when count * 2 «>=¦>» total',
+    attributes: `
+      @nodes [:a@host, :b@host, :c@host, :d@host]
+      @needed div(length(@nodes), 2)«¦ + 1»
+      def stored?(successes), do: successes >= @needed`,
+    'a helper': `
+      def replicate(nodes, entry) do
+        {results, _bad} = :rpc.multicall(nodes, Log, :append, [entry], 1_000)
+        if Enum.count(results, &(&1 == :ok)) >= half(nodes), do: :ok, else: {:error, :rejected}
+      end
+
+      defp half(list), do: div(length(list), 2)«¦ + 1»`,
+    'a field': `
+      def init(members), do: {:ok, %{needed: div(length(members), 2)«¦ + 1», granted: []}}
+      def won?(state), do: length(state.granted) >= state.needed`,
+    'too few': 'def check(up, cluster_size), do: if(up «<¦<=» cluster_size / 2, do: :read_only, else: :ok)',
+  },
+  'quorum-from-visible-nodes': {
+    'a pipeline in a helper': `
+      def approved?(change) do
+        {answers, _} = :rpc.multicall(Rules, :allows?, [change], 2_000)
+        Enum.count(answers, &(&1 == true)) >= threshold()
+      end
+
+      defp threshold do
+        «Node.list([:this, :visible])¦Application.fetch_env!(:depot, :members)» |> Enum.count() |> div(2) |> Kernel.+(1)
+      end`,
+    ':erlang.nodes': 'def won?(votes), do: votes > «(length(:erlang.nodes()) + 1)¦Application.fetch_env!(:depot, :size)» / 2',
+    'a variable': `
+      def quorum?(acks) do
+        nodes = «[node() | Node.list()]¦Application.fetch_env!(:depot, :nodes)»
+        length(acks) >= div(length(nodes), 2) + 1
+      end`,
+    'a list that is also asked': `
+      def write(entry) do
+        nodes = «Node.list() ++ [node()]¦Application.fetch_env!(:depot, :nodes)»
+        {replies, _bad} = GenServer.multi_call(nodes, Log, {:append, entry}, 1_000)
+        length(replies) * 2 > length(nodes)
+      end`,
+    'one added in a pipeline': `
+      def majority do
+        total = «Node.list() |> length() |> Kernel.+(1)¦Application.fetch_env!(:depot, :size)»
+        div(total, 2) + 1
+      end`,
+    MapSet: 'def quorum, do: div(«Node.list()¦@members» |> MapSet.new() |> MapSet.put(node()) |> MapSet.size(), 2) + 1',
+    'two helpers': `
+      def committed?(acks), do: acks > div(size(), 2)
+
+      defp size, do: length(members())
+
+      @spec members() :: [node()]
+      defp members, do: «[node() | Node.list(:connected)]¦Application.fetch_env!(:depot, :nodes)»`,
+    'an argument': `
+      def elected?(votes), do: majority?(votes, «length(Node.list()) + 1¦Application.fetch_env!(:depot, :size)»)
+      def majority?(count, total), do: count > div(total, 2)`,
+    pings: `
+      @nodes [:a@host, :b@host, :c@host]
+
+      def quorum?(acks) do
+        alive = Enum.filter(@nodes, &(Node.ping(&1) == :pong))
+        acks >= div(length(«alive¦@nodes»), 2) + 1«¦ and alive != []»
+      end`,
+    'a comprehension': `
+      def needed(peers) do
+        reachable = for peer <- peers«, Node.ping(peer) == :pong¦», do: peer
+        div(length(reachable), 2) + 1
+      end`,
+    ':pg': `
+      def quorum do
+        count = «:pg.get_members(:voters) |> Enum.map(&node/1)¦Application.fetch_env!(:depot, :nodes)» |> Enum.uniq() |> length()
+        trunc(count / 2) + 1
+      end`,
+    'a step in then': 'def quorum, do: «[node() | Node.list()]¦@members» |> Enum.count() |> then(&(div(&1, 2) + 1))',
+    'a field that follows Node.list': `
+      def handle_info(:refresh, state), do: {:noreply, %{state | «nodes¦seen»: [node() | Node.list()]}}
+      def won?(state), do: MapSet.size(state.votes) > div(length(state.nodes), 2)`,
+    'members that :nodedown removes': `
+      def handle_info({:nodedown, node}, state), do: {:noreply, %{state | «members¦up»: List.delete(state.«members¦up», node)}}
+      def won?(%{votes: votes, members: members}), do: length(votes) > div(length(members), 2)`,
+    'a union with the configured nodes': `
+      @nodes [:a@host, :b@host, :c@host]
+      def quorum, do: div(length(Enum.uniq(«[node()]¦@nodes» ++ Node.list())), 2) + 1`,
+  },
+  'election-without-quorum': {
+    'a GenServer timeout': `
+      def init(peers), do: {:ok, %{role: :follower, peers: peers}, 3_000}
+
+      def handle_info(:timeout, %{role: :follower} = state) do
+        GenServer.abcast(state.peers, __MODULE__, «{:leader, node()}¦{:request_vote, node()}»)
+        {:noreply, %{state | role: «:leader¦:candidate»}}
+      end`,
+    'the age of the last heartbeat': `
+      def handle_info(:check, state) do
+        Process.send_after(self(), :check, 1_000)
+        age = System.monotonic_time(:millisecond) - state.last_heartbeat
+
+        if age > 5_000«¦ and Peers.majority?()» do
+          {:noreply, %{state | leader?: true}}
+        else
+          {:noreply, state}
+        end
+      end`,
+    'missed beats in a guard': `
+      def handle_info(:tick, %{missed: missed} = state) when missed >= 3 do
+        {:noreply, Map.put(state, :status, «:primary¦:suspecting»)}
+      end
+
+      def handle_info(:tick, state) do
+        schedule()
+        {:noreply, %{state | missed: state.missed + 1}}
+      end
+
+      defp schedule, do: Process.send_after(self(), :tick, 1_000)`,
+    'a timer that heartbeats cancel': `
+      def handle_info(:heartbeat, state) do
+        Process.cancel_timer(state.timer)
+        {:noreply, %{state | timer: Process.send_after(self(), :give_up, 5_000)}}
+      end
+
+      def handle_info(:give_up, state), do: {:noreply, put_in(state.role, «:leader¦:candidate»)}`,
+    'receive with after': `
+      def follow(peers) do
+        receive do
+          :heartbeat -> follow(peers)
+        after
+          3_000 -> «lead(peers)¦ask_for_votes(peers)»
+        end
+      end
+
+      def lead(peers), do: Enum.each(peers, &send(&1, :heartbeat))`,
+    'a state timeout': `
+      def follower(:cast, :heartbeat, _data), do: {:keep_state_and_data, [{:state_timeout, 3_000, :silence}]}
+      def follower(:state_timeout, :silence, data), do: {:next_state, «:leader¦:candidate», data}`,
+    'anything but :pong': `
+      def check(primary) do
+        case Node.ping(primary) do
+          :pong -> :ok
+          _ -> «:persistent_term.put({__MODULE__, :role}, :primary)¦Alerts.page(primary)»
+        end
+      end`,
+    'a ping in a helper': `
+      def tick(state) do
+        if up?(state.master)«¦ or length(Node.list()) + 1 <= div(state.size, 2)», do: state, else: %{state | master: node()}
+      end
+
+      defp up?(node), do: Node.ping(node) == :pong`,
+    'the leader is not listed': `
+      def ensure(state) do
+        cond do
+          state.leader in Node.list() -> state
+          «state.paused¦length(Node.list()) < state.min_peers» -> state
+          true -> take_over(state)
+        end
+      end
+
+      defp take_over(state), do: %{state | leader: node()}`,
+    ':nodedown of the leader': `
+      def handle_info({:nodedown, leader}, %{leader: leader} = state) do
+        «Jobs.start()¦:ok = Lease.acquire(:jobs)»
+        {:noreply, %{state | leader: node()}}
+      end
+
+      def handle_info({:nodedown, _other}, state), do: {:noreply, state}`,
+    ':DOWN, through a message': `
+      def handle_info({:DOWN, _ref, :process, _pid, _reason}, state) do
+        send(self(), «:promote¦:rejoin»)
+        {:noreply, state}
+      end
+
+      def handle_info(:promote, state), do: {:noreply, %{state | is_leader: true}}`,
+    'a failed rpc': `
+      def check(state) do
+        case :rpc.call(state.peer, Health, :check, [], 1_000) do
+          {:badrpc, _reason} -> %{state | mode: «:active¦:degraded»}
+          _ -> %{state | mode: :standby}
+        end
+      end`,
+    'a call that exits': `
+      def probe(leader) do
+        GenServer.call({__MODULE__, leader}, :ping, 1_000)
+      catch
+        :exit, _ -> «Application.put_env(:depot, :leader, node())¦{:error, :unreachable}»
+      end`,
+    'with and else': `
+      def watch(coordinator) do
+        with :pong <- Node.ping(coordinator) do
+          :ok
+        else
+          _ -> «:ets.insert(:cluster, {:coordinator, node()})¦:ets.delete(:cluster, :coordinator)»
+        end
+      end`,
+    'a predicate without parentheses': `
+      def elect(cluster_size) do
+        if heartbeat_expired?«¦ and length(Node.list()) + 1 > cluster_size / 2», do: claim_leadership(cluster_size)
+      end`,
+    'an election timeout that wins at once': `
+      def handle_info(:election_timeout, state) do
+        state = %{state | term: state.term + 1}
+        {:noreply, «become_leader(state)¦request_votes(state)»}
+      end
+
+      def handle_info(:append, state), do: {:noreply, reset_timer(state)}
+
+      defp become_leader(state), do: %{state | state: :leader}
+      defp reset_timer(state), do: %{state | timer: Process.send_after(self(), :election_timeout, 300)}`,
+  },
+  'election-by-node-order': {
+    'the head of a pipeline': 'def leader?, do: «¦Peers.quorum?() and »node() == [node() | Node.list()] |> Enum.sort() |> hd()',
+    'a helper': `
+      def leader?, do: «¦length(Node.list()) >= 2 and »lowest?()
+      defp lowest?, do: Enum.min(Node.list([:this, :visible])) == Node.self()`,
+    'a negation': 'def role, do: if(node() != Enum.max(«[node() | Node.list()]¦@nodes»), do: :replica, else: :primary)',
+    'a pinned head': `
+      def role do
+        me = node()
+
+        case Enum.sort(«[me | Node.list()]¦Application.fetch_env!(:depot, :nodes)») do
+          [^me | _] -> :leader
+          _ -> :follower
+        end
+      end`,
+    pings: `
+      @nodes [:a@host, :b@host, :c@host]
+      def master?, do: node() == @nodes |> «Enum.filter(&(Node.ping(&1) == :pong))¦Enum.sort()» |> List.first()`,
+  },
+};
+
+for (const [id, cases] of Object.entries(spellings)) {
+  for (const [what, code] of Object.entries(cases)) {
+    test(`${id}: ${what}`, () => {
+      const text = moduleOf(code, '$1');
+      const findings = findingsIn(text);
+      assert.deepEqual(
+        findings.map(({ rule, severity }) => [rule.id, severity === 'error' || severity === 'warning']),
+        [[id, true]],
+      );
+      const [finding] = findings;
+      assert.ok(finding);
+      const results = finding.fix
+        ? [applyEdits(text, finding.fix.edits)]
+        : resultsOfSuggestions(finding, {}, text).map(({ files }) => files?.[path] ?? '');
+      assert.ok(results.length > 0 && results.every(Boolean), 'it has an edit');
+      for (const fixed of [...results, moduleOf(code, '$2')]) {
+        assert.deepEqual(
+          findingsIn(fixed).map(({ rule }) => rule.id),
+          [],
+          fixed,
+        );
+      }
+    });
+  }
+}
