@@ -219,7 +219,8 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
       def record(seen, peer), do: Map.put(seen, peer, System.«os¦monotonic»_time(:second))
 
       def up?(seen, peer) do
-        Map.get(seen, peer, «0¦-System.time_offset(:second)») + 5 > System.«os¦monotonic»_time(:second)
+    «¦    # Monotonic time is usually negative, so 0 cannot stand for "long ago".
+    »    Map.get(seen, peer, «0¦-System.time_offset(:second)») + 5 > System.«os¦monotonic»_time(:second)
       end
     end`,
   ],
@@ -299,6 +300,31 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
       def valid?(lease) do
     «¦    # Set expiry_monotonic on this node: System.monotonic_time(:second) + ttl
     »    «System.os_time(:second) < lease.expiry¦System.monotonic_time(:second) - lease.expiry_monotonic < 0»
+      end
+    end`,
+  ],
+  [
+    'the current time as a default argument',
+    'warning',
+    `
+    defmodule Lease do
+      def valid?(lease, now \\\\ System.«os¦monotonic»_time(:second)) do
+    «¦    # Set valid_to_monotonic on this node: System.monotonic_time(:second) + ttl
+    »    now < lease.valid_to«¦_monotonic»
+      end
+    end`,
+  ],
+  [
+    'a struct that starts at zero',
+    'warning',
+    `
+    defmodule Coordinator do
+    «¦  # Monotonic time is usually negative, so 0 cannot stand for "long ago".
+    »  defstruct lease_until: «0¦-Integer.pow(2, 63)»
+
+      def take(state) do
+        now = System.«os¦monotonic»_time(:second)
+        if now > state.lease_until, do: %{state | lease_until: now + 5}, else: state
       end
     end`,
   ],

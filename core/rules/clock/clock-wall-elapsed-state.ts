@@ -151,11 +151,15 @@ export default {
   triggers: { calls: clockReads.wall, pattern: differenceText },
 
   *check(file, { project }) {
-    for (const check of localChecksIn(file, project)) {
+    const checks = localChecksIn(file, project);
+    const deciding = new Set(checks.flatMap(({ expr, trace }) => (purposeOf(file, expr) === 'decides' ? [...trace.readings] : [])));
+    for (const check of checks) {
       const { expr, time, trace } = check;
       if (!check.isDifference || trace.shifts.size > 0) continue;
       const isLiveness = decidesLiveness(file, check);
-      const uses = [expr, ...[...trace.fields.keys()].flatMap((name) => fieldReads(file, time, name))];
+      // The other uses of the field count unless one of them has a finding of its own.
+      const fields = [...trace.readings].some((reading) => deciding.has(reading)) ? [] : [...trace.fields.keys()];
+      const uses = [expr, ...fields.flatMap((name) => fieldReads(file, time, name))];
       yield {
         range: expr.range,
         message: isLiveness

@@ -176,7 +176,7 @@ export default {
   ],
   triggers: {
     calls: clockReads.wall,
-    pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|ship)?(?![a-z])/,
+    pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|er|ship)?(?![a-z])/,
   },
 
   *check(file, { project }) {

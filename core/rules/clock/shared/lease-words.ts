@@ -4,7 +4,7 @@ import { bindingOf } from '../../../analysis/bindings';
 import { originsOf } from '../../../analysis/origins';
 import { reachedFrom } from '../../../analysis/values';
 import { functionWords, namesLease, wordsIn } from '../../../analysis/words';
-import { type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { type Expr, stringValue, tagOf } from '../../../elixir/ir';
 import { purposeOf } from './purposes';
 import type { TimeCheck } from './time-checks';
@@ -25,7 +25,12 @@ export function outsideWords(file: FileFacts, e: Expr): boolean {
 export function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
   const clause = functionClauseOf(file, at);
   const module = moduleOf(file, at)?.name.split('.').at(-1) ?? '';
-  return [...namesOf(file, e), clause?.def.name ?? '', module.replace(/Locks$/, 'Lock')].some(namesLease);
+  return [
+    ...namesOf(file, e),
+    clause?.def.name ?? '',
+    tagOf(clause?.clause.patterns[0]) ?? '',
+    module.replace(/Lock(?:s|er)$/, 'Lock'),
+  ].some(namesLease);
 }
 
 /** Names of a point in time until which something holds, or at which it was granted. */
@@ -41,13 +46,14 @@ export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   const { expr, time, trace } = check;
   if (!leaseWordsAround(file, expr, time) || outsideWords(file, time)) return false;
   const names = namesOf(file, time);
-  if (names.some(namesLease))
-    return isRecorded(trace) || names.some((name) => untilWords.test(name) || /(?<!inserted|updated)_at$/.test(name));
+  if (names.some((name) => /^(?:inserted|updated)_at$/.test(name)) && !isRecorded(trace)) return false;
+  if (names.some(namesLease)) return isRecorded(trace) || decides(file, check) || names.some((name) => untilWords.test(name));
   if (!trace.isStored && [...functionWords(file, expr)].some((word) => waitingWords.test(word))) return false;
   return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
 }
 
-const livenessWords = /^(?:heartbeats?|beats?|pongs?|alive|dead|liveness|peers?|suspect(?:ed|s)?|unreachable|failover|nodes?)$/;
+const livenessWords =
+  /^(?:heartbeats?|beats?|pongs?|alive|dead|liveness|peers?|suspect(?:ed|s)?|unreachable|failover|election|follower|nodes?)$/;
 
 /** Whether the check decides that a peer is dead, by the names around it and around the readings. */
 export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
@@ -58,7 +64,9 @@ export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
     return [own?.def.name ?? '', tagOf(message) ?? (message?.kind === 'atom' ? message.value : '')];
   });
   const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
-  return decides(file, check) && names.flatMap(wordsIn).some((word) => livenessWords.test(word));
+  const own = functionClauseOf(file, expr);
+  const disconnects = own !== undefined && callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
+  return decides(file, check) && (disconnects || names.flatMap(wordsIn).some((word) => livenessWords.test(word)));
 }
 
 /** The names by which a value is reached: `lease.expiry` is `lease` and `expiry`, of a variable also what it was taken out of. */

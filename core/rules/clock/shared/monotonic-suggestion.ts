@@ -4,7 +4,7 @@ import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { fieldWritesIn, patternIds } from '../../../analysis/field-writes';
 import { calledFunction, callSitesOf, definitionOf } from '../../../analysis/values';
 import { exprsIn, type FileFacts, functionClauseOf, isProcess, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import type { Call, Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/fix';
 import { statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
@@ -14,6 +14,9 @@ import { indentationAt, type TextEdit } from '../../../text/positions';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 import { connectedTo, exposedReadings, type Operation, type TimeCheck } from './time-checks';
 import { isRecorded, shiftedTime, type Trace, traceOf, wallReadingIn } from './time-flow';
+
+/** Before every monotonic time, and known at compile time. */
+const longAgo = '-Integer.pow(2, 63)';
 
 /** Both ends where the module owns them, else a monotonic field beside the date. Not for a time that is shared. */
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
@@ -37,15 +40,16 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
     const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).every((call) => readings.has(call));
     rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
   }
-  // Monotonic time is usually negative, so 0 would lie in the future.
+  const comments = new Map<number, TextEdit>();
   for (const zero of traces.flatMap(({ defaults }) => [...defaults])) {
     const unit = integerUnitOf(file, first);
-    if (textOf(file, zero.range) !== '0' || unit === undefined || !functionClauseOf(file, zero) || matchesZero(file, module))
-      return undefined;
-    rewrite.set(zero, `-System.time_offset(${unit})`);
+    if (textOf(file, zero.range) !== '0' || unit === undefined || matchesZero(file, module)) return undefined;
+    rewrite.set(zero, functionClauseOf(file, zero) ? `-System.time_offset(${unit})` : longAgo);
+    const comment = commentAbove(file, zero, 'Monotonic time is usually negative, so 0 cannot stand for "long ago".');
+    comments.set(comment.range.start, comment);
   }
   const title = 'Use monotonic time where this time is recorded and where it is checked';
-  return rewrite.isComplete ? { title, edits: rewrite.edits() } : undefined;
+  return rewrite.isComplete ? { title, edits: [...comments.values(), ...rewrite.edits()] } : undefined;
 }
 
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
@@ -80,11 +84,17 @@ function soleUse(file: FileFacts, e: Expr): boolean {
 function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | undefined {
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
-  const [now, time] = [baseOf(file, check.now, shifts), baseOf(file, check.time, shifts)];
+  const time = baseOf(file, check.time, shifts);
+  const isEnd = shifts.length === 0 && /expir|until|deadline|end|_to\b/.test(textOf(file, time.range) + fieldNameOf(file, time));
+  const now = baseOf(file, check.now, shifts);
   const { readings, shifts: moved } = traceOf(file, now);
   const [reading] = readings;
   const isInGuard = statementOf(file, check.expr).kind === 'clause';
-  if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && (isInGuard || soleUse(file, now)))) return undefined;
+  // A parameter that is only used here changes where it is read: in its default, or in the callers.
+  const isParameter = soleUse(file, now);
+  if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && isInGuard && !isParameter)) return undefined;
+  if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, module, each, check)))
+    return undefined;
   const name = fieldNameOf(file, time);
   const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
   const besides = writes.map((write) => ({ write, ...recordedAs(file, write) }));
@@ -93,14 +103,20 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   const rewrite = new MonotonicRewrite(file, [check], shifts);
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
   const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).length === 1;
-  rewrite.set((isOnlyForThis && wallReadingIn(file, now)) || now, rewrite.clock(reading));
+  const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, now)) || now];
+  for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
   const edits: TextEdit[] = [];
   if (!renameRead(file, rewrite, time, setsAll ? field : tabStop(field), edits) || !rewrite.isComplete) return undefined;
   if (name !== undefined && module.struct?.has(name)) {
     const declared = declarationOf(file, module, name);
     if (!declared) return undefined;
-    edits.push(insertAt(declared.range.end, declared.kind === 'pair' ? `, ${field}: nil` : `, :${field}`));
+    edits.push(
+      insertAt(
+        declared.range.end,
+        declared.kind === 'pair' ? `, ${field}: ${setsAll && declared.value.kind === 'integer' ? longAgo : 'nil'}` : `, :${field}`,
+      ),
+    );
     // A number is less than `nil`: only arithmetic raises while the field is not set.
     if (!check.isDifference && !rewrite.compareByDifference(check)) return undefined;
   }
@@ -113,13 +129,16 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
       ? { title: `Record monotonic time in \`${field}\` beside the date, and check that`, edits: [...rewrite.edits(), ...edits] }
       : undefined;
   }
-  const value = `${rewrite.clock(reading)}${shifts.length === 0 && /expir|until|deadline|end/.test(name ?? textOf(file, time.range)) ? ' + ttl' : ''}`;
+  const value = `${rewrite.clock(reading)}${isEnd ? ' + ttl' : ''}`;
   const [title, comment] =
     name === undefined
       ? ['Take a monotonic time (change the callers)', `Callers on this node pass {:monotonic, ${value}}.`]
       : [`Compare monotonic time (set \`${field}\` where \`${name}\` is set)`, `Set ${field} on this node: ${value}`];
   return { title, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
 }
+
+const isOnlyCheckedBy = (file: FileFacts, module: ModuleDef, reading: Call, { expr }: TimeCheck): boolean =>
+  connectedTo(file, module, [], [reading]).operations.every((operation) => operation.expr === expr);
 
 /** A comment above the line on which the statement around `e` begins. */
 export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdit {
@@ -168,7 +187,8 @@ function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, fiel
     return map?.kind === 'map' && (!map.struct || (map.struct.kind === 'alias' && map.struct.name === moduleOf(file, time)?.name));
   }
   const { source } = binding;
-  if (source.from !== 'parameter' || source.path.length > 0 || callSitesOf(file, source.clause.def).length > 0) return false;
+  if (source.from !== 'parameter' || source.path.some(({ step }) => step !== 'tuple') || callSitesOf(file, source.clause.def).length > 0)
+    return false;
   edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
   return source.clause.def.clauses.length === 1 && source.clause.def.callback === undefined;
 }
