@@ -1,7 +1,7 @@
 /** `Agent.get`, then an `Agent.update` that overwrites the state, or one key of it, with what was computed in between. */
 
 import { callsTo, type FileFacts } from '../elixir/facts';
-import type { Call, Clause, Expr, Variable } from '../elixir/ir';
+import { type Call, type Clause, type Expr, isAtom, type Variable } from '../elixir/ir';
 import { bindingOf } from './bindings';
 import { allOrigins, originsOf } from './origins';
 import { changesValue, isGuarded, type LostUpdate, sameOrAbsent } from './stores';
@@ -11,8 +11,8 @@ export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
   return callsTo(file, ['Agent.update', 'Agent.cast']).flatMap((call) => {
     const [store, fun] = call.args;
     const clause = onlyClauseOf(fun);
-    if (!store || !clause || isStartedHere(file, store)) return [];
-    for (const { key, value } of overwrittenBy(file, clause)) {
+    if (!store || isStartedHere(file, store)) return [];
+    for (const { key, value } of clause ? overwrittenBy(file, clause) : putByName(call)) {
       const inputs = [...dependenciesOf(file, value)];
       const read = inputs.find(
         (e): e is Call =>
@@ -38,21 +38,38 @@ export function isArgumentOf(file: FileFacts, e: Expr, clause: Clause): e is Var
   return source?.from === 'argument' && source.fn.clauses[0] === clause;
 }
 
+interface Overwrite {
+  /** Absent for the whole state. */
+  readonly key?: Expr;
+  readonly value: Expr;
+}
+
+/** `Agent.update(agent, Map, :put, [key, value])`. */
+function putByName({ args: [, , name, given] }: Call): readonly Overwrite[] {
+  const [key, value] = isAtom(name, 'put') && given?.kind === 'list' ? given.items : [];
+  return key && value ? [{ key, value }] : [];
+}
+
 /** What the function sets without looking at the current state: all of it, or keys. */
-function overwrittenBy(file: FileFacts, clause: Clause): readonly { readonly key?: Expr; readonly value: Expr }[] {
+function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
   const isBlind = (value: Expr): boolean => ![...dependenciesOf(file, value)].some((e) => isArgumentOf(file, e, clause));
   const { body } = clause;
   const [, key, value] = body.kind === 'call' && /^(?:put|replace!?|put_in)$/.test(body.name) ? body.args : [];
   if (isBlind(body)) return [{ value: body }];
   if (body.kind === 'map') return body.pairs.filter((pair) => isBlind(pair.value));
+  // `put_in(state[key], value)` has its key in the path.
+  const path = body.kind === 'call' && key && !value ? body.args[0] : undefined;
+  if (key && (path?.kind === 'access' || path?.kind === 'field'))
+    return isBlind(key) ? [{ key: path.kind === 'access' ? path.key : path, value: key }] : [];
   if (!key || !value || !isBlind(value)) return [];
   return [{ key: (body.kind === 'call' && body.name === 'put_in' && key.kind === 'list' && key.items.at(-1)) || key, value }];
 }
 
 /** Whether the expression takes this key out of a map. */
 function selects(file: FileFacts, e: Expr, key: Expr): boolean {
-  const name = key.kind === 'atom' ? key.value : undefined;
+  const name = key.kind === 'atom' ? key.value : key.kind === 'field' ? key.name : undefined;
   if (e.kind === 'field') return e.name === name;
+  if (e.kind === 'list') return sameOrAbsent(file, e.items[0], key);
   if (e.kind === 'access') return sameValue(file, e.key, key);
   if (e.kind === 'call') return /^(?:get|fetch!?|get_in)$/.test(e.name) && e.args[1] !== undefined && isKeyIn(file, e.args[1], key);
   const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;

@@ -7,9 +7,10 @@ import { isArgumentOf, onlyClauseOf } from './agent-updates';
 import type { Code } from './code';
 import { originsOf } from './origins';
 import { backingOf } from './store-backing';
-import { nounOfRead, nounOfWrite, type Operation, operationOf } from './store-operations';
+import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './store-operations';
 import { changesValue, isGuarded, isSumOf, type LostUpdate, sameOrAbsent } from './stores';
-import { dependenciesOf, dependsOn } from './values';
+import { plain } from './summary';
+import { definitionOf, dependenciesOf, dependsOn } from './values';
 import { wordsIn } from './words';
 
 export interface NamedUpdate extends LostUpdate {
@@ -23,9 +24,9 @@ export const isNamed = (update: LostUpdate): update is NamedUpdate => 'writing' 
 
 export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[] {
   return [...file.calls.values()].flat().flatMap((call) => {
-    const writing = libraryFunctionOf(call)?.atomic ? undefined : operationOf(file, call);
-    if (!writing || nounOfWrite(writing.name) === undefined || !functionClauseOf(file, call)) return [];
-    const update = updatesBy(file, writing).find((each) => isShared(code, file, each));
+    if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
+    const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
+    const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
     return update && !isGuarded(file, update) ? update : [];
   });
 }
@@ -37,13 +38,16 @@ function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] 
   return args.flatMap((given, at) => {
     const value = writtenValue(file, given);
     const place = args.slice(0, at);
-    return [...(value ? dependenciesOf(file, value) : [])].flatMap((call) => {
-      const reading = call.kind === 'call' ? operationOf(file, call) : undefined;
-      if (!value || !reading || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
+    const reads = [...(value ? dependenciesOf(file, value) : [])].flatMap((e) => (e.kind === 'call' ? operationsOf(file, e) : []));
+    return reads.flatMap((reading) => {
+      if (!value || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
       // Another argument that comes from the read is an expected value or version: a compare-and-set.
-      if (!row && args.some((other) => other !== given && dependsOn(file, other, call))) return [];
+      if (!row && args.some((other) => other !== given && dependsOn(file, other, reading.call))) return [];
       if (!changesValue(file, value, reading.call) || !isSameThing(reading, writing, isSumOf(file, value, reading.call))) return [];
-      const [store, key] = [writing.target ?? (place.length > 1 ? place[0] : undefined), place.at(-1) ?? keyOfRecord(reading)];
+      // In `Counter.set(pid, n)` the process is the store, not a key of its own.
+      const isServer = place.length === 1 && place[0]?.kind === 'variable' && place[0].name === 'pid';
+      const store = writing.target ?? (place.length > 1 || isServer ? place[0] : undefined);
+      const key = isServer ? undefined : (place.at(-1) ?? keyOfRecord(reading));
       return { read: { call: reading.call, store, key }, write: { call: writing.call, store, key, value }, reading, writing, place };
     });
   });
@@ -70,9 +74,14 @@ function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, plac
   if (more.length > 0) return false;
   if (place.length > 0)
     return !/^(?:variable|field|string)$/.test(extra.kind) || (extra.kind === 'variable' && /default|opt/.test(extra.name));
-  return [...dependenciesOf(file, value)].some(
-    (e) => e.kind === 'map' && e.base && dependsOn(file, e.base, call) && isSumOf(file, e, call),
-  );
+  const record = definitionOf(file, value);
+  const changed =
+    record.kind === 'map'
+      ? record.base
+      : record.kind === 'call' && plain.has(record.module ?? '') && /^(?:put|update)/.test(record.name)
+        ? record.args[0]
+        : undefined;
+  return changed !== undefined && dependsOn(file, changed, call) && isSumOf(file, value, call);
 }
 
 /** `get_balance` or `balance` goes with `set_balance`. Other names need a sum, and so does `update`, which may change other fields only. */
@@ -93,12 +102,14 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   const [first] = place;
   if (first && isRebound(file, call, first)) return false;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
-  const backing = backingOf(code, { calls: `${module}.${call.name}`, arity: call.args.length });
+  const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && originsOf(file, write.store).some((o) => o.kind === 'parameter' || o.kind === 'field');
   if (backing.has('server') || backing.has('cast')) return !isPassedAround(first, module);
   // A table that is handed in mostly belongs to the process that hands it in.
   if (backing.has('table')) return !isHandedIn && !isPassedAround(first, module);
   if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
+  // What Erlang's libraries keep without a row that describes it belongs to a process or is a setting.
+  if (module.startsWith(':') || (!first && !isSum && !storeNames.test(module) && nounOfWrite(writing.name) !== '')) return false;
   if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, call)) return true;
   if (isPassedAround(first, module) || isConsumed(file, call)) return false;
   return storeNames.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');

@@ -4,8 +4,8 @@ import { type FileFacts, textOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../elixir/ir';
 import { libraryFunctionOf, libraryModuleOf, servers } from '../libraries/functions';
 import { libraries } from '../libraries/index';
-import { plain } from './summary';
-import { definitionOf } from './values';
+import { parameterOf, plain } from './summary';
+import { clausesCalledBy, definitionOf } from './values';
 
 export interface Operation {
   readonly call: Call;
@@ -18,6 +18,8 @@ export interface Operation {
   /** The function, or the tag of the message, without `!`. */
   readonly name: string;
   readonly args: readonly Expr[];
+  /** `call` is of a function of this file that does nothing but the operation. */
+  readonly isWrapped?: true;
 }
 
 export const readVerbs = 'get|fetch|read|load|lookup|find|retrieve|current|value|peek|query';
@@ -47,7 +49,24 @@ const judgedElsewhere = new Set(['Agent', ...libraries.flatMap(({ storesWithOwnR
 
 export const serverModules = [...servers, ':gen_statem'];
 
-export function operationOf(file: FileFacts, call: Call): Operation | undefined {
+/** What the call is by its own name, and what a function of the file that only passes its arguments on stands for. */
+export function operationsOf(file: FileFacts, call: Call): readonly Operation[] {
+  const [clause, other] = clausesCalledBy(file, call);
+  const body = other ? undefined : clause?.body;
+  const inner = body?.kind === 'binary' && body.operator === '||' ? body.left : body;
+  const wrapped = inner?.kind === 'call' ? operationOf(file, inner) : undefined;
+  const given = (e: Expr): Expr => call.args[parameterOf(file, e) ?? -1] ?? e;
+  const unwrapped = wrapped && {
+    ...wrapped,
+    call,
+    target: wrapped.target && given(wrapped.target),
+    args: wrapped.args.map(given),
+    isWrapped: true as const,
+  };
+  return [operationOf(file, call), unwrapped].flatMap((operation) => operation ?? []);
+}
+
+function operationOf(file: FileFacts, call: Call): Operation | undefined {
   const [target, second, third, fourth] = call.args;
   const { does, raft } = libraryFunctionOf(call) ?? {};
   if (serverModules.includes(call.module ?? '') && /^(?:call|cast)$/.test(call.name)) {

@@ -56,7 +56,13 @@ export function changesValue(file: FileFacts, value: Expr, read: Call): boolean 
 
 /** Whether the value adds to or subtracts from what was read: a counter or a balance. */
 export const isSumOf = (file: FileFacts, value: Expr, read: Call): boolean =>
-  [...dependenciesOf(file, value)].some((e) => isSum(e) && dependsOn(file, e, read));
+  [...dependenciesOf(file, value)].some((e) => (isSum(e) || updatesWithSum(e)) && dependsOn(file, e, read));
+
+/** `Map.update!(account, :balance, &(&1 - amount))`. */
+const updatesWithSum = (e: Expr): boolean =>
+  e.kind === 'call' &&
+  /^update(?:!|_in)?$/.test(e.name) &&
+  e.args.some((fun) => fun.kind === 'fn' && fun.clauses.some(({ body }) => isSum(body)));
 
 const isSum = (e: Expr): boolean =>
   e.kind === 'binary'

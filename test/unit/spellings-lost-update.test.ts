@@ -66,6 +66,26 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
     fixed: 'Lock.acquire(key)\nBank.set_balance(key, Bank.balance(key) - amount)\nLock.release(key)',
     offers: 'current = Bank.balance(key)',
   },
+  'a record in a pipe': {
+    bad: 'key |> Wallets.get() |> Map.update!(:balance, &(&1 - amount)) |> Wallets.save()',
+    fixed: 'Wallets.update(key, fn wallet -> Map.update!(wallet, :balance, &(&1 - amount)) end)',
+    offers: ':global.trans({{Wallets, key}, self()}',
+  },
+  'a client that is given its server': {
+    bad: 'pid = key\nCounter.set(pid, Counter.get(pid) + amount)',
+    fixed: 'Store.put(self(), Store.get(self()) + amount + key)',
+    offers: 'Counter.compare_and_set(pid, current, current + amount)',
+  },
+  'an agent that is given module and function': {
+    bad: 'n = Agent.get(Stock, Map, :get, [key, 0])\nAgent.update(Stock, Map, :put, [key, n + amount])',
+    fixed: 'Agent.update(Stock, Map, :update, [key, amount, &(&1 + amount)])',
+    offers: ':global.trans({Stock, self()}',
+  },
+  'put_in on an agent': {
+    bad: 'n = Agent.get(Stock, & &1[key])\nAgent.update(Stock, &put_in(&1[key], n + amount))',
+    fixed: 'Agent.update(Stock, &put_in(&1[key], &1[key] + amount))',
+    offers: 'put_in(state[key], n + amount)',
+  },
   'without a key': {
     bad: 'next = Sequence.value() + amount\nSequence.set(next)\nAudit.log(key, next)',
     fixed: 'Audit.log(key, Sequence.increment(amount))',
@@ -206,6 +226,7 @@ const noStores: Record<string, { body: string; other?: string }> = {
     other: 'defmodule Store do\n  def get(key), do: Process.get(key)\n  def put(key, n), do: Process.put(key, n)\nend',
     body: 'Store.put(key, Store.get(key) + amount)',
   },
+  'the metadata of a process': { body: ':logger.set_process_metadata(Map.put(:logger.get_process_metadata(), key, amount))' },
   'two servers': { body: 'GenServer.call(Backup, {:put, key, GenServer.call(Primary, {:get, key}) + amount})' },
 };
 
@@ -246,6 +267,17 @@ for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
     assert.deepEqual(findingsIn(moduleWith(fixed), other).filter(isLostUpdate), []);
   });
 }
+
+test('a lost update through private helpers', () => {
+  const helpers = '\n\n  defp stock(id), do: Storage.get(id) || 0\n  defp keep(id, n), do: Storage.put(id, n)\nend\n';
+  for (const body of ['keep(key, stock(key) - amount)', 'Storage.put(key, stock(key) - amount)', 'keep(key, Storage.get(key) - amount)']) {
+    const text = moduleWith(body).replace(/\nend\n$/, helpers);
+    const [finding, other] = findingsIn(text).filter(isLostUpdate);
+    assert.ok(finding && !other, body);
+    const [locked] = resultsOfSuggestions(finding, {}, text);
+    assert.deepEqual(findingsIn(locked?.files?.['lib/example.ex'] ?? text), [], body);
+  }
+});
 
 for (const [name, { body, other }] of Object.entries(noStores)) {
   test(`no lost update: ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));

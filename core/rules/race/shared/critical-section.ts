@@ -51,10 +51,14 @@ export function withResult(file: FileFacts, section: Section): Section {
 export const exportsOf = ({ exports }: Section): string => (exports.length === 1 ? exports.join() : `{${exports.join(', ')}}`);
 
 /** Whether the expression can be evaluated before the section starts. */
-export const isKnownBefore = (file: FileFacts, e: Expr, { range }: Section): boolean =>
+export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: Section): boolean =>
   [...descendants(e)].every((each) => {
     const at = each.kind === 'variable' ? bindingOf(file, each)?.at : undefined;
-    return !at || !contains(range, at.range) || contains(e.range, at.range);
+    return (
+      !at ||
+      contains(e.range, at.range) ||
+      (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr))
+    );
   });
 
 /** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */

@@ -34,13 +34,14 @@ export function lostUpdateSuggestions(code: Code, file: FileFacts, update: LostU
   if (!section) return [];
   const subject = { code, file, update, section };
   const isAlone = together.length === 1;
-  const atomic = isAlone ? atomicSuggestion(subject) : undefined;
+  const isWrapped = isNamed(update) && (update.reading.isWrapped || update.writing.isWrapped);
+  const atomic = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
   if (atomic && !atomic.title.endsWith(')')) return [atomic];
   const lock = lockFor(
     subject,
     together.every(({ write }) => sameOrAbsent(file, write.key, update.write.key)),
   );
-  if (!isAlone || !isNamed(update) || /^(?::(?:counters|atomics|dets)|Application)$/.test(update.writing.module)) {
+  if (!isAlone || !isNamed(update) || isWrapped || /^(?::(?:counters|atomics|dets)|Application)$/.test(update.writing.module)) {
     return [atomic, lock].flatMap((each) => each ?? []);
   }
   const { module, via } = update.writing;
@@ -61,9 +62,14 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean): S
   const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
   const owner = isFunction && !call.local ? prefixOf(file, call).slice(0, -1) : '__MODULE__';
   const isServer = isNamed(update) ? /^(?:message|raft)$/.test(update.writing.via) : call.module === 'Agent' || call.module === ':ets';
-  const store = isServer ? write.store : isNamed(update) && update.writing.via === 'rpc' ? call.args[1] : undefined;
+  const store = isServer
+    ? write.store
+    : isNamed(update) && update.writing.via === 'rpc' && !update.writing.isWrapped
+      ? call.args[1]
+      : undefined;
   const known = (e: Expr | undefined) => (e && isKnownBefore(file, e, section) ? codeOf(file, e.range) : undefined);
-  const key = isOneKey ? known(write.key) : undefined;
+  // The path of `put_in(state.count, n)` means nothing outside of the agent.
+  const key = isOneKey && call.module !== 'Agent' ? known(write.key) : undefined;
   const resource = key === undefined ? (known(store) ?? owner) : `{${known(store) ?? owner}, ${key}}`;
   return lockSuggestion(code, file, section, { resource, isLocal, barrier: isCast ? read.call : undefined });
 }
