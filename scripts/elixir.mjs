@@ -4,8 +4,16 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/** Debian's packages: Elixir, and the parts of Erlang/OTP that it does not ask for itself. */
-export const debianPackages = ['elixir', 'erlang-dev', 'erlang-mnesia', 'erlang-runtime-tools', 'erlang-ssl', 'erlang-syntax-tools'];
+/** Debian's packages: Elixir, the parts of Erlang/OTP that it does not ask for itself, and faketime to step a node's clock. */
+export const debianPackages = [
+  'elixir',
+  'erlang-dev',
+  'erlang-mnesia',
+  'erlang-runtime-tools',
+  'erlang-ssl',
+  'erlang-syntax-tools',
+  'faketime',
+];
 
 const probe = 'Enum.each([:mnesia, :ssl, :runtime_tools], &(:ok = Application.load(&1)))';
 
@@ -13,6 +21,7 @@ const probe = 'Enum.each([:mnesia, :ssl, :runtime_tools], &(:ok = Application.lo
 export function elixirMissing() {
   const { status, error } = spawnSync('elixir', ['-e', probe], { encoding: 'utf8' });
   if (error) return 'there is no `elixir` on the PATH';
+  if (spawnSync('faketime', ['--version']).error) return 'there is no `faketime` on the PATH';
   return status === 0 ? undefined : 'this Erlang/OTP lacks mnesia, ssl or runtime_tools';
 }
 

@@ -22,7 +22,9 @@ if (packages.length > 0 && canInstall) {
   if (!installed) console.log('They could not be installed.');
 } else {
   if (elixir)
-    console.log('For the tests against a real Elixir install 1.14 or later with Erlang/OTP: https://elixir-lang.org/install.html');
+    console.log(
+      'For the tests against a real Elixir install 1.14 or later with Erlang/OTP (https://elixir-lang.org/install.html), and faketime.',
+    );
   if (neovim) console.log('For the tests in Neovim install 0.7 or later: https://neovim.io.');
   if (chromium) console.log('For the tests in VS Code install Chromium, or say in CHROMIUM_PATH where it is.');
 }

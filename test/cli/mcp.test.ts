@@ -137,3 +137,13 @@ test('decide does not take the StatefulSet of another program for the size of th
   const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'k8s/spire.yaml': set }));
   assert.match((await call('decide', { kind: 'inventory', runs: ['none'] })).text, /on 3 voters/);
 });
+
+test('check shows the suggestions of a finding as diffs', async (t) => {
+  const counter = 'def decrement(key) do\n  value = Storage.get(key)\n  Storage.put(key, value - 1)\nend\n';
+  const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'lib/a.ex': counter }));
+  const { text } = await call('check');
+  assert.match(
+    text,
+    /\n {2}Suggestion: Write with a compare-and-set.*\n {4}@@ lib\/a\.ex:2\n.*\n {4}- {2}Storage\.put\(key, value - 1\)\n {4}\+/,
+  );
+});

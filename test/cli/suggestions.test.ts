@@ -1,0 +1,86 @@
+/** Suggestions on the command line, and when a finding is lowered. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { directory, netsplit } from './netsplit';
+
+const fixture = (file: string) => readFileSync(path.join('test/fixtures', file), 'utf8');
+const counter = fixture('four-bugs/lib/depot/counter.ex');
+const prices = fixture('lsp/no-cluster/lib/prices.ex');
+const application = {
+  'mix.exs': 'defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a]\n  def application, do: [mod: {A, []}]\nend\n',
+  'lib/a.ex': 'defmodule A do\n  use Application\n  def start(_, _), do: Supervisor.start_link([], strategy: :one_for_one)\nend\n',
+};
+
+async function findingsIn(t: TestContext, files: Record<string, string>) {
+  const { stdout } = await netsplit(['check', '--format', 'json'], { cwd: directory(t, { ...application, ...files }) });
+  return JSON.parse(stdout).findings;
+}
+
+test('--fix never applies a suggestion, and the long format shows it as a diff', async (t) => {
+  const cwd = directory(t, { 'counter.ex': counter });
+  const { status, stdout } = await netsplit(['check', '--fix', '--unsafe-fixes', '--format', 'pretty'], { cwd });
+  assert.equal(status, 1);
+  assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
+  assert.match(
+    stdout,
+    /= suggestion: Write with a compare-and-set.*\n +@@ counter\.ex:5\n.*\n +- {4}Storage\.put\(key, value - 1\)\n +\+ /,
+  );
+  assert.match(stdout, /1 has a suggestion/);
+});
+
+test('JSON has each suggestion with its tab stops, and no fix', async (t) => {
+  const [{ fix, suggestions }] = await findingsIn(t, { 'lib/counter.ex': counter });
+  assert.equal(fix, undefined);
+  assert.equal(suggestions.length, 2);
+  const [{ path: file, newText, tabStops }] = suggestions[0].edits;
+  assert.deepEqual([file, newText.slice(tabStops[0].start, tabStops[0].end)], ['lib/counter.ex', 'compare_and_set']);
+});
+
+test('a fix that would leave too long a line is a suggestion that breaks the line', async (t) => {
+  const line = `    length(${'v'.repeat(57)}) >= div(length(members), 2)`;
+  const [{ fix, suggestions }] = await findingsIn(t, { 'lib/b.ex': `defmodule B do\n  def won_vote?(members) do\n${line}\n  end\nend\n` });
+  assert.equal(fix, undefined);
+  assert.equal(suggestions[0].edits[0].newText, `${line.replace('>= ', '>=\n      ')} + 1\n`);
+});
+
+const withCall = (call: string) => prices.replace(/end\n$/, `\n  def peers, do: ${call}\nend\n`);
+const oneReplica = 'apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  name: a\nspec:\n  replicas: 1\n';
+
+const circumstances: readonly (readonly [string, Record<string, string>, string])[] = [
+  ['nothing shows a cluster', {}, 'info'],
+  ['the configuration declares one', { '.netsplit.json': '{ "cluster": true }' }, 'error'],
+  ...['Node.list()', ':global.registered_names()', ':pg.which_groups(:kiosk)', ':ra.overview()', '{:global, __MODULE__}'].map(
+    (call) => [`the file has ${call}`, { 'lib/prices.ex': withCall(call) }, 'error'] as const,
+  ),
+  ['the configuration denies one', { 'lib/prices.ex': withCall('Node.list()'), '.netsplit.json': '{ "cluster": false }' }, 'info'],
+  ['one instance is deployed', { 'lib/prices.ex': withCall('Node.list()'), 'k8s/a.yaml': oneReplica }, 'info'],
+  ['one instance is deployed, but a cluster declared', { 'k8s/a.yaml': oneReplica, '.netsplit.json': '{ "cluster": true }' }, 'error'],
+];
+
+for (const [what, files, severity] of circumstances) {
+  test(`a finding that needs a cluster is ${severity} where ${what}`, async (t) => {
+    const [finding, ...others] = await findingsIn(t, { 'lib/prices.ex': prices, ...files });
+    assert.deepEqual([finding.rule, finding.severity, others], ['pubsub-pool-size-varies', severity, []]);
+  });
+}
+
+test('the four classic bugs are errors or warnings in an application that does not call them yet', async (t) => {
+  const names = ['counter', 'election', 'lease', 'quorum'];
+  const findings = await findingsIn(
+    t,
+    Object.fromEntries(names.map((name) => [`lib/${name}.ex`, fixture(`four-bugs/lib/depot/${name}.ex`)])),
+  );
+  assert.deepEqual(
+    findings.map(({ severity }: { severity: string }) => severity),
+    ['warning', 'warning', 'warning', 'error'],
+  );
+});
+
+test('`cluster` that is no boolean is an error with its place', async (t) => {
+  const cwd = directory(t, { ...application, '.netsplit.json': '{ "cluster": "yes" }' });
+  const { status, stderr } = await netsplit(['check'], { cwd });
+  assert.equal(status, 2);
+  assert.match(stderr, /\.netsplit\.json:1:14.*`cluster` must be `true` or `false`, not a string/);
+});

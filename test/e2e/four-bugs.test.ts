@@ -1,0 +1,85 @@
+/** The extension alone in an empty profile: four classic bugs are added to an application, and each is fixed from the light bulb. */
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { folder, openWindow, step, workbench } from './window';
+
+const added = path.join(folder, 'lib/depot');
+
+openWindow({
+  settings: { 'editor.minimap.enabled': false, 'workbench.colorTheme': 'Light Modern' },
+  viewport: { width: 1280, height: 760 },
+  prepare() {
+    cpSync('test/fixtures/four-bugs/lib/depot', added, { recursive: true });
+    // Names are searched for, and the application has files of these names.
+    for (const name of ['quorum.ex', 'lease.ex']) rmSync(path.join(folder, 'lib/inventory', name));
+    // A second project, which shows no sign of a cluster.
+    cpSync('test/fixtures/lsp/no-cluster', path.join(folder, 'kiosk'), { recursive: true });
+    rmSync(path.join(folder, '.netsplit.json'));
+  },
+});
+
+const squiggles = () => workbench.editor.locator('.squiggly-error, .squiggly-warning');
+
+/** Opens the light bulb in a line, and takes its first entry. */
+async function fixFromBulb(file: string, line: string, title: RegExp): Promise<void> {
+  await workbench.open(file);
+  await squiggles().first().waitFor();
+  await workbench.line(line).click();
+  await workbench.bulb().click();
+  const entries = workbench.page.locator('.action-widget .action');
+  await entries.filter({ hasText: 'Disable' }).first().waitFor();
+  const titles = await entries.allInnerTexts();
+  assert.match(titles[0] ?? '', title);
+  assert.match(titles.at(-1) ?? '', /^Disable .* for this file/);
+  await workbench.picture(`bulb in ${file}`);
+  await workbench.choose((titles[0] ?? '').trim());
+  await squiggles().first().waitFor({ state: 'detached' });
+}
+
+async function saved(file: string): Promise<string> {
+  await workbench.page.keyboard.press('Control+s');
+  await workbench.page.locator('.tab.active:not(.dirty)', { hasText: file }).waitFor();
+  return readFileSync(path.join(added, file), 'utf8');
+}
+
+step('an election gets a quorum, and the cursor waits at the cluster size', async () => {
+  await fixFromBulb('election.ex', 'if leader_dead?() do', /^Require a majority.*cluster_size/);
+  await workbench.picture('tab stop');
+  await workbench.page.keyboard.type('5');
+  const text = await saved('election.ex');
+  assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
+  assert.ok(
+    text.includes('\n  defp quorum?(nodes) do\n    cluster_size = 5\n    length(nodes) >= div(cluster_size, 2) + 1\n  end\nend\n'),
+    text,
+  );
+});
+
+step('half becomes a majority', async () => {
+  await fixFromBulb('quorum.ex', '>= quorum', /^Require one more than half/);
+  assert.match(await saved('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
+});
+
+step('both ends of a lease get the monotonic clock', async () => {
+  await fixFromBulb('lease.ex', 'now < lease.expiry', /monotonic/);
+  const text = await saved('lease.ex');
+  assert.equal(text.match(/System\.monotonic_time\(:millisecond\)/g)?.length, 2);
+  assert.doesNotMatch(text, /system_time/);
+});
+
+step('a lost update gets a compare-and-set, under the name that is typed', async () => {
+  await fixFromBulb('counter.ex', 'Storage.put(key, value - 1)', /compare-and-set/);
+  await workbench.page.keyboard.type('swap');
+  assert.match(
+    await saved('counter.ex'),
+    /\n {4}case Storage\.swap\(key, value, value - 1\) do\n {6}\{:error, :conflict\} -> decrement\(key\)\n/,
+  );
+});
+
+step('a finding that is lowered becomes an error when the cluster is declared from its light bulb', async () => {
+  await workbench.open('prices.ex');
+  await workbench.underlined('info').waitFor();
+  await workbench.underlined('info').click({ force: true });
+  await workbench.quickFix('Declare a cluster');
+  await workbench.underlined('error').waitFor();
+});

@@ -1,0 +1,83 @@
+/** The four classic bugs on real nodes: each shows before its quick fix, and not after it. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { applyEdits, lineStarts } from '../../core/text/positions';
+import { directory, netsplit } from '../cli/netsplit';
+
+const here = (file: string) => path.resolve('test/elixir/four-bugs', file);
+
+/** A copy of the application, in which a file is fixed by the edits that `check --format json` gives. */
+function application(t: TestContext, name: string) {
+  const cwd = directory(t, { 'ebin/.keep': '' });
+  cpSync('test/fixtures/four-bugs', cwd, { recursive: true });
+  const file = `lib/depot/${name}.ex`;
+  const original = readFileSync(path.join(cwd, file), 'utf8');
+  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' }).trim();
+  const compile = (...files: string[]) =>
+    run('elixirc', '--warnings-as-errors', '--ignore-module-conflict', '-pa', 'ebin', '-o', 'ebin', ...files);
+  const findings = async () => JSON.parse((await netsplit(['check', '--format', 'json', file], { cwd })).stdout).findings;
+  compile(here('support.ex'), path.resolve('design/code/partition/cluster.exs'), file);
+
+  return {
+    scenario: (...args: string[]) => run('elixir', '-pa', 'ebin', here('scenarios.exs'), name, ...args),
+    /** Applies an entry of the light bulb to the original text. */
+    async fix(entry = 0) {
+      writeFileSync(path.join(cwd, file), original);
+      const [{ severity, fix, suggestions = [] }] = await findings();
+      assert.match(severity, /^(?:error|warning)$/);
+      const starts = lineStarts(original);
+      const offset = ({ line, column }: { line: number; column: number }) => starts[line - 1]! + column - 1;
+      const edits = [];
+      for (const { range, newText } of [...(fix ? [fix] : []), ...suggestions][entry].edits) {
+        edits.push({ range: { start: offset(range.start), end: offset(range.end) }, newText });
+      }
+      writeFileSync(path.join(cwd, file), applyEdits(original, edits));
+      assert.deepEqual(await findings(), []);
+      run('mix', 'format', '--check-formatted', file);
+      compile(file);
+    },
+  };
+}
+
+test('an election in a 3 | 2 split leaves one leader', async (t) => {
+  const { scenario, fix } = application(t, 'election');
+  assert.equal(scenario(), '["n1", "n4"]');
+  await fix();
+  assert.equal(scenario(), '["n1"]');
+});
+
+test('a leader on the smaller side of a 3 | 2 split steps down, and one node takes over', async (t) => {
+  const { scenario, fix } = application(t, 'standby');
+  assert.equal(scenario(), '["n1", "n2", "n3", "n5"]');
+  await fix();
+  assert.equal(scenario(), '["n1"]');
+});
+
+test('a quorum refuses both sides of a 2 | 2 split', async (t) => {
+  const { scenario, fix } = application(t, 'quorum');
+  const all = '["n1", "n2", "n3", "n4"]';
+  assert.equal(scenario(), `[whole: ${all}, split: ${all}]`);
+  await fix();
+  assert.equal(scenario(), `[whole: ${all}, split: []]`);
+});
+
+test('a lease ignores a stepped clock', async (t) => {
+  const library = execFileSync('faketime', ['-m', '-f', '+0', 'printenv', 'LD_PRELOAD'], { encoding: 'utf8' }).trim();
+  const { scenario, fix } = application(t, 'lease');
+  assert.equal(scenario(library), '[fresh: false, expired: true]');
+  await fix();
+  assert.equal(scenario(library), '[fresh: true, expired: false]');
+});
+
+test('concurrent decrements lose nothing, with compare-and-set and with a lock', async (t) => {
+  const { scenario, fix } = application(t, 'counter');
+  assert.ok(Number(scenario('3')) >= 2);
+  await fix(0);
+  assert.equal(scenario('3'), '0');
+  await fix(1);
+  // Under a lock a second reader never comes while the first one waits.
+  assert.equal(scenario('1'), '0');
+});

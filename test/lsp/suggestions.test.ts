@@ -1,0 +1,104 @@
+/** Suggestions in the light bulb, and the action that declares a cluster. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { type CodeAction, DiagnosticSeverity, FileChangeType, type MarkupContent } from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import { SnippetParser } from 'vscode-snippet-parser';
+import { pulls, rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
+import { stdio } from './transports';
+
+const modern = {
+  ...pulls,
+  workspace: {
+    ...pulls.workspace,
+    workspaceEdit: { documentChanges: true, snippetEditSupport: true, resourceOperations: ['create' as const] },
+  },
+};
+
+/** A file of a project that shows no sign of a cluster. */
+async function opened(t: TestContext, text: string | undefined, capabilities = pulls, files: Record<string, string> = {}) {
+  const folder = temporaryFolder(t, 'no-cluster');
+  for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
+  const commands = ['netsplit.explainRule', 'netsplit.simulate'];
+  const editor = await startEditor(t, stdio, { capabilities, folders: [uriOf(folder)], initializationOptions: { commands } });
+  const uri = uriOf(folder, 'lib/prices.ex');
+  await editor.open(uri, text ?? readFileSync(path.join(folder, 'lib/prices.ex'), 'utf8'));
+  const actionsOn = (part: string) => editor.codeActions(uri, rangeOf(editor.textOf(uri), part), { only: ['quickfix'] });
+  return { editor, folder, uri, actionsOn };
+}
+
+const changesOf = (action: CodeAction | undefined) => JSON.parse(JSON.stringify(action?.edit?.documentChanges));
+const applied = (text: string, edits: never[]) => TextDocument.applyEdits(TextDocument.create('', '', 0, text), edits);
+
+/** The key has what a snippet would take for a variable, a tab stop and an escape. */
+const counter = `defmodule Counter do
+  def decrement(id) do
+    value = Storage.get("$HOME \${1} \\\\ #{id}")
+    Storage.put("$HOME \${1} \\\\ #{id}", value - 1)
+  end
+end
+`;
+
+test('edits come first and Disable last; no suggestion is preferred or part of fixing all', async (t) => {
+  const { editor, uri, actionsOn } = await opened(t, counter);
+  const actions = await actionsOn('Storage.put');
+  assert.deepEqual(
+    actions.map(({ title }) => title.split(' ')[0]).filter((word) => word !== 'Show'),
+    ['Write', 'Read', 'Explain', 'Disable', 'Disable'],
+  );
+  assert.ok(actions.every(({ isPreferred }) => !isPreferred));
+  assert.deepEqual(await editor.codeActions(uri, rangeOf(counter, 'Storage.put'), { only: ['source.fixAll'] }), []);
+  const hover = await editor.hover(uri, rangeOf(counter, 'Storage.put').start);
+  assert.match((hover!.contents as MarkupContent).value, /Suggestion: Write with a compare-and-set/);
+});
+
+test('a snippet edit has a tab stop, and expands to the text that other clients get', async (t) => {
+  const [plain, snippets] = await Promise.all([opened(t, counter), opened(t, counter, modern)]);
+  await plain.editor.apply((await plain.actionsOn('Storage.put'))[0]!);
+  assert.deepEqual(await plain.editor.diagnostics(plain.uri), []);
+
+  const [{ edits }] = changesOf((await snippets.actionsOn('Storage.put'))[0]);
+  assert.match(edits[0].snippet.value, /Storage\.\$\{1:compare_and_set\}\(/);
+  for (const edit of edits) if (edit.snippet) edit.newText = new SnippetParser().parse(edit.snippet.value).toString();
+  assert.equal(applied(counter, edits), plain.editor.textOf(plain.uri));
+});
+
+test('a suggestion is laid out for the line length in .formatter.exs', async (t) => {
+  const { editor, uri, actionsOn } = await opened(t, counter, pulls, {
+    '.formatter.exs': '[\n  # line_length: 200,\n  line_length: 60\n]\n',
+  });
+  await editor.apply((await actionsOn('Storage.put'))[0]!);
+  assert.match(editor.textOf(uri), /case Storage\.compare_and_set\(\n/);
+});
+
+const declaration = async ({ actionsOn }: Awaited<ReturnType<typeof opened>>) =>
+  (await actionsOn('System.schedulers_online')).find(({ title }) => title.startsWith('Declare a cluster'));
+
+test('declaring a cluster creates .netsplit.json, and raises the finding', async (t) => {
+  const project = await opened(t, undefined, modern);
+  const { editor, folder, uri } = project;
+  const severities = async () => (await editor.diagnostics(uri)).map(({ severity }) => severity);
+  assert.deepEqual(await severities(), [DiagnosticSeverity.Information]);
+  const [created, { edits }] = changesOf(await declaration(project));
+  assert.deepEqual(created, { kind: 'create', uri: uriOf(folder, '.netsplit.json') });
+  writeFileSync(path.join(folder, '.netsplit.json'), applied('', edits));
+  await editor.changeFiles([{ uri: created.uri, type: FileChangeType.Created }]);
+  assert.deepEqual(await severities(), [DiagnosticSeverity.Error]);
+  assert.equal(await declaration(project), undefined);
+});
+
+test('declaring a cluster keeps the comments and line ends of a configuration', async (t) => {
+  const configuration = '{\r\n\t// Why.\r\n\t"profile": "default"\r\n}\r\n';
+  const [{ edits }] = changesOf(await declaration(await opened(t, undefined, modern, { '.netsplit.json': configuration })));
+  const result = applied(configuration, edits);
+  assert.equal(result.replace('\t"cluster": true,\r\n', ''), configuration);
+  assert.notEqual(result, configuration);
+});
+
+test('a client that cannot create files is told what to set', async (t) => {
+  const action = await declaration(await opened(t, undefined));
+  assert.match(action?.title ?? '', /set "cluster": true in \.netsplit\.json/);
+  assert.deepEqual(changesOf(action), []);
+});
