@@ -32,7 +32,7 @@ async function lineLengthAt({ file, root }: FileSettings, { files }: Workspace):
   if (root === undefined) return defaultWidth;
   for (let folder = folderOf(file); folder !== undefined && pathWithin(root, folder) !== undefined; folder = folderOf(folder)) {
     const options = await textOf(files, placeIn(folder, '.formatter.exs'));
-    if (options !== undefined) return Number(/^[^#\n]*\bline_length:\s*(\d+)/m.exec(options)?.[1] ?? defaultWidth);
+    if (options !== undefined) return Number(/\bline_length: *(\d+)/.exec(options.replace(/#.*/g, ''))?.[1] ?? defaultWidth);
   }
   return defaultWidth;
 }

@@ -21,11 +21,10 @@ openWindow({
 
 const squiggles = () => workbench.editor.locator('.squiggly-error, .squiggly-warning');
 
-/** Opens the light bulb in a line, and takes its first entry. */
-async function fixFromBulb(file: string, line: string, title: RegExp): Promise<void> {
+/** Opens the light bulb on the squiggle of a file, and takes its first entry. */
+async function fixFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.open(file);
-  await squiggles().first().waitFor();
-  await workbench.line(line).click();
+  await squiggles().first().click({ force: true });
   await workbench.bulb().click();
   const entries = workbench.page.locator('.action-widget .action');
   await entries.filter({ hasText: 'Disable' }).first().waitFor();
@@ -44,7 +43,7 @@ async function saved(file: string): Promise<string> {
 }
 
 step('an election gets a quorum, and the cursor waits at the cluster size', async () => {
-  await fixFromBulb('election.ex', 'if leader_dead?() do', /^Require a majority.*cluster_size/);
+  await fixFromBulb('election.ex', /^Require a majority.*cluster_size/);
   await workbench.picture('tab stop');
   await workbench.page.keyboard.type('5');
   const text = await saved('election.ex');
@@ -56,19 +55,19 @@ step('an election gets a quorum, and the cursor waits at the cluster size', asyn
 });
 
 step('half becomes a majority', async () => {
-  await fixFromBulb('quorum.ex', '>= quorum', /^Require one more than half/);
+  await fixFromBulb('quorum.ex', /^Require one more than half/);
   assert.match(await saved('quorum.ex'), /quorum = div\(cluster_size, 2\) \+ 1\n/);
 });
 
 step('both ends of a lease get the monotonic clock', async () => {
-  await fixFromBulb('lease.ex', 'now < lease.expiry', /monotonic/);
+  await fixFromBulb('lease.ex', /monotonic/);
   const text = await saved('lease.ex');
   assert.equal(text.match(/System\.monotonic_time\(:millisecond\)/g)?.length, 2);
   assert.doesNotMatch(text, /system_time/);
 });
 
 step('a lost update gets a compare-and-set, under the name that is typed', async () => {
-  await fixFromBulb('counter.ex', 'Storage.put(key, value - 1)', /compare-and-set/);
+  await fixFromBulb('counter.ex', /compare-and-set/);
   await workbench.page.keyboard.type('swap');
   assert.match(
     await saved('counter.ex'),

@@ -21,6 +21,9 @@ import { openProject } from './project';
 /** Findings in one answer. */
 const most = 15;
 
+/** Findings whose suggestions fit into one answer. Those of a single file are always shown. */
+const mostWithEdits = 5;
+
 export async function check(cwd: string, paths: readonly string[] = ['.'], since?: string): Promise<string> {
   const past = since === undefined ? undefined : readPast(since, cwd, paths, `since \`${since}\``);
   const project = await openProject(cwd, past);
@@ -29,17 +32,20 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const { before, files, old } = await lintPaths(paths, {}, { cwd, note: (message) => notes.push(message) }, project);
   const { findings: left } = withoutKnown(before, old, undefined, [], cwd);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
+  const showsEdits = findings.length <= mostWithEdits || new Set(findings.map(({ path }) => path)).size === 1;
   const lines = findings.map(({ path, finding }) => {
     const { rule, severity, message, range } = finding;
     const { line } = positionAt(before.documents.get(path)?.starts ?? [0], range.start);
-    const suggestions = suggestionsOf(finding).flatMap((suggestion) => [
+    const suggestions = (showsEdits ? suggestionsOf(finding) : []).flatMap((suggestion) => [
       `  Suggestion: ${oneLine(suggestion.title)}`,
       ...suggestionDiff(suggestion, path, before.documents).map((changed) => `    ${changed}`),
     ]);
     return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...suggestions].join('\n');
   });
   const none = `No ${since === undefined ? '' : 'new '}findings in ${count(files, 'file')}.`;
-  return [...(lines.length === 0 ? [none] : capped(lines, 'findings')), ...capped(notes, 'files')].join('\n');
+  const hasHidden = !showsEdits && findings.some(({ finding }) => suggestionsOf(finding).length > 0);
+  const hint = hasHidden ? ['Check one file to get its suggested edits.'] : [];
+  return [...(lines.length === 0 ? [none] : capped(lines, 'findings')), ...hint, ...capped(notes, 'files')].join('\n');
 }
 
 function capped(lines: readonly string[], what: string): readonly string[] {

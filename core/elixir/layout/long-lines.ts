@@ -121,7 +121,7 @@ function breakOperator(line: Line, node: SyntaxNode, nesting: number): Step | un
   if (operator === '|>') return pipesOf(page, node).map((pipe) => breakAt(page, pipe, nesting));
   if (operator === 'when') {
     // A `do:` on the next line lines up with the guard.
-    const keyword = /^,\s*\n\s*(?=do:)/.exec(page.text.slice(node.end, node.end + 200));
+    const keyword = /^,\r?\n[ \t]*(?=do:)/.exec(page.text.slice(node.end, node.end + 200));
     return [breakAt(page, at, nesting), ...(keyword ? [breakAt(page, node.end + keyword[0].length, nesting)] : [])];
   }
   if (operator === '=') return fitsUpTo(line, at + 1) ? breakBeforeValue(line, left, right, nesting) : undefined;
