@@ -13,7 +13,7 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
 import { libraryStores, overwriting, redisCommandOf } from './shared/stores';
-import { unlessOneWriter } from './shared/writers';
+import { mayHaveOneWriter, unlessOneWriter } from './shared/writers';
 
 const write = String.raw`(?:${writeVerbs})(?:_\w+)?!?`;
 
@@ -43,8 +43,8 @@ export default {
     module with a pair such as \`get\` and \`put\`, \`read\` and \`write\`, \`load\` and \`save\`, \`balance\` and \`set_balance\`.
 
     Not reported: filling a cache (the value does not depend on what was read), code under a transaction or lock, callbacks of the one process
-    that owns the value, a table that is handed in, files, the process dictionary and pure data structures. In a Mix task or a data migration
-    it is only information.
+    that owns the value, a table that is handed in, files, the process dictionary and pure data structures. In a Mix task or a data migration,
+    and where the only callers that are known run in one server, it is only information.
 
     The suggestion is the store's own atomic operation where one is known. Otherwise there are two. A compare-and-set with a retry needs the
     store to supply that function, and is withheld where a retry would repeat a side effect. A \`:global.trans\` lock works with any store,
@@ -156,6 +156,18 @@ export default {
         end`,
       ],
     },
+    {
+      title: 'Only one server is seen to call it',
+      severity: 'info',
+      project: {
+        'lib/gossip.ex': 'defmodule Gossip do\n  use GenServer\n  def handle_info(message, _), do: {:noreply, Inbox.add(message)}\nend',
+      },
+      bad: `
+        defmodule Inbox do
+          def add(message), do: Store.put(:inbox, [message | Store.get(:inbox)])
+          #                     ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+    },
     { title: 'One atomic update', good: 'Cachex.get_and_update(:counts, key, fn n -> {:commit, (n || 0) + 1} end)' },
     {
       title: 'Filling a cache',
@@ -239,7 +251,7 @@ export default {
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: lostUpdateSuggestions(code, file, update, updates),
-        ...(isOneOff(file, write.call) && { severity: 'info' }),
+        ...((isOneOff(file, write.call) || mayHaveOneWriter(code, file, write.call)) && { severity: 'info' }),
         ...unlessOneWriter(file, write.call, project),
       };
     }
