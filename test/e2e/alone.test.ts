@@ -30,7 +30,10 @@ function shown(): FrameLocator {
 }
 
 async function openExtensionPage(name: string): Promise<void> {
-  await workbench.run('Extensions: Show Installed Extensions');
+  await workbench.page
+    .locator('.activitybar')
+    .getByRole('tab', { name: /^Extensions/ })
+    .click();
   await workbench.page.locator('.extension-list-item .name', { hasText: name }).first().click();
   await workbench.page.locator('.extension-editor .name', { hasText: name }).waitFor();
 }

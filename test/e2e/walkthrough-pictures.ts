@@ -47,7 +47,7 @@ end
 const small = { width: 720, height: 390 };
 
 /** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship twelve. */
-const pictureWidth = 1000;
+const pictureWidth = 800;
 
 const webview = (page: Page) => page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 
