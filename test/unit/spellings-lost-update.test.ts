@@ -1,9 +1,10 @@
 /** Ordinary ways to write a lost update. Each is a warning with an edit, and its fixed twin is silent. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { sourceOf } from '../../core/analysis/sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
-import { createPrefilter } from '../../core/lint/prefilter';
+import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
@@ -238,8 +239,14 @@ const moduleWith = (body: string) =>
 
 function findingsIn(text: string, other = '') {
   const file = extract('lib/example.ex', text);
-  const context = { rpcWrappers: [], project: parsedProject({ facts: [file, extract('lib/other.ex', dedent(other))] }) };
-  const { findings, failures } = lint(file, { rules: defaults, candidates: prefilter(text), context, levelOf: ({ severity }) => severity });
+  const project = parsedProject({ facts: [file, extract('lib/other.ex', dedent(other))] });
+  const context = { rpcWrappers: [], project };
+  const { findings, failures } = lint(file, {
+    rules: defaults,
+    candidates: speakingIn(project, sourceOf(file), prefilter(text)),
+    context,
+    levelOf: ({ severity }) => severity,
+  });
   assert.deepEqual(failures, []);
   return findings;
 }

@@ -3,7 +3,7 @@ import { codeAround } from '../../analysis/code';
 import { runnersOf } from '../../analysis/linking';
 import { isNamed, namedUpdates } from '../../analysis/named-updates';
 import { isOneOff, mayBeCallback } from '../../analysis/processes';
-import { privateModules, writeVerbs } from '../../analysis/store-operations';
+import { writeVerbs } from '../../analysis/store-operations';
 import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { precedes } from '../../analysis/values';
 import { namesLock } from '../../analysis/words';
@@ -12,19 +12,9 @@ import { stringValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
+import { mayLoseUpdate, writesStore } from './shared/store-words';
 import { libraryStores, overwriting, redisCommandOf } from './shared/stores';
 import { mayHaveOneWriter, unlessOneWriter } from './shared/writers';
-
-const write = String.raw`(?:${writeVerbs})(?:_\w+)?!?`;
-
-/** A write to a library's store, to any module that may be one, or as a message or command. */
-const writesStore = new RegExp(
-  [
-    String.raw`\.(?<!\b(?:${[...privateModules, 'Repo', 'Multi'].filter((name) => /^\w+$/.test(name)).join('|')})\.)${write}[( ]`,
-    String.raw`\bdefp? ${write}\(|[{,]\s*:${write},|\b${write}\(.* [-+] |Agent\.cast|"(?:H?SET|SETEX|h?set|setex)"`,
-    ...overwriting.map((name) => name.split('.').slice(-2).join('\\.')),
-  ].join('|'),
-);
 
 export default {
   id: 'kv-get-then-put',
@@ -228,8 +218,9 @@ export default {
   ],
   triggers: {
     calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwriting],
-    pattern: writesStore,
     parts: writeVerbs.split('|'),
+    pattern: writesStore,
+    when: ({ text }) => mayLoseUpdate(text),
   },
 
   *check(file, { project }) {

@@ -211,12 +211,13 @@ export default {
       if (!first) continue;
       const { update, row, field, value, read } = first;
       if (isOneOff(file, update) || isLocked(file, update, project)) continue;
+      const increments = rowIncrementSuggestions(file, project, first);
       yield {
         range: value?.range ?? update.callee,
         about: field,
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Lost update: a concurrent change of ${nounFor([field, ...others.map((other) => other.field)])} is overwritten. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
-        suggestions: [...rowIncrementSuggestions(file, project, first), ...rowLockSuggestions(file, project, { row, update, read })],
+        suggestions: [...increments, ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read }) : [])],
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       };
     }

@@ -8,6 +8,7 @@ import { insertAt } from '../../../lint/fix';
 import { codeOf, elixir, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
+import { usesOfValue } from '../../../project/usage/remote';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isRepo, readsOneRow, transactionOf } from './commits';
 import { exportsOf, exprsOf, prefixOf, type Section, sectionOf, withResult } from './critical-section';
@@ -88,6 +89,8 @@ function inTransaction(file: FileFacts, section: Section, repo: string, reload: 
       {:ok, ${exportsOf(section)}} =
         ${transaction(`${codeOf(file, section.range, edits)}\n${exportsOf(section)}`)}`;
   }
+  const isUsed = usesOfValue(file, last).some(({ kind }) => kind !== 'unused');
+  if (!isUsed) return transaction(codeOf(file, section.range, edits));
   if (last.kind === 'call' && isRepo(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
     const code = codeOf(file, last.range);
     const unwrapped = elixir`
