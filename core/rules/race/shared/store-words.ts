@@ -17,7 +17,7 @@ const write = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
 
 /** The same, or a write to a module that may be a store, to a function of the file, or of a sum. */
 export const writesStore = new RegExp(
-  String.raw`${writesKnownStore.source}|\.(?=${write})(?<!\b(?:${others.join('|')})\.)|\bdefp? ${write}| ${write}.* [-+] `,
+  String.raw`${writesKnownStore.source}|\.(?=${write})(?<!\b(?:${others.join('|')})\.)|\bdefp? ${write}| ${write}.{0,200} [-+] `,
 );
 
 /** Calls and definitions, each with the last word before its dot. */

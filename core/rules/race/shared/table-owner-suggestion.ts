@@ -19,11 +19,8 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
   const isSetup = def.kind === 'def' && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
   if (!isSetup && !isLiteral) return [];
-  const call = isSetup
-    ? `${def.module.name}.${def.name}()`
-    : `:ets.new(${name}, ${textOf(file, options.range)
-        .replace(/\s*\n\s*/g, ' ')
-        .replace(/^\[ | \]$/g, (s) => s.trim())})`;
+  const items = options.kind === 'list' ? options.items.map(({ range }) => textOf(file, range)) : [];
+  const call = isSetup ? `${def.module.name}.${def.name}()` : `:ets.new(${name}, [${items.join(', ')}])`;
   const edit = {
     range: start.range,
     newText: start.newText.replace(placeholder, () => call),
