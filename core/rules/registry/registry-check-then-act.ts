@@ -1,4 +1,4 @@
-import { branchesFor } from '../../analysis/answers';
+import { answersOf, branchesFor } from '../../analysis/answers';
 import { notFoundBranches } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
 import { definitionsOf } from '../../analysis/values';
@@ -343,6 +343,18 @@ export default {
           end`,
       ],
     },
+    {
+      title: 'The result of the registration is compared',
+      good: `
+        def ensure_started(name) do
+          with :undefined <- :global.whereis_name(name) do
+            {:ok, pid} = Worker.start_link(name)
+            registered = :global.register_name(name, pid)
+            if registered == :no, do: GenServer.stop(pid)
+            :global.whereis_name(name)
+          end
+        end`,
+    },
   ],
   triggers: { calls: [...lookups, onThisNode] },
 
@@ -402,7 +414,8 @@ function blindStart(
 
 const isRegistration = (call: Call): boolean => doesAny(call, 'registers name');
 
-const isTested = (file: FileFacts, call: Call): boolean => parentOf(file, call)?.kind === 'binary';
+const isTested = (file: FileFacts, call: Call): boolean =>
+  answersOf(file, call).some((result) => parentOf(file, result)?.kind === 'binary');
 
 /** The call that gives the started process its name afterwards. */
 function registrationAfter(file: FileFacts, start: Call): Call | undefined {

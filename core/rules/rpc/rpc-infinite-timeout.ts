@@ -295,6 +295,49 @@ export default {
         #                    ^^^^^^^^^`,
       suggested: [],
     },
+    {
+      title: 'The failure would be taken for data',
+      bad: `
+        def islands(node) do
+          own = :mnesia.system_info(:running_db_nodes)
+          other = :rpc.call(node, :mnesia, :system_info, [:running_db_nodes])
+          #       ^^^^^^^^^
+          Enum.sort([own, other])
+        end`,
+      suggested: [
+        `
+          def islands(node) do
+            own = :mnesia.system_info(:running_db_nodes)
+            other = :erpc.call(node, :mnesia, :system_info, [:running_db_nodes], 5_000)
+            Enum.sort([own, other])
+          end`,
+        `
+          def islands(node) do
+            own = :mnesia.system_info(:running_db_nodes)
+            other = :rpc.call(node, :mnesia, :system_info, [:running_db_nodes], 5_000)
+            Enum.sort([own, other])
+          end`,
+      ],
+    },
+    {
+      title: 'Only exits are caught',
+      bad: `
+        def check(pid) do
+          :erpc.call(node(pid), Checker, :check, [pid])
+        # ^^^^^^^^^^
+        catch
+          :exit, _reason -> {:error, :not_started}
+        end`,
+      suggested: [
+        `
+          def check(pid) do
+            :erpc.call(node(pid), Checker, :check, [pid], 5_000)
+          catch
+            :exit, _reason -> {:error, :not_started}
+            :error, {:erpc, :timeout} -> {:error, :timeout}
+          end`,
+      ],
+    },
   ],
   triggers: { calls: [...endless, 'GenServer.call/3'] },
 
@@ -302,8 +345,10 @@ export default {
     for (const call of endlessCalls(file)) {
       if (isLocal(file, call) || isBounded(file, call) || isWrapper(file, call, context) || isInteractive(file, call)) continue;
       const ownLimit = argumentsOf(call).find(isLimit);
-      const timeout = ownLimit ? timeoutAbove(file, ownLimit) : asksServer(call) ? '10_000' : takesItsTime(call) ? '60_000' : '5_000';
-      const fix = timeout !== '5_000' || checksLiveness(call) ? undefined : limited(file, call);
+      // A large number is as likely a size, unless the function waits.
+      const isTime = ownLimit && (ownLimit.kind !== 'integer' || takesItsTime(call));
+      const timeout = isTime ? timeoutAbove(file, ownLimit) : asksServer(call) ? '10_000' : takesItsTime(call) ? '60_000' : '5_000';
+      const fix = ownLimit || timeout !== '5_000' || checksLiveness(call) ? undefined : limited(file, call);
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name === 'GenServer.multi_call/2' ? 'Use `multi_call/4`, which has one' : 'Pass a timeout';
       yield {
@@ -342,7 +387,7 @@ function waiting(file: FileFacts, call: Call, { project }: Context): Pick<Findin
 /** Functions for which five seconds may be too few. */
 function takesItsTime(call: Call): boolean {
   const name = call.args.at(-2);
-  return name?.kind === 'atom' && /start|stop|load|sync|wait|backup|migrat/.test(name.value);
+  return name?.kind === 'atom' && /start|stop|load(?!ed)|sync|wait|backup|migrat/.test(name.value);
 }
 
 /** What is passed to the function on the other node, where it is written as a list. */

@@ -40,6 +40,9 @@ export function conflictClauseSuggestions(file: FileFacts, module: ModuleDef, re
 /** For a registration without a resolver. `own` is the module whose process registers itself. */
 export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef | undefined): readonly Suggestion[] {
   if (own && isGenServer(own)) return suggest(stopsInOrder, spliceArguments(file, call, 2, 0, [notify]), ...stopOnConflict(file, own));
+  const module = moduleOf(file, call);
+  if (module && findFunction(module, 'resolve_name_conflict', 3)?.kind === 'def')
+    return suggest('Use `resolve_name_conflict/3`', spliceArguments(file, call, 2, 0, ['&__MODULE__.resolve_name_conflict/3']));
   const name = freshName(file, call, 'resolve_name_conflict');
   const resolver = elixir`
     # Called by :global when two nodes have registered the name. Returns the process that keeps it.
@@ -54,7 +57,7 @@ export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef 
     end`;
   return suggest(
     'Add a resolver that logs the conflict and shuts the loser down',
-    ...requireLogger(file, moduleOf(file, call)),
+    ...requireLogger(file, module),
     spliceArguments(file, call, 2, 0, [`&__MODULE__.${name}/3`]),
     addFunction(file, call, resolver),
   );

@@ -3,7 +3,7 @@
 import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { calledFunction, definitionOf } from '../../../analysis/values';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Capture, children, descendants, type Expr, type Fn } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import {
   addFunction,
@@ -127,7 +127,8 @@ function extracted(file: FileFacts, fn: Fn): Named | undefined {
   const body = codeOf(file, { start, end: Math.min(endOfLastLine(file, clause.body.range), fn.range.end) }, [
     ...new Map(renamed.map((edit) => [edit.range.start, edit])).values(),
   ]);
-  const name = tabStop(freshName(file, fn, own.def.name.replace(/[?!]?$/, '_on_node')));
+  const topic = own.def.callback ? (atomOrTagOf(own.clause.patterns[0])?.match(/^[a-z]\w*$/)?.[0] ?? 'run') : own.def.name;
+  const name = tabStop(freshName(file, fn, topic.replace(/[?!]?$/, '_on_node')));
   const all = [...args, ...params];
   const added = elixir`
     @doc false

@@ -1,12 +1,12 @@
 /** Adds a timeout to a remote call, and handles the failure that it brings where the code would mistake or lose it. */
 
-import { isStatement } from '../../../analysis/answers';
+import { answersOf, isStatement, isTruthTest } from '../../../analysis/answers';
 import { numberOf } from '../../../analysis/evaluation/evaluate';
-import { namesTag } from '../../../analysis/patterns';
-import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
+import { mayMatch, namesTag } from '../../../analysis/patterns';
+import { ancestorsOf, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Case, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { appendArgument, replace } from '../../../lint/fix';
+import { appendArgument, insertAt, replace } from '../../../lint/fix';
 import {
   addCaseClause,
   codeOf,
@@ -21,7 +21,7 @@ import {
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { usesOfValue } from '../../../project/usage/remote';
-import { indentationAt, type TextEdit } from '../../../text/positions';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 
 /** The name of the function that runs on the other node. */
 function remoteFunctionOf(call: Call): string {
@@ -46,17 +46,55 @@ export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string)
     const logged = added ? logBadNodes(file, call, [added]) : [];
     if (logged.length > 0) return suggest('Add a timeout and log the nodes that do not reply (choose how long to wait)', ...logged);
   }
+  if (call.module === ':erpc' && call.name === 'call') {
+    const caught = catchTimeout(file, call);
+    return caught ? suggest(handled, added, caught) : suggest(title, added);
+  }
   if (!known?.badrpc) return suggest(title, added);
+  if (added && isTakenForData(file, call))
+    return [...raisingCall(file, call, timeout), ...(checksLiveness(call) ? [] : suggest(title, added))];
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
   const index = branching && indexForTimeout(branching, checksLiveness(call));
   if (!branching || index === undefined) return checksLiveness(call) && !isReturned(file, call) ? [] : suggest(title, added);
   const failure = failureAt(file, branching, ':timeout', 'Remote call timed out');
-  return suggest(
-    'Add a timeout and handle it (choose how long to wait, and the result)',
-    added,
-    addCaseClause(file, branching, `{:badrpc, :timeout} -> ${failure}`, index),
-  );
+  return suggest(handled, added, addCaseClause(file, branching, `{:badrpc, :timeout} -> ${failure}`, index));
 }
+
+const handled = 'Add a timeout and handle it (choose how long to wait, and the result)';
+
+/** Whether `{:badrpc, :timeout}` would count as true, or go from a variable into a collection or a function of Erlang or `Enum`. */
+function isTakenForData(file: FileFacts, call: Call): boolean {
+  const [, match, ...uses] = answersOf(file, call);
+  const takesData = (by: Expr | undefined) => by?.kind === 'list' || (by?.kind === 'call' && /^(?::|Enum$)/.test(by.module ?? ''));
+  return isTruthTest(file, call) || (match !== undefined && uses.length > 0 && uses.every((use) => takesData(parentOf(file, use))));
+}
+
+function raisingCall(file: FileFacts, call: Call, timeout: string): readonly Suggestion[] {
+  const title = 'Add a timeout and raise if the call fails (choose how long to wait)';
+  const added = spliceArguments(file, call, call.args.length, 0, [tabStop(timeout)]);
+  if (!added) return [];
+  if (added.newText.startsWith(':rpc.call(')) return suggest(title, { ...added, newText: added.newText.replace(':rpc', ':erpc') });
+  const match = parentOf(file, call);
+  if (match?.kind !== 'match' || !isStatement(file, match)) return [];
+  const name = codeOf(file, match.pattern.range);
+  const check = `if match?({:badrpc, _}, ${name}), do: raise("Remote call failed: #{inspect(${name})}")`;
+  return suggest(title, added, insertLineAfter(file, match, check));
+}
+
+/** A clause for the error that `:erpc` raises, in a `catch` that handles other failures of the call but not this one. */
+function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
+  const around = [...ancestorsOf(file, call)].find((e) => e.kind === 'try' || e.kind === 'fn');
+  const last =
+    around?.kind === 'try' && around.rescue.length === 0 && contains(around.body.range, call.range) ? around.catch.at(-1) : undefined;
+  if (around?.kind !== 'try' || !last) return undefined;
+  const isCaught = around.catch.some(
+    ({ patterns: [kind, reason] }) => reason && mayMatch(kind, 'error') && mayMatch(reason, ['erpc', 'timeout']),
+  );
+  return isCaught ? undefined : insertLineAfter(file, last, `:error, {:erpc, :timeout} -> ${tabStop('{:error, :timeout}')}`);
+}
+
+const insertLineAfter = (file: FileFacts, { range }: Expr, line: string): TextEdit =>
+  insertAt(endOfLastLine(file, range), `\n${indentationAt(file.text, range.start)}${line}`);
 
 const isReturned = (file: FileFacts, call: Call): boolean => usesOfValue(file, call).every(({ kind }) => kind === 'returned');
 
@@ -92,7 +130,5 @@ export function logBadNodes(file: FileFacts, call: Call, edits: readonly TextEdi
   }
   const bad = parent?.kind === 'match' && parent.pattern.kind === 'tuple' ? parent.pattern.items[1] : undefined;
   if (!parent || bad?.kind !== 'variable' || !bad.name.startsWith('_') || !isStatement(file, parent)) return [];
-  const end = endOfLastLine(file, parent.range);
-  const line = replace({ start: end, end }, `\n${indentationAt(file.text, parent.range.start)}${log}`);
-  return [...requireLogger(file, module), replace(bad.range, name), ...edits, line];
+  return [...requireLogger(file, module), replace(bad.range, name), ...edits, insertLineAfter(file, parent, log)];
 }
