@@ -35,3 +35,6 @@ export const parts: readonly PartKind[] = [
     found: [{ child: 'HighlanderPG', name: ['{name}', '{0}'] }],
   },
 ];
+
+/** The package, and the module that wraps a child: `{Highlander, child}`. */
+export const singletonWrapper = { dependency: 'highlander', module: 'Highlander' };

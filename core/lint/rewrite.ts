@@ -281,16 +281,20 @@ export function addCallbackClause(
   if (taker) {
     // `@impl` stays above the first clause, and a comment with the clause that it describes.
     const { start } = taker.clause.range;
-    const comments =
-      /(?:^[ \t]*#.*\r?\n)*[ \t]*$(?![\s\S])/m.exec(file.text.slice(Math.max(0, start - 1_000), start))?.[0].trimStart() ?? '';
+    let at = start;
+    for (const { range } of file.comments.filter((comment) => comment.range.end <= start).reverse()) {
+      if (file.text.slice(range.end, at).trim() !== '' || !file.text.slice(0, range.start).endsWith(`\n${indentationAt(file.text, start)}`))
+        break;
+      at = range.start;
+    }
     const gap = taker.oneLine && !code.includes('\n') ? '\n' : '\n\n';
     const indentation = indentationAt(file.text, start);
-    return [insertAt(start - comments.length, indented(code, indentation) + gap + indentation)];
+    return [insertAt(at, indented(code, indentation) + gap + indentation)];
   }
   const callbacks = module.functions.filter(({ callback }) => callback !== undefined);
   const last = (callbacks.length > 0 ? callbacks : module.functions).at(-1)?.clauses.at(-1);
   if (!last) return [];
-  const impl = /^\s*(@impl (?:true|GenServer))\b/m.exec(textOf(file, module.range))?.[1];
+  const impl = /^[ \t]*(@impl (?:true|GenServer))\b/m.exec(textOf(file, module.range))?.[1];
   const added = impl ? `\n${impl}\n${code}` : `\n${code}`;
   if (name !== 'handle_info') return [insertAfter(file, last.clause.range, added)];
   const others =

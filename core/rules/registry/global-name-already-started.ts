@@ -6,6 +6,7 @@ import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
 import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
+import { singletonWrapper } from '../../libraries/highlander';
 import { suggest } from '../../lint/rewrite';
 import type { Context, Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
@@ -618,7 +619,9 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     },
   ];
   const standby = () => [
-    ...(everywhere && children.length === 1 && project?.dependencies.has('highlander') ? wrapSuggestions(file, everywhere) : []),
+    ...(everywhere && children.length === 1 && project?.dependencies.has(singletonWrapper.dependency)
+      ? wrapSuggestions(file, everywhere)
+      : []),
     ...standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project)),
   ];
   if (everywhere) related.push({ message: 'Every node starts it here.', range: everywhere.range, path: everywhere.path });

@@ -5,6 +5,7 @@ import { mayMatch } from '../../../analysis/patterns';
 import { resultsOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
+import { singletonWrapper } from '../../../libraries/highlander';
 import { appendItem, insertAt, replace } from '../../../lint/fix';
 import {
   addCaseClause,
@@ -57,8 +58,11 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
 }
 
 export function wrapSuggestions(file: FileFacts, { path, range }: Place): readonly Suggestion[] {
-  const edits = [insertAt(range.start, '{Highlander, '), insertAt(range.end, '}')];
-  return suggest('Start it on one node with `Highlander`', ...edits.map((edit) => (path === file.path ? edit : { ...edit, path })));
+  const edits = [insertAt(range.start, `{${singletonWrapper.module}, `), insertAt(range.end, '}')];
+  return suggest(
+    `Start it on one node with \`${singletonWrapper.module}\``,
+    ...edits.map((edit) => (path === file.path ? edit : { ...edit, path })),
+  );
 }
 
 /** For a supervisor that moves the child to another node by itself. */

@@ -113,7 +113,8 @@ const isData = (e: Expr): boolean =>
 /** The body as a new public function of the variables that it closes over. */
 function extracted(file: FileFacts, fn: Fn): Named | undefined {
   const [[clause, other], own] = [fn.clauses, functionClauseOf(file, fn)];
-  if (!clause || other || clause.guard || !own || /^\s*(?:import|alias|require) /m.test(textOf(file, own.clause.range))) return undefined;
+  if (!clause || other || clause.guard || !own || /^[ \t]*(?:import|alias|require) /m.test(textOf(file, own.clause.range)))
+    return undefined;
   const variables = [...descendants(fn)].filter((e) => e.kind === 'variable');
   const isOuter = (binding: ReturnType<typeof bindingOf>) => binding !== undefined && !contains(fn.range, binding.at.range);
   const args = [...new Set(variables.filter((e) => isOuter(bindingOf(file, e))).map(({ name }) => name))];

@@ -35,7 +35,7 @@ export const checksLiveness = (call: Call): boolean => /alive/.test(remoteFuncti
 /** A timeout that is longer than the one that the remote function is given. */
 export function timeoutAbove(file: FileFacts, inner: Expr): string {
   const known = numberOf(file, inner);
-  return known === undefined ? `${codeOf(file, inner.range)} + 5_000` : String(known + 5_000).replace(/\B(?=(?:\d{3})+$)/g, '_');
+  return known === undefined ? `${codeOf(file, inner.range)} + 5_000` : (known + 5_000).toLocaleString('en-US').replaceAll(',', '_');
 }
 
 export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string): readonly Suggestion[] {
