@@ -160,6 +160,7 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     `
     defmodule Lease do
       defstruct [:holder, :expires_at]
+      @type t :: %__MODULE__{holder: node(), expires_at: «DateTime.t()¦integer()»}
 
       def new(holder, ttl) do
         ends = «DateTime.add(DateTime.utc_now(), ttl)¦System.monotonic_time(:millisecond) + :timer.seconds(ttl)»
@@ -329,6 +330,15 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     end`,
   ],
   [
+    'Unix time that is computed from a date',
+    'warning',
+    `
+    defmodule Lease do
+      def new(ttl), do: %{ends: «DateTime.utc_now() |> DateTime.add(ttl) |> DateTime.to_unix()¦System.monotonic_time(:second) + ttl»}
+      def valid?(lease), do: System.«os¦monotonic»_time(:second) < lease.ends
+    end`,
+  ],
+  [
     'a bare expiry',
     'warning',
     `
@@ -396,6 +406,8 @@ for (const [title, severity, code] of spellings) {
 }
 
 const rightAsTheyAre: Readonly<Record<string, string>> = {
+  'the time to the next full minute': `
+    def wait(time \\\\ Time.utc_now()), do: time |> Time.add(60) |> Map.put(:second, 0) |> Time.diff(time)`,
   'a token': 'def valid?(claims), do: claims["exp"] > System.os_time(:second)',
   'a row': 'def stale?(id), do: DateTime.diff(DateTime.utc_now(), Repo.get!(Peer, id).seen_at) > 60',
   'heartbeats that are written to a database': `

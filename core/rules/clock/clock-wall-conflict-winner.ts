@@ -163,10 +163,9 @@ export default {
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
       const part = comparedPart(file, comparison, scope);
-      const written = part && !hasVersion(scope) ? writtenTo(file, module, part) : [];
-      const writes = written.filter((value) => isReading(file, value, 'wall'));
+      const writes = part && !hasVersion(scope) ? wallWrites(file, module, part) : [];
       const [write] = writes;
-      if (!part || !write || written.some(isHybrid)) continue;
+      if (!part || !write) continue;
       judged.add(scope);
       const reading = readingOf(file, write);
       yield {
@@ -219,6 +218,18 @@ const tuplesIn = onceFor((module: ModuleDef, file: FileFacts) => {
   const tuples = exprsIn(file, module).filter((e) => e.kind === 'tuple' && !patterns.has(e.id));
   return groupBy(tuples as readonly Tuple[], (tuple) => tuple.items.length);
 });
+
+const knownWrites = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
+
+/** Where the module sets the part from the wall clock; nowhere if it keeps a hybrid logical clock in it. */
+function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
+  const [known, key] = [knownWrites(module), JSON.stringify(part)];
+  if (!known.has(key)) {
+    const written = writtenTo(file, module, part);
+    known.set(key, written.some(isHybrid) ? [] : written.filter((value) => isReading(file, value, 'wall')));
+  }
+  return known.get(key) ?? [];
+}
 
 /** What the module puts into the part, a field or a place of a tuple. */
 function writtenTo(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {

@@ -18,7 +18,7 @@ import { elapsedSuggestions, helperSuggestions } from './shared/elapsed-suggesti
 import { decidesLease, decidesLiveness } from './shared/lease-words';
 import { useMonotonicTime } from './shared/monotonic-fix';
 import { purposeOf } from './shared/purposes';
-import { timeChecksIn } from './shared/time-checks';
+import { timeCheckAt } from './shared/time-checks';
 
 const message =
   'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Use `System.monotonic_time/1`.';
@@ -253,8 +253,8 @@ export default {
       if (!isWallElapsed(file, difference) || isMidpoint(file, difference)) continue;
       const fix = useMonotonicTime(file, difference);
       const purpose = purposeOf(file, difference.expr);
-      const check = timeChecksIn(file).find(({ expr }) => expr === difference.expr);
-      const isCritical = purpose === 'decides' && check !== undefined && (decidesLease(file, check) || decidesLiveness(file, check));
+      const check = purpose === 'decides' ? timeCheckAt(file, difference.expr) : undefined;
+      const isCritical = check !== undefined && (decidesLease(file, check) || decidesLiveness(file, check));
       const started = readingOf(file, difference.right);
       const related: Related[] =
         started && started.range.start < difference.expr.range.start ? [{ message: 'The first reading.', range: started.range }] : [];

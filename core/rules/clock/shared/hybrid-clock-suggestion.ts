@@ -15,6 +15,8 @@ import { commentAbove } from './monotonic-suggestion';
 import { wallReadingIn } from './time-flow';
 
 const title = 'Use a hybrid logical clock';
+/** An edit of more writes than this is not offered. */
+const writeLimit = 20;
 
 /** `writes` are the wall-clock values that the module puts into the compared part. */
 export function hybridClockSuggestions(
@@ -23,6 +25,7 @@ export function hybridClockSuggestions(
   part: Step,
   writes: readonly Expr[],
 ): readonly Suggestion[] {
+  if (writes.length > writeLimit) return [];
   const tieBreak = breakTies(file, comparison, writes);
   const updates = writes.flatMap((write) => {
     const previous = previousOf(file, write, part);

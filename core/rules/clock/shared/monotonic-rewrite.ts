@@ -28,7 +28,8 @@ export function integerUnitOf(file: FileFacts, reading: Call): string | undefine
 }
 
 /** The unit in which `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2` counts. */
-function unitOfCall({ module, name, args: [, , unit] }: Call): string | undefined {
+function unitOfCall({ module, name, args }: Call): string | undefined {
+  const unit = args[name === 'to_unix' ? 1 : 2];
   if (module === ':timer') return 'microsecond';
   if (!/^(?:Naive)?(?:Date)?Time$/.test(module ?? '') || name === 'shift') return undefined;
   const written = unit ? (unit.kind === 'atom' ? unit.value.replace(/s$/, '') : '') : 'second';
@@ -62,8 +63,9 @@ export class MonotonicRewrite {
     const calls = [...moved, ...operations.flatMap(({ expr, isDifference }) => (isDifference && expr.kind === 'call' ? expr : []))];
     const units = new Set(calls.map(unitOfCall));
     const onlySeconds = units.size === 1 && units.has('second') && moved.length === 0;
-    this.unit = units.has('microsecond') ? 'microsecond' : onlySeconds ? 'second' : 'millisecond';
-    this.isComplete = !units.has(undefined);
+    const [unix, otherUnix] = new Set(moved.filter(({ name }) => name === 'to_unix').map(unitOfCall));
+    this.unit = unix ?? (units.has('microsecond') ? 'microsecond' : onlySeconds ? 'second' : 'millisecond');
+    this.isComplete = !units.has(undefined) && !otherUnix && calls.every((call) => this.factor(call) >= 1);
     for (const call of moved) this.shift(call);
     for (const operation of operations) this.operation(operation);
   }
@@ -103,7 +105,7 @@ export class MonotonicRewrite {
   /** The code of an operand, in parentheses unless it binds at least as tightly as `tight`. */
   private operand(e: Expr, tight: RegExp): string {
     const code = this.code(e);
-    const isShift = e.kind === 'call' && e.name === 'add' && this.replacements.has(e);
+    const isShift = e.kind === 'call' && /^(?:add|to_unix)$/.test(e.name) && !wallReadingIn(this.file, e) && this.replacements.has(e);
     const operator = isShift
       ? '+'
       : e.kind === 'binary'
@@ -154,7 +156,7 @@ export class MonotonicRewrite {
     const [time] = call.args;
     if (!time) return;
     this.set(call, () => {
-      const sum = this.shifted(this.operand(time, /^[-+*]$/), call);
+      const sum = call.name === 'to_unix' ? this.code(time) : this.shifted(this.operand(time, /^[-+*]$/), call);
       const parent = parentOf(this.file, call);
       return parent && (this.replacements.has(parent) || this.comparisons.has(parent)) ? sum : parenthesised(this.file, call, sum);
     });

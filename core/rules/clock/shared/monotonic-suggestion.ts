@@ -3,9 +3,19 @@
 import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { fieldWritesIn, patternIds } from '../../../analysis/field-writes';
 import { calledFunction, callSitesOf, definitionOf } from '../../../analysis/values';
-import { exprsIn, type FileFacts, functionClauseOf, isProcess, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import {
+  exprsIn,
+  type FileFacts,
+  functionClauseOf,
+  isProcess,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { insertAt } from '../../../lint/fix';
+import { insertAt, replace } from '../../../lint/fix';
 import { statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -27,17 +37,20 @@ export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project:
 /** Changes every reading that meets this operation, directly or through another one. */
 export function switchBothEnds(file: FileFacts, start: Operation, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, start.expr);
-  if (!module) return undefined;
-  const { operations, traces } = connectedTo(file, module, [start]);
+  const group = connectedTo(file, [start]);
+  if (!module || !group) return undefined;
+  const { operations, traces } = group;
   if (!traces.every(isRecorded) || traces.some((trace) => isUsedElsewhere(file, module, trace, project))) return undefined;
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
   const exposed = exposedReadings(module, file);
   if (!first || [...readings].some((reading) => exposed.has(reading))) return undefined;
   const rewrite = new MonotonicRewrite(file, operations, new Set(traces.flatMap(({ shifts }) => [...shifts])));
+  const helpers: string[] = [];
   for (const reading of readings) {
     const helper = calledFunction(file, reading);
     const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).every((call) => readings.has(call));
+    if (isOnlyForThis) helpers.push(helper.name);
     rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
   }
   const comments = new Map<number, TextEdit>();
@@ -49,7 +62,25 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
     comments.set(comment.range.start, comment);
   }
   const title = 'Use monotonic time where this time is recorded and where it is checked';
-  return rewrite.isComplete ? { title, edits: [...comments.values(), ...rewrite.edits()] } : undefined;
+  return rewrite.isComplete
+    ? { title, edits: [...comments.values(), ...retyped(file, module, traces, helpers), ...rewrite.edits()] }
+    : undefined;
+}
+
+const timeType = String.raw`(?:(?:Naive)?DateTime\.t|non_neg_integer|pos_integer)(?:\(\))?`;
+
+/** The types of fields and clock helpers in a module: `expiry: DateTime.t()`, `@spec now() :: non_neg_integer()`. */
+const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts) => [
+  ...textOf(file, module.range).matchAll(new RegExp(String.raw`\b(\w+)(?::|(?:\(\))? ::) (${timeType})`, 'g')),
+]);
+
+/** Monotonic time is an integer, and usually negative. */
+function retyped(file: FileFacts, module: ModuleDef, traces: readonly Trace[], helpers: readonly string[]): readonly TextEdit[] {
+  return timeTypesIn(module, file).flatMap(({ 0: whole, 1: name = '', 2: type = '', index }) => {
+    const end = module.range.start + index + whole.length;
+    const isChanged = helpers.includes(name) || traces.some(({ fields }) => fields.has(name));
+    return isChanged ? [replace({ start: end - type.length, end }, 'integer()')] : [];
+  });
 }
 
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
@@ -93,7 +124,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   // A parameter that is only used here changes where it is read: in its default, or in the callers.
   const isParameter = soleUse(file, now);
   if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && isInGuard && !isParameter)) return undefined;
-  if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, module, each, check)))
+  if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, each, check)))
     return undefined;
   const name = fieldNameOf(file, time);
   const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
@@ -137,8 +168,8 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   return { title, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
 }
 
-const isOnlyCheckedBy = (file: FileFacts, module: ModuleDef, reading: Call, { expr }: TimeCheck): boolean =>
-  connectedTo(file, module, [], [reading]).operations.every((operation) => operation.expr === expr);
+const isOnlyCheckedBy = (file: FileFacts, reading: Call, { expr }: TimeCheck): boolean =>
+  connectedTo(file, [], [reading])?.operations.every((operation) => operation.expr === expr) ?? false;
 
 /** A comment above the line on which the statement around `e` begins. */
 export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdit {

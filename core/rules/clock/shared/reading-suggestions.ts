@@ -1,8 +1,9 @@
 /** Suggestions that change the unit or the clock of a reading, together with the readings that it is compared with. */
 
+import { clockOf } from '../../../analysis/known-functions';
 import { ingredientsOf } from '../../../analysis/values';
 import { wordsOf } from '../../../analysis/words';
-import { callsTo, type FileFacts, moduleOf, textOf } from '../../../elixir/facts';
+import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
@@ -13,15 +14,33 @@ import { isDuration, traceOf, wallReadingIn } from './time-flow';
 export const toSystemTime = (file: FileFacts, { callee }: Call): TextEdit =>
   replace(callee, textOf(file, callee).replace('monotonic_time', 'system_time'));
 
+const usedAsNative = onceFor(
+  (file: FileFacts): ReadonlySet<Expr> =>
+    new Set(
+      callsTo(file, ['System.convert_time_unit', ':erlang.convert_time_unit', ':telemetry.execute']).flatMap((call) =>
+        ingredientsOf(file, call),
+      ),
+    ),
+);
+
+/** The readings of a module that are compared with a time which it receives or loads. */
+const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] =>
+  operationsIn(file)
+    .filter(({ expr }) => moduleOf(file, expr) === module)
+    .flatMap(({ left, right }) => [[left, right] as const, [right, left] as const])
+    .flatMap(([now, other]) => {
+      const { monotonic, isExternal } = traceOf(file, other);
+      return isExternal || (monotonic.size === 0 && !isDuration(file, other)) ? [...traceOf(file, now).monotonic] : [];
+    }),
+);
+
 /** The likelier unit first. Withheld where a reading is also used in native units. */
 export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, duration: number): readonly Suggestion[] {
-  const module = moduleOf(file, mixed);
   const sides = [...ingredientsOf(file, mixed)].filter((e): e is Call => e.kind === 'call' && wallReadingIn(file, e) === clock);
-  const connected = module ? connectedTo(file, module, [], [clock, ...sides]) : { readings: [clock], traces: [] };
+  const connected = connectedTo(file, [], [clock, ...sides]);
+  if (!connected) return [];
   const readings = [...new Set(connected.readings.map((reading) => wallReadingIn(file, reading) ?? reading))];
-  const native = callsTo(file, ['System.convert_time_unit', ':erlang.convert_time_unit', ':telemetry.execute']);
-  if (readings.some(({ args }) => args.length > 0)) return [];
-  if (native.some((call) => ingredientsOf(file, call).some((e) => e.kind === 'call' && readings.includes(e)))) return [];
+  if (readings.some((reading) => reading.args.length > 0 || usedAsNative(file).has(reading))) return [];
   const words = wordsOf(...ingredientsOf(file, mixed));
   const isMilliseconds = words.has('timer') || words.has('ms');
   const isSeconds = words.has('seconds') || duration % 1000 !== 0;
@@ -36,18 +55,11 @@ export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, durat
 /** The system time for a value that leaves the VM, and where the module compares what it receives. Withheld where that spoils a local measurement. */
 export function systemTimeSuggestions(file: FileFacts, value: Expr): readonly Suggestion[] {
   const module = moduleOf(file, value);
-  const readings = new Set(traceOf(file, value).monotonic);
-  const operations = operationsIn(file).filter(({ expr }) => moduleOf(file, expr) === module);
-  const pairs = operations.flatMap(({ left, right }) => [[left, right] as const, [right, left] as const]);
-  const sent = new Set(readings);
-  for (const [now, other] of pairs) {
-    const { monotonic, isExternal, isStored } = traceOf(file, other);
-    const isReceived =
-      isExternal || (monotonic.size === 0 ? !isDuration(file, other) : isStored && [...monotonic].some((e) => sent.has(e)));
-    if (isReceived) for (const reading of traceOf(file, now).monotonic) readings.add(reading);
-  }
-  const changes = (e: Expr) => [...traceOf(file, e).monotonic].map((reading) => readings.has(reading));
-  if (readings.size === 0 || pairs.some(([a, b]) => changes(a).includes(true) && changes(b).includes(false))) return [];
+  const sent = [...traceOf(file, value).monotonic];
+  const group = module && sent.length > 0 ? connectedTo(file, [], [...sent, ...readersIn(module, file)]) : undefined;
+  const isLocal = (e: Expr): boolean => traceOf(file, e).monotonic.size > 0 && !traceOf(file, e).isStored;
+  if (!group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
+  const readings = group.readings.filter((reading) => clockOf(reading) === 'monotonic');
   const title = 'Use the system time (every reader must too, and allow for clock skew)';
-  return [{ title, edits: [...readings].map((reading) => toSystemTime(file, reading)) }];
+  return [{ title, edits: readings.map((reading) => toSystemTime(file, reading)) }];
 }

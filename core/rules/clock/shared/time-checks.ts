@@ -1,7 +1,7 @@
 /** Where a module checks a time against the wall clock, what depends on that, and where else its readings go. */
 
 import { patternIds } from '../../../analysis/field-writes';
-import { calledFunction, definitionOf, reachedFrom, resultsOf } from '../../../analysis/values';
+import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
 import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
@@ -9,7 +9,7 @@ import { sinksIn } from '../../../project/usage/sinks';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
 import { everything, type Part, resultParts, unnamed } from './containers';
 import { placeRead, rowsOf, storedBy } from './places';
-import { isDuration, isRecorded, isStandard, type Trace, traceAll, traceOf } from './time-flow';
+import { convertsShiftedDate, isDuration, isRecorded, isStandard, type Trace, traceAll, traceOf } from './time-flow';
 
 /** Two values that are compared or subtracted. */
 export interface Operation {
@@ -62,21 +62,36 @@ function freshness(file: FileFacts, e: Expr): number {
 /** The readings of either clock that a value may be. */
 export const readingsOf = ({ readings, monotonic }: Trace): readonly Call[] => [...readings, ...monotonic];
 
-/** The operations of the module that share a reading with `start` or with `readings`, directly or through another one, and their operands. */
-export function connectedTo(file: FileFacts, module: ModuleDef, start: readonly Operation[], readings: readonly Call[] = []) {
-  const tracesOf = ({ left, right }: Operation) => [traceOf(file, left), traceOf(file, right)];
-  const isShift = ({ expr, right }: Operation) => expr.kind === 'binary' && expr.operator === '-' && isDuration(file, right);
-  const others = operationsIn(file).filter(
-    (other) => moduleOf(file, other.expr) === module && !isShift(other) && other.expr !== start[0]?.expr,
-  );
-  const operations = new Set(start);
-  const own = (operation: Operation) => tracesOf(operation).flatMap(readingsOf);
-  const reached = reachedFrom([...readings, ...start.flatMap(own)], (reading) => {
-    const found = others.filter((other) => !operations.has(other) && own(other).includes(reading));
-    for (const other of found) operations.add(other);
-    return found.flatMap(own);
-  });
-  return { operations: [...operations], traces: [...operations].flatMap(tracesOf), readings: [...reached] };
+const tracesOf = (file: FileFacts, { left, right }: Operation): readonly Trace[] => [traceOf(file, left), traceOf(file, right)];
+
+/** The operations in which each reading takes part; moving it by a duration is none. */
+const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonly Operation[]> => {
+  const found = new Map<Call, Operation[]>();
+  for (const operation of operationsIn(file)) {
+    if (operation.expr.kind === 'binary' && operation.expr.operator === '-' && isDuration(file, operation.right)) continue;
+    for (const reading of tracesOf(file, operation).flatMap(readingsOf))
+      found.get(reading)?.push(operation) ?? found.set(reading, [operation]);
+  }
+  return found;
+});
+
+/** An edit of more operations than this is not offered. */
+const groupLimit = 40;
+
+/** The operations that share a reading with `start` or with `readings`, directly or through another one, and their operands. */
+export function connectedTo(file: FileFacts, start: readonly Operation[], readings: readonly Call[] = []) {
+  const operations = new Map(start.map((operation) => [operation.expr, operation]));
+  const own = (operation: Operation) => tracesOf(file, operation).flatMap(readingsOf);
+  const reached = new Set([...readings, ...start.flatMap(own)]);
+  for (const reading of reached) {
+    for (const other of operationsByReading(file).get(reading) ?? []) {
+      if (operations.has(other.expr)) continue;
+      if (operations.set(other.expr, other).size > groupLimit) return undefined;
+      for (const next of own(other)) reached.add(next);
+    }
+  }
+  const all = [...operations.values()];
+  return { operations: all, traces: all.flatMap((operation) => tracesOf(file, operation)), readings: [...reached] };
 }
 
 /** Functions of other modules that, by their name, store or send what they are given. */
@@ -127,6 +142,7 @@ function exposedBy(file: FileFacts, module: ModuleDef, e: Expr): readonly Part[]
     case 'call': {
       const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
       const def = calledFunction(file, e);
+      if (convertsShiftedDate(e)) return [];
       if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time', 'sets field') || (e.local && e.name === 'assign'))
         return [];
       if (e.module === ':ets')
@@ -146,3 +162,7 @@ function hasGuard(file: FileFacts, { args: [, spec] }: Call): boolean {
     ({ expr }) => range && expr.kind === 'tuple' && range.start <= expr.range.start && expr.range.end <= range.end,
   );
 }
+
+const checksByExpr = onceFor((file: FileFacts) => new Map(timeChecksIn(file).map((check) => [check.expr, check])));
+
+export const timeCheckAt = (file: FileFacts, e: Expr): TimeCheck | undefined => checksByExpr(file).get(e);

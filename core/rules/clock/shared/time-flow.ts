@@ -46,7 +46,9 @@ export interface Trace {
 }
 
 /** A trace that visits more than this is given up. */
-const partLimit = 4000;
+const partLimit = 1000;
+/** So is one through a place or a parameter with more writers than this. */
+const writerLimit = 50;
 const depthLimit = 6;
 const nestingLimit = 20;
 
@@ -72,7 +74,7 @@ export function traceOf(file: FileFacts, e: Expr): Trace {
 
 /** One trace of several values. */
 export function traceAll(file: FileFacts, parts: readonly Part[], limit = Number.POSITIVE_INFINITY): Trace {
-  const tracer = new Tracer(file);
+  const tracer = new Tracer(file, limit === partLimit ? writerLimit : limit);
   const seen = new Set<string>();
   const pending = [...parts];
   for (let part = pending.pop(); part; part = pending.pop()) {
@@ -109,9 +111,13 @@ export function isDuration(file: FileFacts, e: Expr): boolean {
   );
 }
 
+/** `date |> DateTime.add(ttl) |> DateTime.to_unix()`: the conversion counts as a part of the shift. */
+export const convertsShiftedDate = ({ name, args: [date] }: Call): boolean =>
+  name === 'to_unix' && date?.kind === 'call' && doesAny(date, 'shifts time');
+
 /** The time that `e` moves by a duration: `now` of `now + ttl` and of `DateTime.add(now, ttl)`. */
 export function shiftedTime(file: FileFacts, e: Expr): Expr | undefined {
-  if (e.kind === 'call') return doesAny(e, 'shifts time') ? e.args[0] : undefined;
+  if (e.kind === 'call') return doesAny(e, 'shifts time') || convertsShiftedDate(e) ? e.args[0] : undefined;
   if (e.kind !== 'binary' || (e.operator !== '+' && e.operator !== '-')) return undefined;
   const isRightTime = traceOf(file, e.right).readings.size > 0;
   if (e.operator === '-') return isRightTime ? undefined : e.left;
@@ -138,8 +144,10 @@ class Tracer {
   /** Places whose writers are already pending. */
   private readonly visited = new Set<string>();
   private readonly file: FileFacts;
+  private readonly writers: number;
 
-  constructor(file: FileFacts) {
+  constructor(file: FileFacts, writers: number) {
+    this.writers = writers;
     this.file = file;
   }
 
@@ -217,6 +225,7 @@ class Tracer {
     const module = moduleOf(this.file, near);
     const writes = module && placesIn(module, this.file).get(place);
     if (!writes) return this.end(place.startsWith('message') ? 'isExternal' : 'isUnknown');
+    if (writes.length > this.writers) return this.end('isUnknown');
     const key = `${module.name} ${place} ${path.join()}`;
     if (this.visited.has(key)) return [];
     this.visited.add(key);
@@ -248,7 +257,9 @@ class Tracer {
       return [];
     }
     if (clockOf(call) === 'monotonic' && path.length === 0) this.trace.monotonic.add(call);
-    if (doesAny(call, 'shifts time', 'subtracts time')) return this.ofShift(call, path);
+    if (doesAny(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.ofShift(call, path);
+    // A date with another minute or second is not the time that was read.
+    if (path.length === 0 && call.module === 'Map' && call.name === 'put') return this.end('isUnknown');
     const def = calledFunction(this.file, call);
     if (def && def.kind !== 'defdelegate') return def.clauses.map(({ clause }): Part => [clause.body, path]);
     const read = placeRead(this.file, call, path);
@@ -295,6 +306,7 @@ class Tracer {
       if (index === def.arity - 1) return this.ofPlace(clause, 'state', path);
       return this.ofPlace(clause, `message ${def.name} ${tagOf(pattern)}`, path);
     }
+    if (callSitesOf(file, def).length > this.writers) return this.end('isUnknown');
     const fallback = def.clauses[0]?.defaults.get(index) ?? defaults.get(index);
     const passed = [...(fallback ? [fallback] : []), ...callSitesOf(file, def).flatMap(({ args }) => args[index] ?? [])];
     const captures = file.captures.get(`${def.module.name}.${def.name}`) ?? [];

@@ -64,13 +64,16 @@ function insertAfter(file: FileFacts, { clause }: EventPattern, code: string): T
   return insertAt(endOfLastLine(file, clause.range), (gap + code).replace(/\n(?=.)/g, `\n${indentation}`));
 }
 
+/** A longer clause is left to the user. */
+const statementLimit = 20;
+
 /** The clause for `:nodeup` with its additions turned into removals, and without the statements that they do not need. */
 function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
   const [tag, node] = tuple.items;
   const binding = node?.kind === 'variable' ? bindingAt(file, node) : undefined;
   const statements = clause.body.kind === 'block' ? clause.body.body : [clause.body];
   const result = statements.at(-1);
-  if (!tag || !binding || !result || resultsOf(result)[0] !== result) return undefined;
+  if (!tag || !binding || !result || statements.length > statementLimit || resultsOf(result)[0] !== result) return undefined;
   const removals = [...descendants(clause.body)].flatMap((e) => {
     const code = removalOf(file, e, binding.name);
     return code === undefined ? [] : [replace(e.range, code)];
