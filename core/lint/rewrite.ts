@@ -8,12 +8,15 @@ import { mayMatch, type Shape } from '../analysis/patterns';
 import { resultsOf } from '../analysis/values';
 import {
   ancestorsOf,
+  exprsIn,
   type FileFacts,
   type FunctionDef,
   findFunction,
   functionClauseOf,
   type ModuleDef,
   moduleOf,
+  onceFor,
+  type Part,
   parentOf,
   textOf,
 } from '../elixir/facts';
@@ -158,16 +161,21 @@ export function addCaseClause(file: FileFacts, { clauses }: Case, code: string, 
   );
 }
 
+const functionNamesIn = onceFor((scope: ModuleDef | FileFacts, file: FileFacts) => {
+  const called = exprsIn(file, scope).flatMap((e) => (e.kind === 'call' && e.local ? [e.name] : []));
+  return new Set([...called, ...('functions' in scope ? scope.functions.map(({ name }) => name) : [])]);
+});
+
+const variableNamesIn = onceFor(
+  (scope: Part | FileFacts, file: FileFacts) => new Set(exprsIn(file, scope).flatMap((e) => (e.kind === 'variable' ? [e.name] : []))),
+);
+
 /** A name that no function of the module around `near` has or calls, and no variable of its function: `quorum?`, else `quorum2?`. */
 export function freshName(file: FileFacts, near: Expr, wanted: string): string {
   const [module, clause] = [moduleOf(file, near), functionClauseOf(file, near)];
-  const taken = new Set(module?.functions.map(({ name }) => name));
-  for (const e of file.exprs) {
-    if (e.kind === 'call' && e.local && moduleOf(file, e) === module) taken.add(e.name);
-    if (e.kind === 'variable' && functionClauseOf(file, e) === clause) taken.add(e.name);
-  }
+  const taken = [functionNamesIn(module ?? file, file), variableNamesIn(clause ?? file, file)];
   let name = wanted;
-  for (let count = 2; taken.has(name); count++) name = wanted.replace(/[?!]?$/, (mark) => `${count}${mark}`);
+  for (let count = 2; taken.some((names) => names.has(name)); count++) name = wanted.replace(/[?!]?$/, (mark) => `${count}${mark}`);
   return name;
 }
 
