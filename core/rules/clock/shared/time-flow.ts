@@ -48,7 +48,7 @@ export interface Trace {
 /** A trace that visits more than this is given up. */
 const partLimit = 1000;
 /** So is one through a place or a parameter with more writers than this. */
-const writerLimit = 50;
+const writerLimit = 28;
 const depthLimit = 6;
 const nestingLimit = 20;
 
