@@ -199,4 +199,4 @@ function operatorOf(test: Expr | undefined): string | undefined {
 }
 
 /** As `mix format` writes it. */
-const numeral = (value: number): string => (value < 1e5 ? `${value}` : `${value}`.replace(/\B(?=(?:\d{3})+$)/g, '_'));
+const numeral = (value: number): string => (value < 1e5 ? `${value}` : value.toLocaleString('en-US').replaceAll(',', '_'));

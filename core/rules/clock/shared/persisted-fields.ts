@@ -4,7 +4,10 @@ import { writersOf } from '../../../analysis/field-writes';
 import { originsOf } from '../../../analysis/origins';
 import { type FileFacts, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
+import { ectoFunctions } from '../../../libraries/ecto';
+import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
+import { isStandard } from './time-flow';
 
 /**
  * Whether the field that `read` reads lives in this run only: in the state of a process, in a struct of this module, or in something that no other
@@ -36,7 +39,11 @@ export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly 
 function callsWithExternalValues(file: FileFacts): readonly string[] {
   const isExternal = (e: Expr): boolean =>
     originsOf(file, e).some(
-      (o) => o.kind === 'remote' || (o.kind === 'call' && /(?:Repo|Redix|:mnesia|:dets|:khepri|File|Jason|JSON)$/.test(o.at.module ?? '')),
+      (o) =>
+        o.kind === 'remote' ||
+        (o.kind === 'call' &&
+          !isStandard(o.at) &&
+          (libraryFunctionOf(o.at) !== undefined || ectoFunctions.test(`${o.at.module}.${o.at.name}`))),
     );
   return [...file.calls].flatMap(([name, calls]) => (calls.some(({ args }) => args.some(isExternal)) ? [name] : []));
 }

@@ -27,7 +27,7 @@ export function removalOf(file: FileFacts, e: Expr, node: string): string | unde
     : /Ring\b.*\.add_node$/.test(name) && 'remove_node';
   if (!opposite || index < (opposite === 'delete' ? 1 : 0) || index > 1 || (e.piped && index === 0)) return undefined;
   const before = e.args.slice(e.piped ? 1 : 0, index).map((arg) => textOf(file, arg.range));
-  return `${codeOf(file, { start: e.range.start, end: e.callee.end }).replace(/\w+$/, opposite)}(${[...before, node].join(', ')})`;
+  return `${codeOf(file, { start: e.range.start, end: e.callee.end - e.name.length })}${opposite}(${[...before, node].join(', ')})`;
 }
 
 /** With `ignoresNodeup` the module has no clause for either event. */
