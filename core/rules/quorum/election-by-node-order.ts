@@ -3,10 +3,11 @@ import { allOrigins, originsOf } from '../../analysis/origins';
 import { namedValuesIn, namesQuorum } from '../../analysis/quorum';
 import { callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values';
 import { wordsIn } from '../../analysis/words';
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Binary, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { suggestionBudget } from '../../lint/suggestion';
 import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './shared/claims';
 import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
@@ -150,6 +151,7 @@ export default {
   },
 
   *check(file, { project }) {
+    const budgeted = suggestionBudget();
     const reported = new Set<number>();
     for (const e of file.exprs) {
       const pick = e.kind === 'binary' ? comparedPick(file, e) : firstNodeBranch(file, e);
@@ -161,7 +163,7 @@ export default {
         message,
         ...(!decidesWhoLeads(file, e) && { severity: 'info' }),
         ...related(pick, range),
-        suggestions: firstNodeSuggestions(file, e, project),
+        suggestions: budgeted(() => firstNodeSuggestions(file, e, project)),
       };
     }
     for (const { value } of namedValuesIn(file, namesLeader)) {
@@ -169,7 +171,7 @@ export default {
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id) || isProtected(file, value)) continue;
       reported.add(pick.at.id);
       // Only its name says that it leads.
-      yield { range: pick.at.range, message, severity: 'info', suggestions: namedLeaderSuggestions(file, value, project) };
+      yield { range: pick.at.range, message, severity: 'info', suggestions: budgeted(() => namedLeaderSuggestions(file, value, project)) };
     }
   },
 } satisfies Rule;
@@ -202,22 +204,24 @@ function asksForPlace(file: FileFacts, e: Expr): boolean {
 function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
   const own = functionClauseOf(file, e);
   const callers = own ? callSitesOf(file, own.def).flatMap((call) => functionClauseOf(file, call) ?? []) : [];
-  return [...(own ? [own] : []), ...callers].some(
-    ({ def, clause }) =>
-      mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => role.test(word) || /^elect/.test(word)),
-  );
+  return [...(own ? [own] : []), ...callers].some(namesRole);
 }
+
+const namesRole = onceFor(
+  ({ def, clause }: FunctionClause) =>
+    mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => role.test(word) || /^elect/.test(word)),
+);
+
+const checksItself = onceFor(({ clause }: FunctionClause, file: FileFacts) => {
+  const isCheck = (e: Expr) => checksQuorum(file, e) || (e.kind === 'call' && namesQuorum(e.name.replace('?', '')));
+  return isGuarded(descendants(clause)) || exprsRunBy(file, [clause]).some(isCheck);
+});
 
 /** A quorum, a lock or a lease is checked in the function, in one that it calls, or in all of its callers. */
 function isProtected(file: FileFacts, e: Expr, hops = 2): boolean {
   const own = functionClauseOf(file, e);
   if (!own) return false;
-  const run = exprsRunBy(file, [own.clause]);
-  if (
-    isGuarded(descendants(own.clause)) ||
-    run.some((part) => checksQuorum(file, part) || (part.kind === 'call' && namesQuorum(part.name.replace('?', ''))))
-  )
-    return true;
+  if (checksItself(own, file)) return true;
   const callers = hops > 0 ? callSitesOf(file, own.def) : [];
   return callers.length > 0 && callers.every((call) => isProtected(file, call, hops - 1));
 }

@@ -4,7 +4,7 @@ import { shrinkingSourceOf } from '../../analysis/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
+import { suggestionBudget } from '../../lint/suggestion';
 import { contains } from '../../text/positions';
 import { configuredTotalSuggestions } from './shared/configured-total-suggestion';
 
@@ -138,18 +138,19 @@ export default {
   triggers: { calls: [...nodeLists, 'Node.ping', 'Node.connect', ':net_adm.ping'], words: ['nodedown'], pattern: halfPattern },
 
   *check(file, { project }) {
+    const budgeted = suggestionBudget();
     const reported = new Set<number>();
     for (const half of [...quorumComparisonsIn(file), ...namedQuorumsIn(file)]) {
       if ('count' in half && !decidesForNodes(file, half)) continue;
-      const finding = findingFor(file, half, project);
+      const finding = findingFor(file, half);
       if (!finding || reported.has(finding.range.start)) continue;
       reported.add(finding.range.start);
-      yield finding;
+      yield { ...finding, suggestions: budgeted(() => configuredTotalSuggestions(file, actualTotal(file, half), project)) };
     }
   },
 } satisfies Rule;
 
-function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | undefined): Finding | undefined {
+function findingFor(file: FileFacts, half: HalfBased): Finding | undefined {
   const total = actualTotal(file, half);
   const nodes = shrinkingSourceOf(file, total);
   if (!nodes) return undefined;
@@ -158,7 +159,6 @@ function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | un
     range,
     message:
       'Quorum computed from the reachable nodes: their number shrinks in a partition, so both sides have a majority. Use the configured cluster size.',
-    suggestions: configuredTotalSuggestions(file, total, project),
     ...(!contains(range, nodes.range) && { related: [{ message: 'Only the nodes that are visible now.', range: nodes.range }] }),
   };
 }

@@ -7,6 +7,7 @@ import { atomsIn, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, pa
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
+import { suggestionBudget } from '../../lint/suggestion';
 import type { ProjectFacts } from '../../project/project';
 import { connectAllSuggestions, handleFailureSuggestions, rescheduleSuggestions } from './shared/strategy-suggestion';
 
@@ -306,10 +307,11 @@ export default {
   triggers: { words: ['connect_nodes', 'connect', 'connect_node'], pattern: /\bNode\b|connect_node|Cluster/ },
 
   *check(file, { project }) {
+    const budgeted = suggestionBudget();
     for (const module of file.modules) {
       if (!atomsIn(module, file).has('nodedown')) yield* onlyNew(file, module);
       if (!isStrategy(file, module)) continue;
-      yield* dying(file, module, project);
+      yield* dying(file, module, project, budgeted);
       yield* lookingOnce(file, module);
     }
   },
@@ -376,7 +378,12 @@ function subtracted(e: Expr): Expr | undefined {
 
 // --- dies when the service does not answer
 
-function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): Iterable<Finding> {
+function* dying(
+  file: FileFacts,
+  module: ModuleDef,
+  project: ProjectFacts | undefined,
+  budgeted: ReturnType<typeof suggestionBudget>,
+): Iterable<Finding> {
   for (const call of exprsIn(file, module)) {
     if (call.kind !== 'call' || moduleOf(file, call) !== module || runnersOf(file, call).includes('rescue')) continue;
     const isBang = clients.includes(call.module ?? '') && call.name.endsWith('!');
@@ -385,7 +392,7 @@ function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | unde
       range: call.callee,
       message:
         'When this fails, the strategy dies, and after three attempts `Cluster.Supervisor` with it. Log the error, and look again later.',
-      suggestions: handleFailureSuggestions(file, call, (e) => e.kind === 'call' && plansLook(file, e)),
+      suggestions: budgeted(() => handleFailureSuggestions(file, call, (e) => e.kind === 'call' && plansLook(file, e))),
     };
   }
 }

@@ -3,10 +3,10 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { allOrigins, originsOf } from '../../../analysis/origins';
 import { quorumComparisonsIn } from '../../../analysis/quorum';
-import { calledFunction, definitionOf, dependenciesOf, ingredientsOf, resultsOf } from '../../../analysis/values';
+import { calledFunction, callSitesOf, definitionOf, dependenciesOf, ingredientsOf, resultsOf } from '../../../analysis/values';
 import { shrinkingSourceOf } from '../../../analysis/visible-nodes';
 import { wordsIn } from '../../../analysis/words';
-import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { modulesThat, registries } from '../../../libraries/functions';
 import { isThisNode } from './claims';
@@ -27,7 +27,7 @@ export function isGuarded(exprs: Iterable<Expr>): boolean {
 
 /** A quorum check under any name: a count is compared with half of a total, or the visible nodes with a required number. */
 export function checksQuorum(file: FileFacts, e: Expr): boolean {
-  if (quorumComparisonsIn(file).some(({ expr }) => expr === e)) return true;
+  if (quorumExprsIn(file).has(e)) return true;
   if (e.kind !== 'binary' || !/^[<>]=?$/.test(e.operator)) return false;
   const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
   return (
@@ -39,8 +39,15 @@ export function checksQuorum(file: FileFacts, e: Expr): boolean {
 /** Whether anything in the module guards. */
 export const hasGuard = onceFor((about: ModuleDef | FileFacts, file: FileFacts) => {
   const exprs = exprsIn(file, about);
-  return isGuarded(exprs) || exprs.some((e) => checksQuorum(file, e));
+  return isGuarded(exprs) || exprs.some((e) => checksQuorum(file, e) && !isInUnusedPredicate(file, e));
 });
+
+function isInUnusedPredicate(file: FileFacts, e: Expr): boolean {
+  const def = functionClauseOf(file, e)?.def;
+  return def?.name.endsWith('?') === true && callSitesOf(file, def).length === 0;
+}
+
+const quorumExprsIn = onceFor((file: FileFacts) => new Set(quorumComparisonsIn(file).map(({ expr }) => expr)));
 
 /** In modules that are named for elections, and that nothing guards: the visible nodes, this one included, among which they elect. */
 export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
