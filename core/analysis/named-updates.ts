@@ -26,6 +26,7 @@ export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[
   return [...file.calls.values()].flat().flatMap((call) => {
     if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
     const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
+    if (call.args[0] && isRebound(file, call, call.args[0])) return [];
     const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
     return update && !isGuarded(file, update) ? update : [];
   });
@@ -100,7 +101,6 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   // Settings are merged at start, by one process.
   if (/^(?:Application|:application)$/.test(module)) return isSum;
   const [first] = place;
-  if (first && isRebound(file, call, first)) return false;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && originsOf(file, write.store).some((o) => o.kind === 'parameter' || o.kind === 'field');

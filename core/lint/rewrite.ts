@@ -40,15 +40,21 @@ export function elixir(parts: TemplateStringsArray, ...values: readonly string[]
   }, first);
 }
 
+/** Strings that span lines and are no heredocs: their indentation is part of their value. */
+const multilineLiteralsIn = onceFor((file: FileFacts): readonly Range[] =>
+  file.exprs.flatMap(({ kind, range }) => {
+    const literal = kind === 'string' || kind === 'charlist' || kind === 'sigil' ? textOf(file, range) : '';
+    return literal.includes('\n') && !/^(?:~\w+)?(?:"""|''')/.test(literal) ? range : [];
+  }),
+);
+
 /** The user's code in a range, after `edits` within it, as if its first line began at column 0. */
 export function codeOf(file: FileFacts, { start, end }: Range, edits: readonly TextEdit[] = []): string {
   const all = [...edits];
   if (file.text.slice(start, end).includes('\n')) {
-    for (const { kind, range } of file.exprs) {
-      const isLiteral = (kind === 'string' || kind === 'charlist' || kind === 'sigil') && contains({ start, end }, range);
-      const literal = isLiteral ? file.text.slice(range.start, range.end) : '';
-      if (!literal.includes('\n') || /^(?:~\w+)?(?:"""|''')/.test(literal) || all.some((edit) => overlaps(edit.range, range))) continue;
-      all.push(replace(range, withLiteralBreaks(literal)));
+    for (const range of multilineLiteralsIn(file)) {
+      if (!contains({ start, end }, range) || all.some((edit) => overlaps(edit.range, range))) continue;
+      all.push(replace(range, withLiteralBreaks(textOf(file, range))));
     }
   }
   const moved = all.map(({ range, newText }) => replace({ start: range.start - start, end: range.end - start }, newText));

@@ -1,7 +1,7 @@
 import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
 import { summaryOf } from '../../analysis/summary';
-import type { FileFacts } from '../../elixir/facts';
-import { type Call, descendants } from '../../elixir/ir';
+import { type FileFacts, onceFor } from '../../elixir/facts';
+import { descendants } from '../../elixir/ir';
 import { argumentCodeOf, insertBefore, statementOf, suggest } from '../../lint/rewrite';
 import type { Rule, Suggestion } from '../../lint/rule';
 import type { Range } from '../../text/positions';
@@ -301,8 +301,10 @@ export default {
   },
 } satisfies Rule;
 
+const callsByStart = onceFor((file: FileFacts) => new Map([...file.calls.values()].flat().map((call) => [call.callee.start, call])));
+
 function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
-  const call = file.exprs.find((e): e is Call => e.kind === 'call' && e.callee.start === callee.start);
+  const call = callsByStart(file).get(callee.start);
   if (!call || call.local || call.module === 'Map') return [];
   const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
   if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];

@@ -3,7 +3,7 @@ import { calleesOf, libraryOf, placeOf, type Spot, someWayTo } from '../../analy
 import { roleOf } from '../../analysis/role';
 import { lastPart } from '../../analysis/sources';
 import type { Step } from '../../analysis/summary';
-import { type FileFacts, functionClauseOf, groupBy, textOf } from '../../elixir/facts';
+import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy, textOf } from '../../elixir/facts';
 import { replace } from '../../lint/fix';
 import { losesComment, suggest } from '../../lint/rewrite';
 import type { Rule, Suggestion } from '../../lint/rule';
@@ -167,7 +167,9 @@ export default {
 
 /** Rotates the items of the list that holds both. Comments between them would end up at another child. */
 function startAfter(file: FileFacts, child: Range, other: Child): readonly Suggestion[] {
-  const list = file.exprs.find((e) => e.kind === 'list' && contains(e.range, child) && contains(e.range, other.range));
+  const list = exprsAt(file, child)
+    .flatMap((e) => [...ancestorsOf(file, e)])
+    .find((e) => e.kind === 'list' && contains(e.range, other.range));
   const items = list?.kind === 'list' ? list.items : [];
   const [from = -1, to = -1] = [child, other.range].map((range) => items.findIndex((item) => contains(item.range, range)));
   const moved = from < 0 ? [] : items.slice(from, to + 1).map(({ range }) => range);

@@ -7,7 +7,7 @@ import { writeVerbs } from '../../analysis/store-operations';
 import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { precedes } from '../../analysis/values';
 import { namesLock } from '../../analysis/words';
-import { exprsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { stringValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -252,14 +252,14 @@ export default {
 /** `Lock.acquire(key)` or Redis's `WATCH` or `SET … NX` before the read, or `Mutex.under(…)` around it. */
 function takesOwnLock(file: FileFacts, { read }: LostUpdate): boolean {
   const clause = functionClauseOf(file, read.call);
-  const earlier = clause ? exprsIn(file, clause).filter((e) => e.id < read.call.id) : [];
-  return (
-    runnersOf(file, read.call).some(namesLock) ||
-    earlier.some(
-      (e) =>
-        (e.kind === 'call'
-          ? e.module !== ':global' && namesLock(e.local ? e.name : `${e.module}.${e.name}`)
-          : /^(?:WATCH|NX|SETNX)$/i.test(stringValue(e) ?? '')) && precedes(file, e, read.call),
-    )
-  );
+  const locks = clause ? locksIn(clause, file) : [];
+  return runnersOf(file, read.call).some(namesLock) || locks.some((lock) => precedes(file, lock, read.call));
 }
+
+const locksIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+  exprsIn(file, clause).filter((e) =>
+    e.kind === 'call'
+      ? e.module !== ':global' && namesLock(e.local ? e.name : `${e.module}.${e.name}`)
+      : /^(?:WATCH|NX|SETNX)$/i.test(stringValue(e) ?? ''),
+  ),
+);

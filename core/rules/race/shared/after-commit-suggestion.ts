@@ -3,7 +3,7 @@
 import { bindingAt, bindingOf } from '../../../analysis/bindings';
 import type { Code } from '../../../analysis/code';
 import { findIn } from '../../../analysis/linking';
-import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import {
@@ -112,13 +112,13 @@ function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[], calls: r
   )
     return undefined;
   const range = { start: multi.range.end, end: step.range.end };
-  const isRead = file.exprs.some(
-    (e) => e !== name && ((e.kind === 'atom' && e.value === name.value) || (e.kind === 'field' && e.name === name.value)),
-  );
+  const isRead = (keysIn(file).get(name.value)?.length ?? 0) > 1;
   if (isRead || losesComment(file, range)) return undefined;
   const pattern = `{:ok, ${codeOf(file, changes.range)}}`;
   return afterResult(file, transaction, [replace(range, '')], pattern, [...calls, freshName(file, transaction, 'result')]);
 }
+
+const keysIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => (e.kind === 'atom' ? e.value : e.kind === 'field' ? e.name : '')));
 
 function afterResult(
   file: FileFacts,

@@ -1,11 +1,21 @@
 /** An optimistic write that the function retries on a conflict. */
 
 import { bindingAt } from '../../../analysis/bindings';
-import type { Code } from '../../../analysis/code';
+import { type Code, onceInCode } from '../../../analysis/code';
 import type { NamedUpdate } from '../../../analysis/named-updates';
 import { isPureCall } from '../../../analysis/store-backing';
 import { precedes, resultsOf } from '../../../analysis/values';
-import { ancestorsOf, callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
+import {
+  ancestorsOf,
+  callsIn,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  groupBy,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/fix';
@@ -23,9 +33,8 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Nam
   if (!clause || statementOf(file, write.call) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
   // A default in place of a missing key would never equal what is stored, and a retry repeats whatever ran before the write.
   if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
-  const others = callsIn(file, clause).filter((call) => call !== read.call && call !== write.call);
-  if (others.some((call) => !isPureCall(code, call) && (precedes(file, call, write.call) || isAlternative(call, write.call, rest))))
-    return undefined;
+  const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call);
+  if (others.some((call) => precedes(file, call, write.call) || isAlternative(call, write.call, rest))) return undefined;
   const retry = retryOf(file, clause);
   const bound = boundValueOf(file, read.call);
   const expected = bound ?? freshName(file, read.call, 'current');
@@ -83,8 +92,18 @@ function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
   return isResult && ![...ancestorsOf(file, e)].some(({ kind }) => kind === 'try');
 }
 
+/** The calls that a retry would repeat with an effect. */
+export const effectsIn = (clause: FunctionClause, code: Code, file: FileFacts): readonly Call[] =>
+  knownEffects(code, clause, () => callsIn(file, clause).filter((call) => !isPureCall(code, call)));
+
+const knownEffects = onceInCode<FunctionClause, readonly Call[]>();
+
+const bindingsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+  groupBy(exprsIn(file, clause), (e) => (e.kind === 'variable' ? bindingAt(file, e)?.name : undefined)),
+);
+
 const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
-  exprsIn(file, clause).filter((e) => e.kind === 'variable' && e.name === name && bindingAt(file, e)).length > 1;
+  (bindingsIn(clause, file).get(name)?.length ?? 0) > 1;
 
 /** The call of the function with its own arguments. */
 export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {

@@ -1,9 +1,8 @@
 /** ETS: a refill that never leaves the table empty, and an insert that only one process wins. */
 
 import type { Code } from '../../../analysis/code';
-import { isPureCall } from '../../../analysis/store-backing';
 import { precedes, sameValue } from '../../../analysis/values';
-import { callsIn, callsTo, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import {
@@ -21,7 +20,7 @@ import {
 import type { Suggestion } from '../../../lint/rule';
 import { usesOfValue } from '../../../project/usage/remote';
 import { contains } from '../../../text/positions';
-import { retryOf } from './compare-and-set-suggestion';
+import { effectsIn, retryOf } from './compare-and-set-suggestion';
 import { assigned, isKnownBefore, lockSuggestion, sectionOf } from './critical-section';
 import type { ConditionalInsert } from './ets-conditional-inserts';
 import { hasTableOption } from './stores';
@@ -54,7 +53,7 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
   const insert = (what: string) =>
     `${filled.kind === 'match' ? `${textOf(file, filled.pattern.range)} = ` : ''}:ets.insert(${name}, ${what})`;
   // A `duplicate_bag` would hold an unchanged row twice.
-  const steps = callsTo(file, [':ets.new/2']).some((call) => hasTableOption(file, call, 'duplicate_bag'))
+  const steps = hasDuplicateBag(file)
     ? [`${old} = :ets.tab2list(${name})`, `${stale} = Enum.uniq(${old}) -- ${rows}`, insert(`${rows} -- ${old}`)]
     : [`${stale} = :ets.tab2list(${name}) -- ${rows}`, insert(rows)];
   const code = [
@@ -69,6 +68,10 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
     replaceCode(file, filled.range, code.join('\n')),
   );
 }
+
+const hasDuplicateBag = onceFor((file: FileFacts) =>
+  callsTo(file, [':ets.new/2']).some((call) => hasTableOption(file, call, 'duplicate_bag')),
+);
 
 const isEachOf = (e: Expr, body: Call): boolean =>
   e.kind === 'call' && e.module === 'Enum' && e.name === 'each' && e.args[1]?.kind === 'fn' && e.args[1].clauses[0]?.body === body;
@@ -85,8 +88,8 @@ export function firstInsertSuggestions(
   const rest = restOfBlock(file, statement);
   const rename = replace({ start: insert.callee.end - 'insert'.length, end: insert.callee.end }, 'insert_new');
   if (rest.code === retry) return suggest('Use `:ets.insert_new/2`', rename);
-  const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new' || isPureCall(code, call);
-  if (retry && isStatement(statement, insert) && endsFunction(file, statement) && callsIn(file, clause).every(isRepeatable)) {
+  const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
+  if (retry && isStatement(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
     const attempt = elixir`
       if ${codeOf(file, insert.range, [rename])} do
         ${rest.code || 'true'}

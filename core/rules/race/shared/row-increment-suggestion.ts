@@ -2,7 +2,7 @@
 
 import { described } from '../../../analysis/descriptions';
 import { sameValue } from '../../../analysis/values';
-import { exprsIn, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, textOf } from '../../../elixir/facts';
 import { descendants, type Expr, pairsOf } from '../../../elixir/ir';
 import { codeOf, elixir, freshName, losesComment, replaceCode, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
@@ -13,6 +13,10 @@ import { prefixOf } from './critical-section';
 import { queryMacro } from './ecto-query';
 import type { FieldUpdate } from './row-updates';
 import { schemaOf, schemaOfRow, schemasDefinedIn } from './schemas';
+
+const fieldsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+  groupBy(exprsIn(file, clause), (e) => (e.kind === 'field' ? textOf(file, e.range) : undefined)),
+);
 
 /** Only for a bare `change/2` of the one field. Validations, and a check of the old value, need the row locked. */
 export function rowIncrementSuggestions(
@@ -29,7 +33,14 @@ export function rowIncrementSuggestions(
   const isDecimal = value.kind === 'call' && value.module === 'Decimal' && /^(?:add|sub)$/.test(value.name);
   const [old, by] = isDecimal ? value.args : value.kind === 'binary' && /^[-+]$/.test(value.operator) ? [value.left, value.right] : [];
   const isOld = (e: Expr) => e.kind === 'field' && e.name === field && sameValue(file, e.subject, row);
-  if (!old || !by || !isOld(old) || exprsIn(file, clause).some((e) => e !== old && isOld(e)) || losesComment(file, update.range)) return [];
+  if (
+    !old ||
+    !by ||
+    !isOld(old) ||
+    (fieldsIn(clause, file).get(textOf(file, old.range))?.length ?? 0) > 1 ||
+    losesComment(file, update.range)
+  )
+    return [];
   if ([...descendants(row)].some(({ kind }) => kind === 'call')) return [];
 
   const amount = codeOf(file, by.range);

@@ -1,7 +1,7 @@
 /** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
 
-import { bindingOf, usesOf } from '../../../analysis/bindings';
-import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { type Binding, bindingOf, usesOf } from '../../../analysis/bindings';
+import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { insertAt } from '../../../lint/fix';
@@ -14,6 +14,11 @@ import { isRepo, readsOneRow, transactionOf } from './commits';
 import { exportsOf, exprsOf, prefixOf, type Section, sectionOf, withResult } from './critical-section';
 import { queryMacro } from './ecto-query';
 import { schemaOfRow } from './schemas';
+
+const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
+
+/** A transaction around more uses of the row than these holds too much of the function. */
+const mostUses = 30;
 
 export interface RowUse {
   readonly row: Expr;
@@ -37,7 +42,8 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const isTakenApart = head?.kind === 'match' && [...descendants(head)].some((e) => e.kind === 'pair');
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
-  const uses = binding && !read ? usesOf(file, binding).filter(({ range }) => range.end <= update.range.end) : [];
+  const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
+  if (uses.length > mostUses) return [];
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
   if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
