@@ -1,6 +1,6 @@
 /** The extension alone in an empty profile: four classic bugs are added to an application, and each is fixed from the light bulb. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { folder, openWindow, step, workbench } from './window';
 
@@ -13,7 +13,9 @@ openWindow({
     cpSync('test/fixtures/four-bugs/lib/depot', added, { recursive: true });
     // Names are searched for, and the application has files of these names.
     for (const name of ['quorum.ex', 'lease.ex']) rmSync(path.join(folder, 'lib/inventory', name));
-    // A second project, which shows no sign of a cluster.
+    // Two more projects: one without a configured size, and one without a sign of a cluster.
+    cpSync('test/fixtures/four-bugs/mix.exs', path.join(folder, 'yard/mix.exs'));
+    renameSync(path.join(added, 'standby.ex'), path.join(folder, 'yard/standby.ex'));
     cpSync('test/fixtures/lsp/no-cluster', path.join(folder, 'kiosk'), { recursive: true });
     rmSync(path.join(folder, '.netsplit.json'));
   },
@@ -36,20 +38,27 @@ async function fixFromBulb(file: string, title: RegExp): Promise<void> {
   await squiggles().first().waitFor({ state: 'detached' });
 }
 
-async function saved(file: string): Promise<string> {
+async function saved(file: string, within = added): Promise<string> {
   await workbench.page.keyboard.press('Control+s');
   await workbench.page.locator('.tab.active:not(.dirty)', { hasText: file }).waitFor();
-  return readFileSync(path.join(added, file), 'utf8');
+  return readFileSync(path.join(within, file), 'utf8');
 }
 
-step('an election gets a quorum, and the cursor waits at the cluster size', async () => {
-  await fixFromBulb('election.ex', /^Require a majority.*cluster_size/);
-  await workbench.picture('tab stop');
-  await workbench.page.keyboard.type('5');
+step('an election gets a quorum of the size that the application has configured', async () => {
+  await fixFromBulb('election.ex', /^Require a majority/);
   const text = await saved('election.ex');
   assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
+  assert.match(text, /Application\.fetch_env!\(:inventory, :members\)/);
+});
+
+step('where no size is configured, the cursor waits at it', async () => {
+  await fixFromBulb('standby.ex', /^Require a majority.*cluster_size/);
+  await workbench.picture('tab stop');
+  await workbench.page.keyboard.type('5');
+  const text = await saved('standby.ex', path.join(folder, 'yard'));
+  assert.ok(text.includes('state) do\n    state = step_down_without_quorum(state)\n\n    if down == state.leader do\n'), text);
   assert.ok(
-    text.includes('\n  defp quorum?(nodes) do\n    cluster_size = 5\n    length(nodes) >= div(cluster_size, 2) + 1\n  end\nend\n'),
+    text.includes('\n  defp quorum?(nodes) do\n    cluster_size = 5\n    length(nodes) >= div(cluster_size, 2) + 1\n  end\n'),
     text,
   );
 });

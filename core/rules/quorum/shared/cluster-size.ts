@@ -29,7 +29,11 @@ export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts
   const app = appAtomOf(file, project);
   const known = sizeInModule(file, near) ?? sizeInConfig(app, project);
   if (known) return { code: known, isLocal: false, note: '' };
-  return { code: `Application.fetch_env!(${app}, ${tabStop(':cluster_size')})`, isLocal: false, note: ' (set :cluster_size in config)' };
+  // The whole expression is the stop, so that a number can be typed over it. Stops do not nest.
+  const code = app.startsWith(':')
+    ? tabStop(`Application.fetch_env!(${app}, :cluster_size)`)
+    : `Application.fetch_env!(${app}, :cluster_size)`;
+  return { code, isLocal: false, note: ' (set :cluster_size in config)' };
 }
 
 const isFixed = (file: FileFacts, e: Expr): boolean =>

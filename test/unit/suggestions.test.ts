@@ -1,0 +1,95 @@
+/** The building blocks of suggestions, and what is offered of them. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { callsTo, type FileFacts } from '../../core/elixir/facts';
+import type { Call } from '../../core/elixir/ir';
+import { loadLayout } from '../../core/elixir/layout/layout';
+import { addFunction, codeOf, elixir, freshName, insertBefore, removeStatement, replaceCode } from '../../core/lint/rewrite';
+import { offerOf, tabStop } from '../../core/lint/suggestion';
+import { rules } from '../../core/rules';
+import { applyEdits, dedent, type TextEdit } from '../../core/text/positions';
+
+const extract = await createExtractor();
+const layout = await loadLayout();
+
+type Build = (file: FileFacts, call: Call) => TextEdit | undefined;
+
+/** What is offered for an edit at the call of `Store.get`. */
+function offered(text: string, build: Build, width = 98) {
+  const file = extract('lib/a.ex', text);
+  const edit = build(file, callsTo(file, ['Store.get'])[0]!);
+  return edit && offerOf({ title: 'Edit', edits: [edit] }, { layout, width, textOf: () => text, isElixir: () => true });
+}
+
+const edited = (text: string, build: Build, width?: number) => applyEdits(text, offered(text, build, width)?.edits ?? []);
+
+const inCase: Build = (file, call) =>
+  replaceCode(
+    file,
+    call.range,
+    elixir`
+      case ${codeOf(file, call.range)} do
+        {:ok, value} -> value
+      end`,
+  );
+
+test('every default rule has an edit, or says why none can exist', () => {
+  const without = rules.filter((rule) => !rule.strict && !rule.fixable && !rule.hasSuggestions && rule.whyNoEdit === undefined);
+  assert.deepEqual(
+    without.map(({ id }) => id),
+    [],
+  );
+});
+
+test('a block in a function of one line gives it `do … end`, with the line ends of the file', () => {
+  const text = 'defmodule A do\n  def a, do: 1\n  def b(key), do: Store.get(key)\nend\n';
+  const result =
+    'defmodule A do\n  def a, do: 1\n\n  def b(key) do\n    case Store.get(key) do\n      {:ok, value} -> value\n    end\n  end\nend\n';
+  assert.equal(edited(text, inCase), result);
+  assert.equal(edited(text.replaceAll('\n', '\r\n'), inCase), result.replaceAll('\n', '\r\n'));
+});
+
+test('a string over several lines keeps its content when its code is indented', () => {
+  const literal = '"SELECT 1\n  FROM t\n\nWHERE x"';
+  assert.ok(edited(`def b do\n  value = Store.get(${literal})\n  value\nend\n`, inCase).includes(literal));
+});
+
+test('tab stops follow their code when a line is broken at the length that the project has set', () => {
+  const text = 'def b(key) do\n  Store.get(key)\nend\n';
+  const build: Build = (file, call) => replaceCode(file, call.range, `Store.get(key, ${tabStop('5_000')}, ${tabStop(':majority')})`);
+  const [edit] = offered(text, build, 30)?.edits ?? [];
+  assert.equal(edit?.newText, '  Store.get(\n    key,\n    5_000,\n    :majority\n  )\n');
+  assert.deepEqual(
+    edit.tabStops?.map(({ start, end }) => edit.newText.slice(start, end)),
+    ['5_000', ':majority'],
+  );
+});
+
+test('an edit that leaves a syntax error, or changes nothing, is not offered', () => {
+  const text = 'def b(key), do: Store.get(key)\n';
+  for (const code of ['Store.get(key', 'Store.get(key)']) {
+    assert.equal(
+      offered(text, (file, call) => replaceCode(file, call.range, code)),
+      undefined,
+    );
+  }
+});
+
+test('a new function goes to the end of the module, under a name that is free', () => {
+  const text = 'defmodule A do\n  def b(key), do: Store.get(key)\n  def quorum?, do: true # Why.\nend\n';
+  const result = edited(text, (file, call) => addFunction(file, call, `defp ${freshName(file, call, 'quorum?')}, do: false`));
+  assert.equal(result, text.replace('Why.\n', 'Why.\n\n  defp quorum2?, do: false\n'));
+});
+
+test('statements are inserted and removed within their clause', () => {
+  const text = dedent(`
+    case key do
+      nil -> :none
+      _ -> {:ok, Store.get(key)}
+    end`);
+  const longer = edited(text, (file, call) => insertBefore(file, call, 'check!(key)'));
+  assert.equal(longer, 'case key do\n  nil ->\n    :none\n\n  _ ->\n    check!(key)\n    {:ok, Store.get(key)}\nend');
+  assert.equal(edited('def b do\n  Store.get(1)\n\n  :ok\nend\n', removeStatement), 'def b do\n  :ok\nend\n');
+  assert.equal(offered('def b do\n  Store.get(1)\nend\n', removeStatement), undefined);
+});
