@@ -30,7 +30,9 @@ export function explainBriefly(rule: Rule): string {
   return `${[
     `${rule.id}: ${rule.summary}`,
     dedent(rule.rationale),
-    ...(example ? exampleSections(rule, example).slice(1) : []),
+    ...(example
+      ? exampleSections(rule, { ...example, suggested: example.good ? [] : (example.suggested?.slice(0, 1) ?? []) }).slice(1)
+      : []),
     `Where it does no harm: \`${comment(rule)}\``,
   ].join('\n\n')}\n`;
 }

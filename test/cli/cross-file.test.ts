@@ -150,7 +150,7 @@ end
   const why = async () => (await netsplit(['check', '--strict', '--why', 'lib/hits.ex:5'], { cwd })).stdout;
   assert.match(await why(), /^ets-read-modify-write: silent\..*\n {2}lib\/counter\.ex:3: Only Counter gets here/);
   write(cwd, { 'lib/page.ex': 'defmodule Page do\n  def show(conn, key), do: text(conn, Hits.add(key))\nend\n' });
-  assert.match(await why(), /^ets-read-modify-write \(info\)/);
+  assert.match(await why(), /^ets-read-modify-write \(warning\)/);
 });
 
 test('`--why` says when it sees no project around the file', async (t) => {

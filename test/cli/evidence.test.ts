@@ -3,9 +3,9 @@ import path from 'node:path';
 import test from 'node:test';
 import { directory, mix, netsplit } from './netsplit';
 
-/** A quorum of the visible nodes: a mistake only where there is more than one. */
-const visible = `defmodule App.Leader do
-  def quorum?(acks), do: length(acks) >= div(length([node() | Node.list()]), 2) + 1
+/** A pool whose size depends on the machine: a mistake only where there is more than one. */
+const varying = `defmodule App.Leader do
+  def children, do: [{Phoenix.PubSub, name: App.PubSub, pool_size: System.schedulers_online()}]
 end
 `;
 
@@ -14,18 +14,18 @@ const clustered = mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]');
 
 async function check(cwd: string, ...args: readonly string[]) {
   const { status, stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
-  return { status, severity: /(\w+)\[quorum-from-visible-nodes\]/.exec(stdout)?.[1], stdout, stderr };
+  return { status, severity: /(\w+)\[pubsub-pool-size-varies\]/.exec(stdout)?.[1], stdout, stderr };
 }
 
 test('a rule that only matters in a cluster speaks as info where there is no sign of one, and says what would raise it', async (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, 'lib/leader.ex': visible });
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying });
   const none = await check(cwd);
   assert.deepEqual([none.severity, none.status], ['info', 0]);
   assert.match((await netsplit(['check', '--format', 'pretty'], { cwd })).stdout, /In a cluster this is an error\./);
   for (const files of [
-    { 'mix.exs': clustered, 'lib/leader.ex': visible },
-    { 'mix.exs': packaged, 'lib/leader.ex': visible },
-    { 'leader.ex': visible },
+    { 'mix.exs': clustered, 'lib/leader.ex': varying },
+    { 'mix.exs': packaged, 'lib/leader.ex': varying },
+    { 'leader.ex': varying },
   ]) {
     const other = directory(t, files as Record<string, string>);
     const { severity, status } = await check(other);
@@ -37,12 +37,12 @@ test('a rule that only matters in a cluster speaks as info where there is no sig
 test('a severity that the user has set holds without a cluster', async (t) => {
   const configured = directory(t, {
     'mix.exs': mix,
-    'lib/leader.ex': visible,
-    '.netsplit.json': '{ "rules": { "quorum-from-visible-nodes": "error" } }',
+    'lib/leader.ex': varying,
+    '.netsplit.json': '{ "rules": { "pubsub-pool-size-varies": "error" } }',
   });
   assert.equal((await check(configured)).severity, 'error');
-  const plain = directory(t, { 'mix.exs': mix, 'lib/leader.ex': visible });
-  assert.equal((await check(plain, '--rule', 'quorum-from-visible-nodes=warning')).severity, 'warning');
+  const plain = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying });
+  assert.equal((await check(plain, '--rule', 'pubsub-pool-size-varies=warning')).severity, 'warning');
 });
 
 test('--explain-project tells every sign with its place', async (t) => {
@@ -65,12 +65,12 @@ test('--explain-project tells every sign with its place', async (t) => {
 });
 
 test('--explain-project says what was looked for where there is no sign, and that a package may be used in clusters', async (t) => {
-  const none = await check(directory(t, { 'mix.exs': mix, 'lib/leader.ex': visible }), '--explain-project');
-  assert.match(none.stderr, /shows no sign of a cluster, so these rules report `info`.*\n.* {2}quorum-from-visible-nodes\n/s);
+  const none = await check(directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying }), '--explain-project');
+  assert.match(none.stderr, /shows no sign of a cluster, so these rules report `info`.*\n.* {2}pubsub-pool-size-varies\n/s);
   assert.match(none.stderr, /Signs of a cluster are:\n.*libcluster.*`Node\.connect\/1`.*`-name` in `vm\.args`/s);
-  const library = await check(directory(t, { 'mix.exs': packaged, 'lib/leader.ex': visible }), '--explain-project');
+  const library = await check(directory(t, { 'mix.exs': packaged, 'lib/leader.ex': varying }), '--explain-project');
   assert.match(library.stderr, /is a package that others may run.*\n {2}mix\.exs:4:\d+: `package`/);
-  const lone = await check(directory(t, { 'leader.ex': visible }), '--explain-project');
+  const lone = await check(directory(t, { 'leader.ex': varying }), '--explain-project');
   assert.match(lone.stderr, /1 file outside any Mix project/);
 });
 

@@ -10,7 +10,9 @@ import { directory, fixture, netsplit, read } from './netsplit';
 
 test('one new file makes a library known to the rules, the review and the hover', async (t) => {
   const copy = directory(t, {});
-  for (const part of 'cli client core design docs scripts server test/corpus .gitignore biome.json package.json tsconfig.json'.split(' '))
+  for (const part of 'cli client core design docs scripts server snippets test/corpus .gitignore biome.json package.json tsconfig.json'.split(
+    ' ',
+  ))
     cpSync(part, path.join(copy, part), { recursive: true });
   symlinkSync(path.resolve('node_modules'), path.join(copy, 'node_modules'), 'junction');
   cpSync('test/fixtures/new-library/acme.ts', path.join(copy, 'core/libraries/acme.ts'));

@@ -60,15 +60,15 @@ for (const transport of [stdio, nodeIpc, socket, worker]) {
       [
         ['Require one more than half (review)', 'quickfix', false],
         [`Fix all 2 ${rule} findings in this file (review)`, 'quickfix', false],
-        [`Disable ${rule} for this line`, 'quickfix', false],
-        [`Disable ${rule} for this file`, 'quickfix', false],
         [`Explain ${rule}`, 'quickfix', false],
         ['Show what happens in a partition', 'quickfix', false],
+        [`Disable ${rule} for this line`, 'quickfix', false],
+        [`Disable ${rule} for this file`, 'quickfix', false],
       ],
     );
     assert.deepEqual(actions[0]?.diagnostics, [first]);
-    assert.deepEqual(actions[4]?.command, { title: `Explain ${rule}`, command: 'netsplit.explainRule', arguments: [rule] });
-    assert.deepEqual(actions[5]?.command, {
+    assert.deepEqual(actions[2]?.command, { title: `Explain ${rule}`, command: 'netsplit.explainRule', arguments: [rule] });
+    assert.deepEqual(actions[3]?.command, {
       title: 'Show what happens in a partition',
       command: 'netsplit.simulate',
       arguments: [{ preset: 'half-is-a-quorum' }],

@@ -166,7 +166,7 @@ const mistakes: readonly (readonly [what: string, text: string, at: string, mess
     'an unknown key',
     '{ "rule": {} }',
     '"rule"',
-    /`rule` is not known\. Expected one of `\$schema`, `profile`, `rules`, .* Did you mean `rules`\?/,
+    /`rule` is not known\. Expected one of `\$schema`, `profile`, `cluster`, `rules`, .* Did you mean `rules`\?/,
   ],
   ['a key of every object', '{ "constructor": {} }', '"constructor"', /not known/],
   ['rules that are an array', '{ "rules": ["clock-wall-elapsed"] }', '["clock-wall-elapsed"]', /`rules` must be an object, not an array/],

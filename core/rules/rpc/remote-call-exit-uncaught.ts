@@ -138,7 +138,7 @@ export default {
             def handle_info({:nodedown, _node}, _state) do
               tasks =
                 for node <- Node.list(),
-                  do: Task.Supervisor.async_nolink({Store.Tasks, node}, Store, :replica, [])
+                    do: Task.Supervisor.async_nolink({Store.Tasks, node}, Store, :replica, [])
 
               {:noreply, Enum.map(tasks, &await_remote/1)}
             end
