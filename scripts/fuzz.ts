@@ -153,7 +153,8 @@ function defectsOf(text: string, extract: Extract): readonly string[] {
     const file = extract('lib/shop/a.ex', text);
     if (file.exprs.length > 4 * text.length + 1000) return ['lowering grows'];
     const project = parsedProject({ texts: new Map([['mix.exs', mix]]), facts: [file] });
-    const { failures } = lint(file, { rules, context: { rpcWrappers: [], project }, levelOf: (rule) => rule.severity });
+    const { failures, findings } = lint(file, { rules, context: { rpcWrappers: [], project }, levelOf: (rule) => rule.severity });
+    for (const finding of findings.slice(0, 5)) finding.suggestions?.();
     reviewProject({ project, name: 'shop', findings: [], textOf: () => text });
     return failures
       .filter(({ error }) => text.length < ordinary || !(error instanceof OutOfSteps))

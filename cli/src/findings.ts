@@ -16,6 +16,7 @@ interface Wanted {
   readonly rules?: readonly Rule[];
   /** What holds besides the configuration. */
   readonly asked?: Asked;
+  readonly suggesting?: boolean;
   /** Which of the files are linted; absent: all. */
   choose?(targets: readonly Target[]): readonly Target[];
 }
@@ -23,12 +24,12 @@ interface Wanted {
 /** Lints the paths as they are configured. What cannot be read is noted. */
 export async function lintPaths(
   paths: readonly string[],
-  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets }: Wanted,
+  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false }: Wanted,
   { cwd, note }: Pick<Host, 'cwd' | 'note'>,
   opened: RunWorkspace,
 ): Promise<LintRun> {
   const { targets, notes } = await findTargets(paths, opened.workspace, asked, cwd);
-  const run = await lintTargets({ ...opened, targets: choose(targets), asked, rules: wanted, cwd });
+  const run = await lintTargets({ ...opened, targets: choose(targets), asked, rules: wanted, cwd, suggesting });
   for (const { path: shown, message } of [...notes, ...run.notes]) note(oneLine(`${shown}: ${message}`));
   return run;
 }

@@ -15,7 +15,7 @@ import { type Old, oldFindings } from './baseline';
 import type { RunDisk } from './disk';
 import type { Target } from './files';
 import { comparePaths, relativePath } from './paths';
-import { type Document, documentOf, type FileResult, findingsOf, type Note, type Suppressed } from './report';
+import { type Document, documentOf, type FileResult, findingsOf, type Note, type ReportedFinding, type Suppressed } from './report';
 import type { Summaries } from './summaries';
 import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
@@ -69,6 +69,8 @@ export interface LintRequest {
   readonly timings?: Timings;
   readonly threads?: Threads;
   readonly summaries?: Summaries | undefined;
+  /** The report shows suggestions. */
+  readonly suggesting?: boolean;
   /** Is told what came of each file. */
   readonly watch?: (target: Target, linted: Linted) => void;
 }
@@ -116,10 +118,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       // The IR of the files that the last one asked for is only freed between two turns of the event loop.
       await setImmediate();
       try {
-        found.set(
-          target.file,
-          timings.measure('run rules', () => linter.lint(target.settings, text, project, candidates, previous)),
-        );
+        const linted = timings.measure('run rules', () => linter.lint(target.settings, text, project, candidates, previous));
+        found.set(target.file, await withOffers(linted, workspace, request.suggesting ?? false));
       } catch (error) {
         notes.push({ path: target.shown, message: `could not be linted: ${error instanceof Error ? error.message : error}`, fatal: true });
       }
@@ -163,9 +163,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       for (const failure of one?.result.failures ?? []) notes.push(failureNote(target.shown, failure));
       if (one) watch?.(target, one);
     }
-    const offered = await withOffers(linted, workspace);
-    before.add(offered, group);
-    after.add(fixing === 'none' ? offered : await withOffers(await fixGroup(root, group, linted), workspace), group);
+    before.add(linted, group);
+    after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
     if (root !== undefined) {
       projects.drop(root);
       request.summaries?.save(root);
@@ -180,15 +179,20 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   return { before: first, after: last, fixes, notes: notes.sort(byPath), files, skipped: skipped.size, old };
 }
 
-/** The same results, with each suggestion as it is offered. */
-async function withOffers(linted: ReadonlyMap<string, Linted>, workspace: Workspace): Promise<ReadonlyMap<string, Linted>> {
-  const all = new Map<string, Linted>();
-  for (const [file, one] of linted) {
-    const findings: LintFinding[] = [];
-    for (const finding of one.result.findings) findings.push({ ...finding, suggestions: await offersOf(finding, one, workspace) });
-    all.set(file, { ...one, result: { ...one.result, findings } });
+/** Each suggestion parses its file again, so only so many findings of a file get theirs. */
+const mostSuggested = 100;
+
+/** The result with `offers` in place of `suggestions`, which would keep the file's IR in memory; none unless they are `wanted`. */
+async function withOffers(linted: Linted, workspace: Workspace, wanted: boolean): Promise<Linted> {
+  const { result } = linted;
+  const failures = [...result.failures];
+  const findings: ReportedFinding[] = [];
+  for (const [index, finding] of result.findings.entries()) {
+    const { suggestions: _, ...plain } = finding;
+    const offers = wanted && index < mostSuggested ? await offersOf(finding, linted, workspace, (failure) => failures.push(failure)) : [];
+    findings.push({ ...plain, offers });
   }
-  return all;
+  return { ...linted, result: { ...result, findings, failures } };
 }
 
 /** What was found in these files in the past. */
@@ -241,7 +245,7 @@ function collect(cwd: string, disk: RunDisk) {
 }
 
 /** The finding with the paths of its related places and suggested edits relative to the working directory; places in files that cannot be read are left out. */
-function withShownPlaces<T extends LintFinding>(
+function withShownPlaces<T extends ReportedFinding>(
   finding: T,
   target: Target,
   cwd: string,
@@ -261,11 +265,11 @@ function withShownPlaces<T extends LintFinding>(
       const path = shownPath(place);
       return path === undefined ? [] : [{ ...place, path }];
     });
-  const { related, suggestions } = finding;
+  const { related, offers } = finding;
   return {
     ...finding,
     ...(related && { related: shown(related) }),
-    ...(suggestions && { suggestions: suggestions.map((one) => ({ ...one, edits: shown(one.edits) })) }),
+    ...(offers && { offers: offers.map((one) => ({ ...one, edits: shown(one.edits) })) }),
   };
 }
 

@@ -5,6 +5,11 @@ import type { Offer } from '../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../core/text/positions';
 import { safetyOf } from '../../core/workspace/fixing';
 
+export interface ReportedFinding extends LintFinding {
+  /** Its suggestions, where the report shows them: laid out, and each edit with its path. */
+  readonly offers?: readonly Offer[];
+}
+
 /** A finding that a comment turned off. */
 export type Suppressed = LintFinding & { readonly reason?: string };
 
@@ -91,8 +96,7 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
   return report.results.flatMap(({ path, findings }) => findings.map((finding) => ({ path, finding })));
 }
 
-/** The suggestions of a finding in a report: laid out, and each edit with its path. */
-export const suggestionsOf = ({ suggestions = [] }: LintFinding): readonly Offer[] => suggestions;
+export const suggestionsOf = ({ offers = [] }: ReportedFinding): readonly Offer[] => offers;
 
 /** `3 files`, `1 file`. */
 export function count(amount: number, noun: string): string {

@@ -73,7 +73,7 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
 function withFormattedFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
   if (!fix) return finding;
   if (!makesLineTooLong(file.text, fix.edits)) return { ...finding, fix };
-  return { ...finding, suggestions: [{ title: fix.title, edits: fix.edits }, ...(finding.suggestions ?? [])] };
+  return { ...finding, suggestions: () => [{ title: fix.title, edits: fix.edits }, ...(finding.suggestions?.() ?? [])] };
 }
 
 /** What the rules say about the files of a project that are not Elixir. */

@@ -97,8 +97,6 @@ export function replaceCode(file: FileFacts, range: Range, code: string): TextEd
   return replace(range, indented(grouped, indentationAt(file.text, range.start)));
 }
 
-export const replaceStatements = replaceCode;
-
 /** The statement that holds `e`: what stands directly in a block, or is the whole body of a clause or branch. */
 export function statementOf(file: FileFacts, e: Expr): Expr {
   let below = e;
@@ -113,7 +111,7 @@ export function statementOf(file: FileFacts, e: Expr): Expr {
 /** Inserts statements or comments before the statement that holds `e`. Do not combine it with another edit of that statement. */
 export function insertBefore(file: FileFacts, e: Expr, code: string): TextEdit {
   const { range } = statementOf(file, e);
-  return replaceStatements(file, range, `${code}\n${codeOf(file, range)}`);
+  return replaceCode(file, range, `${code}\n${codeOf(file, range)}`);
 }
 
 /** Removes a statement with its line; undefined if it is the only one of its block. Comments around it stay. */

@@ -114,8 +114,8 @@ export interface Finding {
   readonly strict?: boolean;
   readonly related?: readonly Related[];
   readonly fix?: Fix;
-  /** The best one first. */
-  readonly suggestions?: readonly Suggestion[];
+  /** The best one first. It is called only when they are shown, after `check` has ended. */
+  readonly suggestions?: () => readonly Suggestion[];
   /** It is reported unless one of them holds in the project; without a project it is not. */
   readonly unless?: readonly Condition[];
   /** What it is about: of several findings of a rule about one thing only the first in the file is reported. */

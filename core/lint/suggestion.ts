@@ -2,7 +2,6 @@
 
 import { diffLines } from 'diff';
 import type { Draft, Layout } from '../elixir/layout/layout';
-import { OutOfSteps, withBudget } from '../elixir/step-budget';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
 import type { SuggestedEdit, Suggestion } from './rule';
 
@@ -15,24 +14,6 @@ export const tabStop = (code: string): string => stopStart + code + stopEnd;
 
 /** Protects the line breaks of a string literal: what follows them is never indented. */
 export const withLiteralBreaks = (literal: string): string => literal.replace(/\r?\n/g, literalBreak);
-
-/**
- * For one run of a rule whose suggestions each look at the whole module. They share a part of the rule's steps, so that a file with hundreds of
- * findings still gets all of them; the last ones get their suggestions once the first are fixed.
- */
-export function suggestionBudget(steps = 1_000_000): (build: () => readonly Suggestion[]) => readonly Suggestion[] {
-  let left = steps;
-  return (build) => {
-    let built: readonly Suggestion[] = [];
-    try {
-      if (left > 0) left -= withBudget(left, () => void (built = build()));
-    } catch (error) {
-      if (!(error instanceof OutOfSteps)) throw error;
-      left = 0;
-    }
-    return built;
-  };
-}
 
 /** A suggestion that is ready to apply. */
 export interface Offer extends Suggestion {

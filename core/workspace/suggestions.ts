@@ -1,6 +1,8 @@
 /** The suggestions of a finding, laid out for the project's formatter. */
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
-import type { Finding, SuggestedEdit } from '../lint/rule';
+import { withBudget } from '../elixir/step-budget';
+import { type Failure, type LintFinding, ruleBudget } from '../lint/linter';
+import type { SuggestedEdit, Suggestion } from '../lint/rule';
 import { type Offer, offerOf } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
 import { textOf } from './files';
@@ -8,8 +10,22 @@ import type { Linted } from './linting';
 import { folderOf, pathWithin, placeIn } from './places';
 import type { FileSettings, Workspace } from './workspace';
 
-/** Layout parses the edited text, so this is asked for when suggestions are shown, not at every keystroke. */
-export async function offersOf({ suggestions = [] }: Finding, { settings, text }: Linted, workspace: Workspace): Promise<readonly Offer[]> {
+/**
+ * Building and laying out suggestions costs more than finding the bug, so they are asked for when they are shown, not at every keystroke. A rule
+ * that fails to build them is passed to `onFailure`, and keeps its finding.
+ */
+export async function offersOf(
+  finding: LintFinding,
+  { settings, text }: Linted,
+  workspace: Workspace,
+  onFailure: (failure: Failure) => void,
+): Promise<readonly Offer[]> {
+  let suggestions: readonly Suggestion[] = [];
+  try {
+    withBudget(ruleBudget, () => void (suggestions = finding.suggestions?.() ?? []));
+  } catch (error) {
+    onFailure({ rule: finding.rule, error });
+  }
   if (suggestions.length === 0) return [];
   const { root, subject } = settings;
   const texts = new Map<string | undefined, string | undefined>([[undefined, text]]);

@@ -15,7 +15,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { summaryChanges } from '../../core/analysis/last-good';
 import { groupBy } from '../../core/elixir/facts';
-import type { LintFinding } from '../../core/lint/linter';
+import type { Failure, LintFinding } from '../../core/lint/linter';
 import type { Rule } from '../../core/lint/rule';
 import type { Offer } from '../../core/lint/suggestion';
 import { parseDirectives } from '../../core/lint/suppression';
@@ -30,6 +30,7 @@ import type { Workspace } from '../../core/workspace/workspace';
 import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
 import * as convert from './convert';
 import { declareCluster } from './declare-cluster';
+import { detailOf } from './failures';
 import { type Files, isTooLarge } from './files';
 import { findingText, type Link, lessonText, ruleText } from './hover';
 import type { Linting } from './linting';
@@ -55,9 +56,10 @@ export interface AnswersOptions {
   readonly support: Support;
   /** URI of the folder with the rules' pages. */
   readonly pages: string | undefined;
+  log(message: string): void;
 }
 
-export function createAnswers({ rules, documents, files, linting, workspace, support, pages }: AnswersOptions): Answers {
+export function createAnswers({ rules, documents, files, linting, workspace, support, pages, log }: AnswersOptions): Answers {
   const { linterAt, standingOf } = linting;
   const { projects } = workspace;
   /** By document: its version that was linted last, the milliseconds that this took, and the rules that did not finish. */
@@ -88,7 +90,11 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   }
 
   async function offersFor(findings: readonly LintFinding[], linted: Linted): Promise<ReadonlyMap<LintFinding, readonly Offer[]>> {
-    return new Map(await Promise.all(findings.map(async (finding) => [finding, await offersOf(finding, linted, workspace)] as const)));
+    const failed = ({ rule, error }: Failure): void =>
+      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
+    return new Map(
+      await Promise.all(findings.map(async (finding) => [finding, await offersOf(finding, linted, workspace, failed)] as const)),
+    );
   }
 
   /** What an action changes, file by file; `own` is the document that it was asked for. */

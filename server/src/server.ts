@@ -131,7 +131,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   const lintingOptions = { rules, workspace, settingsOf, folders: () => folders, log };
   const linting = createLinting({ ...lintingOptions, onLate: () => diagnostics.refresh() });
   const evidenceOf = createEvidence({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
-  const answers = createAnswers({ rules, documents, files, linting, workspace, support, pages: support.options.pages ?? place.pages });
+  const answers = createAnswers({ rules, documents, files, linting, workspace, support, pages: support.options.pages ?? place.pages, log });
   const { diagnose, changesSummary } = answers;
   const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, changesSummary, settingsOf, workspaceFiles });
   const offer = createPullOffer(connection, async () => (await workspaceFiles.scope()) !== 'off');

@@ -165,14 +165,14 @@ function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<strin
   const gravest = ['error', 'warning', 'info', 'hint'].find((severity) => own.some((finding) => finding.severity === severity));
   const stated = example.severity ?? rule.severity;
   if (gravest && gravest !== stated) yield `its gravest finding is of severity ${gravest}, not ${stated}.`;
-  for (const { message, strict = false, related = [], fix, suggestions = [] } of own) {
+  for (const { message, strict = false, related = [], fix, suggestions } of own) {
     if (strict !== (example.strict ?? false)) yield `the finding “${message}” is ${strict ? '' : 'not '}for the strict profile only.`;
     for (const sentence of [message, ...related.map((one) => one.message)]) {
       if (!/[.?]$/.test(sentence)) yield `the message “${sentence}” does not end with a full stop.`;
       if (sentence.length > 160) yield `the message “${sentence}” has ${sentence.length} characters: say it in 160.`;
       if (/you should/i.test(sentence)) yield `the message “${sentence}” lectures: say what happens, then what to do.`;
     }
-    for (const { title } of [...(fix ? [fix] : []), ...suggestions]) {
+    for (const { title } of [...(fix ? [fix] : []), ...(suggestions?.() ?? [])]) {
       if (!/^[A-Z`].*[^.]$/.test(title)) yield `the title of the fix “${title}” is not a menu entry: a capital, no full stop.`;
     }
   }
@@ -326,9 +326,9 @@ function* defectsOfPrefixes({ example, isCandidate, lint }: Subject): Iterable<s
       return;
     }
     const everything = { start: 0, end: length };
-    const editsOf = ({ fix, suggestions = [] }: LintFinding): readonly TextEdit[] => [
+    const editsOf = ({ fix, suggestions }: LintFinding): readonly TextEdit[] => [
       ...(fix?.edits ?? []),
-      ...suggestions.flatMap(({ edits }) => edits.filter(({ path }) => path === undefined)),
+      ...(suggestions?.() ?? []).flatMap(({ edits }) => edits.filter(({ path }) => path === undefined)),
     ];
     const ranges = findings.flatMap((finding) => [finding.range, ...editsOf(finding).map((edit) => edit.range)]);
     if (!ranges.every((range) => range.start <= range.end && contains(everything, range))) {

@@ -9,13 +9,13 @@ const layout = await loadLayout();
 
 /** For each suggestion the files that it changes, by path; no `files` if it cannot be offered. */
 export function resultsOfSuggestions(
-  { suggestions = [] }: Finding,
+  { suggestions }: Finding,
   { path: own = 'lib/example.ex', project = {} }: Pick<Example, 'path' | 'project'>,
   text: string,
 ): readonly { readonly title: string; readonly files?: Readonly<Record<string, string>> }[] {
   const textOf = (path = own) => (path === own ? text : project[path] && dedent(project[path]));
   const context = { layout, width: defaultWidth, textOf, isElixir: (path = own) => /\.exs?$/.test(path) };
-  return suggestions.map((suggestion) => {
+  return (suggestions?.() ?? []).map((suggestion) => {
     const { title } = suggestion;
     const edits = offerOf(suggestion, context)?.edits;
     if (!edits) return { title };

@@ -29,7 +29,7 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const project = await openProject(cwd, past);
   paths.forEach(project.mustHold);
   const notes: string[] = [];
-  const { before, files, old } = await lintPaths(paths, {}, { cwd, note: (message) => notes.push(message) }, project);
+  const { before, files, old } = await lintPaths(paths, { suggesting: true }, { cwd, note: (message) => notes.push(message) }, project);
   const { findings: left } = withoutKnown(before, old, undefined, [], cwd);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
   const showsEdits = findings.length <= mostWithEdits || new Set(findings.map(({ path }) => path)).size === 1;

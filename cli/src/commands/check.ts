@@ -136,7 +136,8 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   const summaries = isCached ? createSummaries(openCache(host, 'summaries')) : undefined;
   const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past, threads, summaries });
   const { workspace, disk } = run;
-  const request = { ...run, asked, rules, fixing: options.fixing, cwd: host.cwd, timings, threads, summaries };
+  const suggesting = [options, ...options.outputs].some(({ format }) => ['pretty', 'json', 'jsonl'].includes(format));
+  const request = { ...run, asked, rules, suggesting, fixing: options.fixing, cwd: host.cwd, timings, threads, summaries };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` names the file itself: remove the other paths.');
     const { file, line } = readLine(parsed.value('why') ?? '');

@@ -106,7 +106,12 @@ function finding(file: FileFacts, e: Expr, what: string): Finding {
   const message = `${what}: it is usually a large negative number. Use \`System.system_time\`.`;
   if (!reading) return { range: e.range, message };
   if (e === reading) return { range: e.range, message, fix: { title: 'Use the system time', edits: [toSystemTime(file, reading)] } };
-  return { range: e.range, message, related: [{ message: 'Read here.', range: reading.range }], suggestions: [convert(file, e, reading)] };
+  return {
+    range: e.range,
+    message,
+    related: [{ message: 'Read here.', range: reading.range }],
+    suggestions: () => [convert(file, e, reading)],
+  };
 }
 
 /** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */

@@ -116,7 +116,7 @@ export default {
           ...(sink.call.module === undefined && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `This monotonic time ${sink.what}, where it means nothing: every run of a node counts from another origin. ${advice}`,
-          suggestions: systemTimeSuggestions(file, value),
+          suggestions: () => systemTimeSuggestions(file, value),
           related: [
             ...(elsewhere ? [{ message: 'Here it leaves the VM.', range: sink.call.callee }] : []),
             ...(reading && reading !== value ? [{ message: 'The clock is read here.', range: reading.range }] : []),

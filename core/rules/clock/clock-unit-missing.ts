@@ -124,7 +124,7 @@ export default {
         range: e.range,
         message: `Missing time unit: \`${found.duration}\` is read as nanoseconds, so this expires immediately. Pass a unit, such as \`:millisecond\`.`,
         ...(!contains(e.range, found.clock.range) && { related: [{ message: 'The time is read here.', range: found.clock.range }] }),
-        suggestions: unitSuggestions(file, e, found.clock, found.duration),
+        suggestions: () => unitSuggestions(file, e, found.clock, found.duration),
       };
     }
   },

@@ -173,7 +173,7 @@ export default {
         message:
           'Last write wins by wall clock: the node whose clock is ahead wins, and newer writes are lost. Use a hybrid logical clock or versions.',
         ...(reading && { related: [{ message: 'The clock of the node that writes.', range: reading.range }] }),
-        suggestions: hybridClockSuggestions(file, comparison, part, writes),
+        suggestions: () => hybridClockSuggestions(file, comparison, part, writes),
       };
     }
   },

@@ -168,7 +168,7 @@ export default {
         ...(isLiveness && { severity: 'warning' }),
         ...(uses.every((e) => purposeOf(file, e) === 'shown') && { strict: true }),
         related: recordedAt(check),
-        suggestions: monotonicSuggestions(file, check, project),
+        suggestions: () => monotonicSuggestions(file, check, project),
       };
     }
   },

@@ -266,7 +266,7 @@ export default {
         }),
         ...(purpose === 'shown' && { strict: true }),
         ...(related.length > 0 && { related }),
-        ...(fix ? { fix } : { suggestions: elapsedSuggestions(file, difference, context.project) }),
+        ...(fix ? { fix } : { suggestions: () => elapsedSuggestions(file, difference, context.project) }),
       };
     }
     yield* sharedHelpers(file, context);
@@ -320,7 +320,7 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
         .filter(({ clock, path }) => clock === name && path !== file.path)
         .map(({ path, range }) => ({ message: 'Here the time between two readings is taken.', range, path }));
       if (related.length === 0) continue;
-      yield { range: reading.range, message: sharedMessage, related, suggestions: helperSuggestions(file, reading, name) };
+      yield { range: reading.range, message: sharedMessage, related, suggestions: () => helperSuggestions(file, reading, name) };
     }
   }
 }

@@ -188,9 +188,9 @@ export default {
       if (inputs.some((e) => reported.has(e))) continue;
       reported.add(expr);
       if (!needsWallClock(file, check, project)) {
-        yield { range: expr.range, message: localMessage, suggestions: monotonicSuggestions(file, check, project) };
+        yield { range: expr.range, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
       } else if (![...wordsOf(...inputs)].some((word) => word === 'skew' || word === 'drift')) {
-        yield { range: expr.range, severity: 'info', message: sharedMessage, suggestions: skewSuggestions(file, check) };
+        yield { range: expr.range, severity: 'info', message: sharedMessage, suggestions: () => skewSuggestions(file, check) };
       }
     }
   },

@@ -121,7 +121,7 @@ export default {
         ...(isLiveness && { severity: 'warning' }),
         ...(purposeOf(file, check.expr) === 'shown' && { strict: true }),
         related: recordedAt(check),
-        suggestions: monotonicSuggestions(file, check, project),
+        suggestions: () => monotonicSuggestions(file, check, project),
       };
     }
   },

@@ -158,7 +158,7 @@ export default {
       yield {
         range: option.expr.range,
         message: `This looks for nodes called \`${wanted}\`, and the release calls them \`${name}\`: they never connect. Use the same name.`,
-        suggestions: withSameName(file, project, option, names, wanted),
+        suggestions: () => withSameName(file, project, option, names, wanted),
       };
     }
   },

@@ -129,7 +129,7 @@ export default {
       range: query.keyRange,
       message:
         'Nothing starts `DNSCluster`: this query is never asked, and the nodes stay alone. Add `{DNSCluster, query: …}` to the children.',
-      suggestions: suggestionOf('Start `DNSCluster` with the application', [child]),
+      suggestions: () => suggestionOf('Start `DNSCluster` with the application', [child]),
     };
   },
 } satisfies Rule;

@@ -382,7 +382,7 @@ function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy)
     const meant = own === undefined ? nearest(name, topologyKeys) : undefined;
     const advice =
       own !== undefined ? ` \`${shortName(topology)}\` reads \`${own}\` under \`config:\`. Move it there.` : adviceFor(meant, 'Remove it.');
-    const suggestions =
+    const suggestions = () =>
       own !== undefined
         ? movedIntoConfig(file, topology, pair, own)
         : meant === undefined || keywordPair(topology.options, meant)
@@ -413,7 +413,8 @@ function unreadKey(
     severity: severityOf(strategy, isThere ? undefined : meant),
     ...(fix && { fix }),
     ...((meant === undefined || isThere) && {
-      suggestions: topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr, name),
+      suggestions: () =>
+        topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr, name),
     }),
   };
   return { finding, ...(meant !== undefined && { meant }) };
@@ -455,7 +456,7 @@ function wrongValue(
     const meant =
       nearest(value.kind === 'text' ? value.parts.join('') : given, allowed) ??
       allowed.find((atom) => value.kind === 'text' && value.parts[0] === atom);
-    const suggestions = (meant ? [meant] : allowed).flatMap((atom) => withValue(file, topology, value.expr, atom, project));
+    const suggestions = () => (meant ? [meant] : allowed).flatMap((atom) => withValue(file, topology, value.expr, atom, project));
     return {
       range: value.expr.range,
       message: `\`${shortName(topology)}\` crashes on this \`${name}\`. Use one of ${choice}.`,
@@ -466,7 +467,7 @@ function wrongValue(
   if (!needsText || (value.kind !== 'atom' && value.kind !== 'module' && value.kind !== 'number')) return undefined;
   const outcome = name === 'secret' ? 'crashes on a secret' : `finds no node with a \`${name}\``;
   const written = value.kind === 'module' ? value.name : `${value.value}`;
-  const suggestions =
+  const suggestions = () =>
     name === 'secret'
       ? suggestionOf('Read the secret from the environment (set `CLUSTER_SECRET`)', [
           replace(value.expr.range, 'System.fetch_env!("CLUSTER_SECRET")'),
@@ -499,7 +500,7 @@ function missingKeys(
       range: pair.value.range,
       message: `${outcome} Add ${keys} under \`config:\`.`,
       ...severity,
-      suggestions: withKeys(file, topology, missing, context.project),
+      suggestions: () => withKeys(file, topology, missing, context.project),
     },
   ];
 }
@@ -510,7 +511,7 @@ function missingService(file: FileFacts, topology: TopologyExpr, config: Value |
   if (shortName(topology) !== 'Kubernetes' || mode?.kind !== 'atom' || mode.value !== 'hostname') return [];
   if (lookUp(config, 'kubernetes_service_name')) return [];
   const message = 'Without `kubernetes_service_name` the names of the nodes have an empty part, and none is found. Add it under `config:`.';
-  return [{ range: mode.expr.range, message, suggestions: withKeys(file, topology, ['kubernetes_service_name'], project) }];
+  return [{ range: mode.expr.range, message, suggestions: () => withKeys(file, topology, ['kubernetes_service_name'], project) }];
 }
 
 /** Whether another place in the project's configuration gives this topology the key, another strategy, or something that is not known. */

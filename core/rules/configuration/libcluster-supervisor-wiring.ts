@@ -347,7 +347,7 @@ export default {
           'No supervisor starts `Cluster.Supervisor`: these topologies are never read, and the nodes stay alone. Add it to a supervision tree.',
         // No code names it, so it is commented out.
         severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
-        suggestions: withSupervisor(context.project),
+        suggestions: () => (context.project ? withSupervisor(context.project) : []),
       };
     }
   },
@@ -376,7 +376,7 @@ function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
       range: argument.range,
       message: '`Cluster.Supervisor` crashes on the topologies alone. Wrap them in a list: `[topologies]` or `[topologies, options]`.',
       ...(isPairs
-        ? { suggestions: suggestionOf(title, [insertAt(argument.range.start, '[['), insertAt(argument.range.end, ']]')]) }
+        ? { suggestions: () => suggestionOf(title, [insertAt(argument.range.start, '[['), insertAt(argument.range.end, ']]')]) }
         : { fix: { title, edits } }),
     };
     return;
@@ -422,7 +422,7 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
         range: topology.nameRange,
         message: `Two topologies are called \`${topology.name}\`: \`Cluster.Supervisor\` does not start, and neither does the node. Rename one.`,
         related: [{ message: 'The other one.', range: first.nameRange ?? first.range }],
-        suggestions: renamed(file, topology, topology.nameRange),
+        suggestions: () => (topology.nameRange ? renamed(file, topology, topology.nameRange) : []),
       };
   }
 }
@@ -454,7 +454,7 @@ function* sameIds(file: FileFacts): Iterable<Finding> {
         range: (given ?? child).range,
         message: `Two children have the id \`${id}\`: as soon as both are there, their supervisor does not start. Give each its own \`id:\`.`,
         related: [{ message: 'The other one.', range: first.range }],
-        suggestions: withOwnId(file, child, given, ids.size + 1),
+        suggestions: () => withOwnId(file, child, given, ids.size + 1),
       };
   }
 }

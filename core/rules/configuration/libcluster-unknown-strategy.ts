@@ -155,7 +155,7 @@ export default {
         message: `\`${strategyName}\` is not a strategy of libcluster: the supervisor fails at boot. ${meant === undefined ? 'Name one that exists.' : `Use \`${meant}\`.`}`,
         ...(fits
           ? { fix: { title: `Use \`${meant}\``, edits: [replace(strategy.value.range, meant)] } }
-          : { suggestions: withStrategy(file, topology, meant, context.project) }),
+          : { suggestions: () => withStrategy(file, topology, meant, context.project) }),
       };
     }
   },

@@ -113,7 +113,7 @@ export default {
         const message = `This flag sets nothing: it would be \`-kernel ${parameter} ${value}\`. Remove it.`;
         const text = project.textOf(path) ?? '';
         const edit = value === 'true' ? replace({ start: range.start, end: range.start + 1 }, '-kernel ') : removeSetting(text, range);
-        const suggestions = suggestionOf(value === 'true' ? 'Pass it to `-kernel`' : 'Remove the flag', [edit]);
+        const suggestions = () => suggestionOf(value === 'true' ? 'Pass it to `-kernel`' : 'Remove the flag', [edit]);
         yield { path, range, message, severity: 'warning', suggestions };
       }
     }
@@ -127,7 +127,7 @@ function disabled(range: Range, text: string): Finding {
     range,
     message:
       'Overlapping partitions are allowed: after a link fails, `:global` names and locks can differ between nodes for good. Leave this on.',
-    suggestions: suggestionOf('Prevent overlapping partitions (on every node)', [edit]),
+    suggestions: () => suggestionOf('Prevent overlapping partitions (on every node)', [edit]),
   };
 }
 

@@ -186,7 +186,7 @@ export default {
       const isAlone = text.startsWith('-partisan', range.start) && !/^[ \t]+[^-+#"'\s]/.test(text.slice(range.end, range.end + 80));
       const isThere = project.release.some((other) => other.path === path && other.name === `-partisan ${meant}`);
       const start = text.indexOf(key, range.start + (text.startsWith('-partisan', range.start) ? '-partisan'.length : 0));
-      const suggestions =
+      const suggestions = () =>
         meant === undefined || isThere
           ? suggestionOf('Remove the flag', isAlone ? [removeSetting(text, range)] : [])
           : suggestionOf(`Use \`${meant}\``, [replace({ start, end: start + key.length }, meant)]);
@@ -200,7 +200,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
   if (hyparviewKeys.has(name) || name in oldHyparviewKeys) {
     const fix = moveBelow(file, entries);
     const message = `Partisan ignores \`${name}\` here: it reads it under \`hyparview:\`. Move it there.`;
-    return { range, message, ...(fix ? { fix } : { suggestions: movedBelow(file, entries, entry, name) }) };
+    return { range, message, ...(fix ? { fix } : { suggestions: () => movedBelow(file, entries, entry, name) }) };
   }
   const renamed = renamedPartisanKeys[name];
   const meant = renamed ?? nearest(name, partisanKeys);
@@ -209,7 +209,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
       range,
       message: `Partisan ignores \`${name}\`. Remove it, or use a key that it reads.`,
       severity: 'warning',
-      suggestions: removed(file, entry, name),
+      suggestions: () => removed(file, entry, name),
     };
   const isThere = entries.some((other) => other.keys.length === 1 && other.keys[0] === meant);
   const fix = isThere ? undefined : rename(file, entry, name, meant);
@@ -219,7 +219,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
     range,
     message: `Partisan ignores \`${name}\`${meant === 'peer_service_manager' && !isThere ? ', and connects every node with every other one' : ''}. ${advice}.`,
     ...(fix && { fix: renamed === undefined ? { ...fix, safety: 'unsafe' as const } : fix }),
-    ...(isThere && { suggestions: removed(file, entry, name) }),
+    ...(isThere && { suggestions: () => removed(file, entry, name) }),
   };
 }
 
@@ -280,7 +280,7 @@ function unreadBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: Co
     range: entry.keyRange,
     message: `Partisan ignores \`${name}\` under \`hyparview:\`. ${meant === undefined ? 'Remove it.' : `Did you mean \`${meant}\`?`}`,
     severity: 'warning',
-    suggestions: fix ? [fix] : removed(file, entry, name),
+    suggestions: () => (fix ? [fix] : removed(file, entry, name)),
   };
 }
 
@@ -306,7 +306,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
       range,
       message: 'This manager fails at start in Partisan 5.0. Use another one.',
       severity: 'warning',
-      suggestions: workingManagers(entry),
+      suggestions: () => workingManagers(entry),
     };
     return;
   }
@@ -320,7 +320,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
     range,
     message: `\`${entry.value.kind === 'atom' ? ':' : ''}${name}\` is no manager of Partisan, which fails at start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
     ...(meant === undefined
-      ? { suggestions: workingManagers(entry) }
+      ? { suggestions: () => workingManagers(entry) }
       : { fix: { title: `Use \`:${meant}\``, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
   };
 }
@@ -339,7 +339,7 @@ function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): 
     range: entry.keyRange,
     message: `These settings have no effect: the manager is \`:${manager}\`. Use \`:partisan_hyparview_peer_service_manager\`, or remove them.`,
     severity: 'info',
-    suggestions: [
+    suggestions: () => [
       ...suggestionOf('Use the HyParView manager (on every node at once)', [switched], file.path),
       ...removed(file, entry, 'hyparview'),
     ],

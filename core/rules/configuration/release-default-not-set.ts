@@ -98,9 +98,8 @@ export default {
         path,
         range,
         message: `\`${name}\` gets this default only where it has a value already, and is empty where it needs one. Test for that with \`-z\`.`,
-        suggestions: suggestionOf('Assign the default where the variable is empty', [
-          invertedTest(project.textOf(path) ?? '', range, name),
-        ]),
+        suggestions: () =>
+          suggestionOf('Assign the default where the variable is empty', [invertedTest(project.textOf(path) ?? '', range, name)]),
       };
     }
   },

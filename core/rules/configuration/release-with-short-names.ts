@@ -155,7 +155,7 @@ export default {
         message:
           'This needs long node names, and nothing in this project sets one: the nodes stay alone. Set `RELEASE_DISTRIBUTION=name` and `RELEASE_NODE`.',
         related: project.releaseImages.slice(0, 1).map((place) => ({ message: 'The release is built here.', ...place })),
-        suggestions: withLongNames(file, project, each),
+        suggestions: () => withLongNames(file, project, each),
       };
     }
   },

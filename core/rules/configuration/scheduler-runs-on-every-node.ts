@@ -238,7 +238,7 @@ export default {
       const job = places.length > 0 ? jobForOne(project, scheduler) : undefined;
       if (job)
         for (const { range } of places)
-          yield { range, message: onEachNode, related: [job], suggestions: onOneNode(project, scheduler, file.path) };
+          yield { range, message: onEachNode, related: [job], suggestions: () => onOneNode(project, scheduler, file.path) };
     }
   },
 } satisfies Rule;
@@ -297,14 +297,19 @@ function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: Rea
   const message = 'Quantum ignores `global` since version 3.0: every node runs the jobs. Remove it, and start the scheduler on one node.';
   for (const { keys, range } of configIn(file)) {
     if (keys.length !== 2 || keys[1] !== 'global' || !schedulers.has(keys[0] ?? '')) continue;
-    yield { range, message, severity: 'error', suggestions: onOneNode(project, keys[0] ?? '', file.path, { path: file.path, range }) };
+    yield {
+      range,
+      message,
+      severity: 'error',
+      suggestions: () => onOneNode(project, keys[0] ?? '', file.path, { path: file.path, range }),
+    };
   }
   for (const { name, uses } of file.modules) {
     for (const { options } of schedulers.has(name) ? uses : []) {
       const pair = keywordPair(options, 'global');
       if (!pair) continue;
       const { range } = pair;
-      yield { range, message, severity: 'error', suggestions: onOneNode(project, name, file.path, { path: file.path, range }) };
+      yield { range, message, severity: 'error', suggestions: () => onOneNode(project, name, file.path, { path: file.path, range }) };
     }
   }
 }

@@ -234,13 +234,13 @@ export default {
     for (const e of file.exprs) {
       if (e.kind !== 'call' || e.name !== 'plug') continue;
       const advice = adviceFor(file, e, project);
-      if (advice !== undefined) yield { ...inMemory(e, advice), suggestions: withSharedStore(file, project, e) };
+      if (advice !== undefined) yield { ...inMemory(e, advice), suggestions: () => withSharedStore(file, project, e) };
     }
     for (const [child, { store, unless, below, advice }] of stores) {
       if (store || unless?.some((key) => isSet(project, key, below))) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
-        yield { ...inMemory(start, advice), suggestions: withSharedStoreOfChild(file, project, child) };
+        yield { ...inMemory(start, advice), suggestions: () => withSharedStoreOfChild(file, project, child) };
       }
     }
   },

@@ -84,7 +84,7 @@ export default {
         range,
         message: 'SIGTERM stops at the shell: each deploy kills the node instead of shutting it down. Start it with `exec`.',
         ...(script && { related: [{ message: 'The shell waits here.', path: script.path, range: script.range }] }),
-        suggestions: suggestionOf('Start the node with `exec`', [edit], path),
+        suggestions: () => suggestionOf('Start the node with `exec`', [edit], path),
       };
     }
   },

@@ -146,7 +146,7 @@ function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | u
   const edit = addSettingAfter(project, entry, pair) ?? addConfigAfter(project, entry, `config :swarm, ${pair}`);
   yield {
     range: entry.value.range,
-    suggestions: suggestionOf(titleFor(nodes), [edit], entry.path),
+    suggestions: () => suggestionOf(titleFor(nodes), [edit], entry.path),
     message: `Without \`static_quorum_size\` two nodes are a quorum: in a cluster of four both halves run everything. Set it to ${nodes ? majority(nodes.count) : 'a majority of the nodes'}.`,
     ...(nodes && { related: [{ message: `${nodes.count} nodes run.`, path: nodes.path, range: nodes.range }] }),
   };
@@ -165,7 +165,7 @@ function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefine
   const isKnown = value.kind === 'number' || (value.kind === 'text' && textOf(value) !== undefined);
   const range = entry.value.range;
   if (!isKnown) return;
-  const suggestions = suggestionOf(titleFor(nodes), [replace(range, majorityCode(nodes))]);
+  const suggestions = () => suggestionOf(titleFor(nodes), [replace(range, majorityCode(nodes))]);
   if (!Number.isInteger(size) || size < 1) {
     yield { range, message: 'Swarm does not start with this size. Use a positive whole number, a majority of the nodes.', suggestions };
     return;

@@ -136,7 +136,7 @@ export default {
         severity: 'info',
         message:
           'The first members are whoever is connected just now, so nodes that start apart form clusters of their own. Take them from the configuration.',
-        suggestions: configuredMembersSuggestions(file, project, members),
+        suggestions: () => configuredMembersSuggestions(file, project, members),
         ...(seen.range.start < members.range.start && { related: [{ message: 'The visible nodes are read here.', range: seen.range }] }),
       };
     }
@@ -171,7 +171,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
       range: first.callee,
       message:
         '`:ra` has no `data_dir`, so it writes its log to the working directory, and a new container or release loses it. Set `data_dir` to a path on a volume.',
-      suggestions: dataDirSuggestions(project),
+      suggestions: () => dataDirSuggestions(project),
     };
   }
 }

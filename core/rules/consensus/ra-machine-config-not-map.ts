@@ -88,7 +88,7 @@ export default {
       yield {
         range: value.range,
         message: '`:ra` adds to the configuration of a machine, which must be a map: this cluster is not formed. Pass a map.',
-        suggestions: configMapSuggestions(file, config, value),
+        suggestions: () => configMapSuggestions(file, config, value),
       };
     }
   },

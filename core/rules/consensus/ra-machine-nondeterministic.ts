@@ -300,7 +300,7 @@ export default {
           message: `\`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}: replicas end in different states. Take the value from \`meta\` or the command.`,
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
           related: calls.filter((other) => other !== call).map(({ range }) => ({ message: 'The same here.', range })),
-          ...(fix ? { fix } : { suggestions: determinismSuggestions(file, context.project, machine, calls) }),
+          ...(fix ? { fix } : { suggestions: () => determinismSuggestions(file, context.project, machine, calls) }),
         };
       }
     }

@@ -257,7 +257,7 @@ export default {
           range: call.range,
           message: `Every replica runs this, and again on every replay of its log. ${effect.instead}.`,
           related: others.map(({ callee }) => ({ message: 'The same here.', range: callee })),
-          suggestions: effectSuggestions(file, machine, [call, ...others]),
+          suggestions: () => effectSuggestions(file, machine, [call, ...others]),
           ...(effect.severity && { severity: effect.severity }),
         };
       }

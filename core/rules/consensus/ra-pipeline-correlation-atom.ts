@@ -99,7 +99,7 @@ export default {
         range: correlation.range,
         message:
           'No `:ra_event` is sent for this correlation, so the caller never learns what became of the command. Pass `make_ref()` or an integer.',
-        suggestions: [...suggestionsFor(file, call, correlation)],
+        suggestions: () => [...suggestionsFor(file, call, correlation)],
       };
     }
   },

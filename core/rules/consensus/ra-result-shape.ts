@@ -186,7 +186,7 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
     yield {
       range: pattern.range,
       message: `\`:ra.${call.name}\` answers \`{:ok, reply, leader}\`; this pattern never matches. Match three elements.`,
-      ...(fix ? { fix } : { suggestions: [matchQueryResult(reply)] }),
+      ...(fix ? { fix } : { suggestions: () => [matchQueryResult(reply)] }),
     };
   }
 }
@@ -221,7 +221,7 @@ function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'ma
     yield {
       range: reply.range,
       message: `\`:ra.${call.name}\` wraps its reply: \`${reply.name}\` gets \`{{index, term}, reply}\`. Match \`{_index_and_term, ${reply.name}}\`.`,
-      suggestions: [
+      suggestions: () => [
         {
           title: 'Match the index and term too',
           edits: [insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}')],
@@ -246,6 +246,6 @@ function missesTimeout(file: FileFacts, call: Call, use: Extract<Use, { kind: 'm
     severity: 'info',
     message:
       'No clause takes `{:timeout, server_id}`. It means that the outcome is unknown: the command may still be applied. Add a clause.',
-    suggestions: use.at.kind === 'case' ? timeoutClauseSuggestions(file, use.at) : [],
+    suggestions: () => (use.at.kind === 'case' ? timeoutClauseSuggestions(file, use.at) : []),
   };
 }

@@ -121,7 +121,7 @@ export default {
         range: call.callee,
         message:
           '`:ra.start/0` stops the application if it runs, and with it every member on this node. Call `:ra_system.start_default/0`.',
-        suggestions: keepRunningSuggestions(file, call),
+        suggestions: () => keepRunningSuggestions(file, call),
       };
     }
     const [first] = callsTo(file, servers);
@@ -129,7 +129,7 @@ export default {
     yield {
       range: first.callee,
       message: 'Nothing in this project starts a system of `:ra`, so this server does not start. Call `:ra_system.start_default/0` first.',
-      suggestions: startSystemSuggestions(file, first),
+      suggestions: () => startSystemSuggestions(file, first),
     };
   },
 } satisfies Rule;

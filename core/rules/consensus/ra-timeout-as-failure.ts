@@ -151,7 +151,7 @@ export default {
           message: retried
             ? 'The command that timed out may still be applied, and this one as well. Put an id into it by which `apply/3` knows the second.'
             : 'The command that timed out may still be applied: this is no failure. Answer that the outcome is unknown.',
-          suggestions: unknownOutcomeSuggestions(file, results),
+          suggestions: () => unknownOutcomeSuggestions(file, results),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
           }),

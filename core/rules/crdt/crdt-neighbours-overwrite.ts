@@ -112,7 +112,7 @@ export default {
       yield {
         range: neighbours.range,
         message: '`set_neighbours` replaces the list: with one node at a time only the last one stays a neighbour. Pass all of them.',
-        suggestions: allNeighboursSuggestions(file, call, only),
+        suggestions: () => allNeighboursSuggestions(file, call, only),
       };
     }
   },

@@ -137,7 +137,7 @@ export default {
       yield {
         range: set.call.callee,
         message: `Neighbours are set in one direction: \`${from}\` never receives what is written to ${to}. Set the neighbours of ${to} too.`,
-        ...(fix ? { fix } : { suggestions: mirrorSuggestions(file, byReplica, set, missing) }),
+        ...(fix ? { fix } : { suggestions: () => mirrorSuggestions(file, byReplica, set, missing) }),
       };
     }
   },

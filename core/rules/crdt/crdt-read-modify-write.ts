@@ -133,7 +133,7 @@ export default {
         message:
           'When two nodes write this key at once, one of the values is lost. Keep a key per node, such as `{key, node()}`, and combine them when reading.',
         related: read.call.range.start < write.call.range.start ? [{ message: 'The value is read here.', range: read.call.range }] : [],
-        suggestions: counterSuggestions(file, read.call, write.call),
+        suggestions: () => counterSuggestions(file, read.call, write.call),
       };
     }
   },

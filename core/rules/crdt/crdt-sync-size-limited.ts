@@ -104,7 +104,7 @@ function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Findi
   // Only the type is given.
   if (options.kind === 'alias') {
     const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [setting]);
-    return { range, message, suggestions: edit ? [{ title, edits: [edit] }] : [] };
+    return { range, message, suggestions: () => (edit ? [{ title, edits: [edit] }] : []) };
   }
   if (!isWrittenOut(options)) return undefined;
   const size = keywordPair(options, 'max_sync_size')?.value;
@@ -112,7 +112,7 @@ function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Findi
   const edit = size ? replace(size.range, ':infinite') : (appendItem(file, options, setting) ?? replace(options.range, `[${setting}]`));
   // Options behind a name may have other users, and a long line needs the layout of a suggestion.
   const isFix = (size || options === given) && !makesLineTooLong(file.text, [edit]);
-  return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: [{ title, edits: [edit] }] }) };
+  return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: () => [{ title, edits: [edit] }] }) };
 }
 
 function isWrittenOut(options: Expr): options is List {

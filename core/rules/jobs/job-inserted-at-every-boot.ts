@@ -181,7 +181,7 @@ export default {
         range: insert.callee,
         message:
           'Each node inserts this job when it starts, and it runs once for each. Make it `unique:`, or use `"@reboot"` in the crontab.',
-        suggestions: job.kind === 'call' ? withUniqueJob(file, project, job) : [],
+        suggestions: () => (job.kind === 'call' ? withUniqueJob(file, project, job) : []),
       };
     }
   },

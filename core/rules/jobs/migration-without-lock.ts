@@ -212,7 +212,7 @@ export default {
         : 'A migration disables its lock, so two instances can run it at once. Keep the lock on, with `migration_lock: :pg_advisory_lock`.',
       ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
-      suggestions: withAdvisoryLock(file, project),
+      suggestions: () => withAdvisoryLock(file, project),
     };
   },
 } satisfies Rule;

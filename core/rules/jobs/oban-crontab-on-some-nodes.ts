@@ -176,7 +176,7 @@ export default {
               : other.find(({ expr }) => oban.every((own) => own.expr !== expr))?.expr,
           );
           yield {
-            suggestions: [...withEntryOnAllNodes(file, entry.expr), ...withoutLeadership(file, options)],
+            suggestions: () => [...withEntryOnAllNodes(file, entry.expr), ...withoutLeadership(file, options)],
             range: entry.expr.range,
             message:
               'Nodes without this entry may be elected leader, and then nobody inserts its job. Give all nodes the same crontab, or the others `peer: false`.',

@@ -156,7 +156,7 @@ export default {
           ? '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: two nodes can lead and insert each cron job twice. Set `notifier: Oban.Notifiers.PG`.'
           : '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: other nodes miss cancelled jobs and paused queues. Set `notifier: Oban.Notifiers.PG`.',
         related: [{ message: 'This repository is set up for a pooler.', path: pooled.path, range: pooled.range }],
-        suggestions: project.signs.length > 0 ? suggestionOf('Notify over distributed Erlang', edits, file.path) : [],
+        suggestions: () => (project.signs.length > 0 ? suggestionOf('Notify over distributed Erlang', edits, file.path) : []),
       };
     }
   },

@@ -239,7 +239,7 @@ export default {
         range,
         ...(!workers.some((worker) => worker.isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
         message: 'Jobs of a node that is killed stay `executing` for ever, and no other node takes them. Add `Oban.Plugins.Lifeline`.',
-        suggestions: withLifeline(file, project, settings, lists, workers),
+        suggestions: () => withLifeline(file, project, settings, lists, workers),
       };
     }
   },

@@ -195,7 +195,7 @@ export default {
         range: (given ?? options).expr.range,
         message: `After ${inWords(rescued)} a second node starts the job that the first still runs: \`${slowest.name}\` may take ${inWords(slowest.milliseconds)}. Raise \`rescue_after\`.`,
         related: [slowest, ...others].map(({ path, range }) => ({ message: 'How long a job may take.', path, range })),
-        suggestions: withLaterRescue(file, options.expr, given?.expr, slowest.milliseconds),
+        suggestions: () => withLaterRescue(file, options.expr, given?.expr, slowest.milliseconds),
       };
     }
   },

@@ -214,13 +214,13 @@ function* types(file: FileFacts, context: Context): Iterable<Finding> {
       yield {
         range: start.whole.range,
         message: 'Without `:crdt` this child raises when it starts. Pass `crdt: DeltaCrdt.AWLWWMap`.',
-        suggestions: addTypeSuggestions(type),
+        suggestions: () => addTypeSuggestions(type),
       };
     if (type?.kind !== 'alias' || !isUnknownCrdtType(file, context, type.name)) continue;
     yield {
       range: type.range,
       message: `\`${type.name}\` does not exist, so the replica does not start. \`delta_crdt\` has one type: use \`DeltaCrdt.AWLWWMap\`, for a counter with a key per node.`,
-      suggestions: mapTypeSuggestions(file, type.range),
+      suggestions: () => mapTypeSuggestions(file, type.range),
     };
   }
 }
@@ -241,7 +241,7 @@ function unknownCall(file: FileFacts, call: Call, context: Context): Finding {
       : call.module === 'DeltaCrdt.AWLWWMap'
         ? 'It is only the type: start a replica with `DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)` and call `DeltaCrdt`'
         : '`delta_crdt` has one type, `DeltaCrdt.AWLWWMap`, and is called through `DeltaCrdt`';
-  const suggestions = call.module === 'DeltaCrdt' ? equivalentsOf(file, call, context) : typeCallSuggestions(file, call);
+  const suggestions = () => (call.module === 'DeltaCrdt' ? equivalentsOf(file, call, context) : typeCallSuggestions(file, call));
   return { range: call.callee, message: `${called} does not exist. ${advice}.`, suggestions };
 }
 
@@ -259,13 +259,13 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
     yield {
       range: op.range,
       message: `\`:${op.value}\` is no operation of \`DeltaCrdt.AWLWWMap\`: the replica crashes. ${clears ? 'Drop the keys of the map.' : 'It has `:add` and `:remove`.'}`,
-      suggestions: equivalentsOf(file, call, context),
+      suggestions: () => equivalentsOf(file, call, context),
     };
   } else if (given && given.length !== takes) {
     yield {
       range: op.range,
       message: `\`:${op.value}\` takes ${takes === 1 ? 'a key' : 'a key and a value'}; with ${given.length} ${given.length === 1 ? 'argument' : 'arguments'} the replica crashes. Call \`DeltaCrdt.${takes === 1 ? 'delete/2' : 'put/3'}\`.`,
-      suggestions: equivalentsOf(file, call, context),
+      suggestions: () => equivalentsOf(file, call, context),
     };
   } else if (given && call.name === 'mutate' && !isBefore(context.project, 'delta_crdt', '0.6.0')) {
     const newer = takes === 1 ? 'delete' : 'put';
@@ -275,7 +275,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
       severity: 'info',
       strict: true,
       message: `\`DeltaCrdt.mutate\` is deprecated. Call \`DeltaCrdt.${newer}\`.`,
-      ...(fix ? { fix } : { suggestions: mutateSuggestions(file, call) }),
+      ...(fix ? { fix } : { suggestions: () => mutateSuggestions(file, call) }),
     };
   }
 }
@@ -301,7 +301,7 @@ function* answer(file: FileFacts, call: Call): Iterable<Finding> {
       yield {
         range: ok.range,
         message: `\`DeltaCrdt.${call.name}\` answers the CRDT, so this never matches. Do not match \`:ok\`.`,
-        suggestions: dropOkSuggestions(file, call, ok),
+        suggestions: () => dropOkSuggestions(file, call, ok),
       };
   }
 }

@@ -148,7 +148,7 @@ function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
     range: call.callee,
     message: `Since \`:ra\` ${since}.0 \`${call.name}\` takes the system first; this call raises \`FunctionClauseError\` or does not exist. Pass \`:default\`${timed ? ', without the timeout' : ''}.`,
     ...(edits.length > 0 && { fix: { title: 'Name the default system', edits } }),
-    suggestions: [...rewrittenCalls(file, call, timed, edits.length > 0)],
+    suggestions: () => [...rewrittenCalls(file, call, timed, edits.length > 0)],
   };
 }
 

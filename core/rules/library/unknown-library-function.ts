@@ -144,7 +144,7 @@ export default {
       yield {
         range: at.kind === 'call' ? at.callee : at.range,
         message: `\`${unknown.module}.${unknown.name}/${unknown.arity}\` raises: ${reason(unknown)}.`,
-        ...(fix ? { fix } : { suggestions: replacementSuggestions(file, unknown) }),
+        ...(fix ? { fix } : { suggestions: () => replacementSuggestions(file, unknown) }),
       };
     }
   },

@@ -131,7 +131,7 @@ export default {
         range: call.callee,
         message:
           'Nothing gives this lock back: it is held until this process ends, and other nodes are refused. Use `:global.trans/2`, or `:global.del_lock/1` after the work.',
-        suggestions: releaseSuggestions(file, call),
+        suggestions: () => releaseSuggestions(file, call),
       };
     }
   },

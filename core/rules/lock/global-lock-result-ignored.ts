@@ -202,12 +202,13 @@ export default {
           call.name === 'trans'
             ? `After its retries \`:global.trans/4\` answers \`:aborted\` and has not run the function${lacks}. Handle \`:aborted\`.`
             : `After its retries \`:global.set_lock/3\` answers \`false\`, and the lock is not held${lacks}. Go on only when it is \`true\`.`,
-        suggestions: refusalSuggestions(
-          file,
-          call,
-          call.name === 'set_lock' && isOnlyLogged(file, call) ? notFoundBranches(file, { call, absent: 'false' })[0] : undefined,
-          project,
-        ),
+        suggestions: () =>
+          refusalSuggestions(
+            file,
+            call,
+            call.name === 'set_lock' && isOnlyLogged(file, call) ? notFoundBranches(file, { call, absent: 'false' })[0] : undefined,
+            project,
+          ),
       };
     }
   },

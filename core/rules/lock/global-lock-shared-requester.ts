@@ -151,7 +151,7 @@ export default {
         // Of what is no constant, only the name says that callers share it.
         ...(!allOrigins(originsOf(file, requester), ({ kind }) => kind === 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester of this id is the same for every caller.', range: requester.range }] }),
-        ...(fix ? { fix } : { suggestions: requesterSuggestions(file, pair, project) }),
+        ...(fix ? { fix } : { suggestions: () => requesterSuggestions(file, pair, project) }),
       };
     }
   },

@@ -191,7 +191,7 @@ export default {
         range: lock.list.range,
         ...(!deleted && { severity: 'info' as const }),
         message: 'A holder that crashes keeps this lock for ever. Let it expire by the same command: `"NX", "PX", ttl`.',
-        suggestions: expirySuggestions(file, lock),
+        suggestions: () => expirySuggestions(file, lock),
       };
     }
     const byModule = groupBy(commands, (command) => moduleOf(file, command.list));
@@ -211,7 +211,7 @@ export default {
           'A holder whose lock has expired deletes the lock of the next one here. ' +
           'Delete it by a script, and only while it still holds your own token.',
         related: [{ message: 'The lock expires by itself.', range: lock.list.range }],
-        suggestions: compareAndDeleteSuggestions(file, { list, verb, key, rest }, lock),
+        suggestions: () => compareAndDeleteSuggestions(file, { list, verb, key, rest }, lock),
       };
     }
   },
@@ -227,7 +227,7 @@ function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[]): I
       severity: 'warning',
       message: 'Two nodes can both find this lock free, and both take it. Take it with one `SET` that has `"NX"`, and check its answer.',
       related: [{ message: 'It is found free here.', range: read.list.range }],
-      suggestions: setOnceSuggestions(file, write, expires(file, write) === true),
+      suggestions: () => setOnceSuggestions(file, write, expires(file, write) === true),
     };
   }
 }

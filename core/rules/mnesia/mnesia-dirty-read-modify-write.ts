@@ -217,7 +217,7 @@ export default {
             ? 'The row was read before this transaction, and what others wrote since then is overwritten. Read it here, with `:mnesia.read(table, key, :write)`.'
             : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
         related: [{ message: 'The row is read here.', range: read.range }],
-        suggestions: transactionSuggestions(file, update),
+        suggestions: () => transactionSuggestions(file, update),
       };
     }
   },

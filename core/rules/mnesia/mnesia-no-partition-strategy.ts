@@ -208,7 +208,7 @@ export default {
         tables.length > 0
           ? 'No partition handling: both sides of a netsplit write to this table, and Mnesia never merges them. Pass `majority: true`.'
           : 'No partition handling: both sides of a netsplit write to this table, and Mnesia never merges them. Call `:mnesia.change_table_majority/2`.',
-      suggestions: tables.length > 0 ? majoritySuggestions(file, project, tables) : changeMajoritySuggestions(file, first.range),
+      suggestions: () => (tables.length > 0 ? majoritySuggestions(file, project, tables) : changeMajoritySuggestions(file, first.range)),
     };
   },
 } satisfies Rule;

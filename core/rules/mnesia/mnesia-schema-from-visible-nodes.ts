@@ -189,7 +189,7 @@ export default {
           message:
             'Mnesia runs already, so no schema is created, and tables with `disc_copies` fail. Create the schema before `:mnesia.start/0`.',
           related: [{ message: 'It is started here.', range: start.range }],
-          suggestions: stopFirstSuggestions(file, start, create),
+          suggestions: () => stopFirstSuggestions(file, start, create),
         };
         continue;
       }
@@ -216,7 +216,7 @@ export default {
         yield {
           range: copy.value.range,
           message: 'Only nodes that are visible at boot get a copy of this table. Take the nodes from the configuration.',
-          suggestions: configuredNodesSuggestions(file, context.project, copy.value),
+          suggestions: () => configuredNodesSuggestions(file, context.project, copy.value),
         };
     }
   },
@@ -225,7 +225,7 @@ export default {
 function fromVisible(file: FileFacts, context: Context, call: Call, index: number, what: string): Finding | undefined {
   const nodes = call.args[index];
   if (!nodes || !visibleNodesBehind(file, nodes) || !startCallbackOf(file, call, context)) return undefined;
-  const suggestions = configuredNodesSuggestions(file, context.project, nodes);
+  const suggestions = () => configuredNodesSuggestions(file, context.project, nodes);
   return { range: nodes.range, message: `${what} Take the nodes from the configuration.`, suggestions };
 }
 

@@ -104,7 +104,7 @@ export default {
         range: open.callee,
         message:
           'When the connection to the broker is lost, this consumer stays alive and gets no more messages. Monitor the channel’s `pid`, and connect again.',
-        suggestions: stopWithChannel(file, module, consume),
+        suggestions: () => stopWithChannel(file, module, consume),
       };
     }
   },

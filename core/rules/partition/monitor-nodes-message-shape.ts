@@ -163,7 +163,7 @@ export default {
       const [first, ...others] = subscriptions;
       if (!first || others.some((s) => s?.size !== first.size || s.info !== first.info)) continue;
       const patterns = eventPatternsOf(file, module);
-      const suggestions = others.length === 0 ? subscribeAsMatched(file, first, patterns) : [];
+      const suggestions = () => (others.length === 0 ? subscribeAsMatched(file, first, patterns) : []);
       if (first.size === 3 && monitorsNodesOtherwise(file, module)) continue;
       for (const event of ['nodeup', 'nodedown'] as const) {
         const ofEvent = patterns.filter((p) => p.event === event);
@@ -181,7 +181,7 @@ export default {
   },
 } satisfies Rule;
 
-function wrongSize({ tuple, event }: EventPattern, subscription: Subscription, suggestions: readonly Suggestion[]): Finding {
+function wrongSize({ tuple, event }: EventPattern, subscription: Subscription, suggestions: () => readonly Suggestion[]): Finding {
   const sent = subscription.size === 3 ? `{:${event}, node, info}` : `{:${event}, node}`;
   const fix = resize(tuple, subscription.size);
   return {

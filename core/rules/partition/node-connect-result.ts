@@ -110,7 +110,7 @@ function truthy(file: FileFacts, call: Call): Finding {
   return {
     range: call.range,
     message: '`:ignored` counts as success here: it is returned when this node is not alive, and is truthy. Compare with `true`.',
-    suggestions: suggest('Compare with `true`', edit),
+    suggestions: () => suggest('Compare with `true`', edit),
   };
 }
 
@@ -118,7 +118,7 @@ function dropped(file: FileFacts, at: Call | Capture): Finding {
   return {
     range: at.range,
     message: 'Connection result ignored: a wrong cookie or node name goes unnoticed. Match `true`, or handle `false` and `:ignored`.',
-    suggestions: checkResult(file, at),
+    suggestions: () => checkResult(file, at),
   };
 }
 

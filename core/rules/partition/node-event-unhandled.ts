@@ -300,7 +300,7 @@ export default {
         range: subscription.call.range,
         message: `Unhandled ${names}: the process crashes whenever ${node} ${happens}. Add a clause.`,
         related: ofOneNode.map((tuple) => ({ message: 'This clause takes the event of one node only.', range: tuple.range })),
-        ...(fix ? { fix } : { suggestions: nodedownSuggestions(file, module, subscription, events.includes('nodeup')) }),
+        ...(fix ? { fix } : { suggestions: () => nodedownSuggestions(file, module, subscription, events.includes('nodeup')) }),
       };
     }
   },

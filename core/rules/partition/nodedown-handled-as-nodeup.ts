@@ -152,7 +152,8 @@ export default {
             range: copied.down.range,
             message: 'The node that went down is added, as one that came up is, and is never removed. Remove it here.',
             related: [{ message: 'The clause for `:nodeup` does the same.', range: copied.up.range }],
-            suggestions: suggest('Remove the node', removal === undefined ? undefined : replaceCode(file, copied.down.range, removal)),
+            suggestions: () =>
+              suggest('Remove the node', removal === undefined ? undefined : replaceCode(file, copied.down.range, removal)),
           };
           break;
         }

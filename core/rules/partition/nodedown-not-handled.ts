@@ -180,7 +180,7 @@ export default {
         message:
           'Nodes that come up are noticed, nodes that go down are not: whatever `:nodeup` has set up for them stays. Handle `:nodedown`.',
         related: up.slice(0, 1).map((p) => ({ message: '`:nodeup` is handled here.', range: p.tuple.range })),
-        suggestions: nodedownSuggestions(file, module, subscription),
+        suggestions: () => nodedownSuggestions(file, module, subscription),
       };
     }
   },

@@ -207,7 +207,7 @@ export default {
         message:
           'This starts empty, and no `:nodeup` comes for nodes that are already connected: after a restart they are missing. Add those of `Node.list/0`.',
         related: [{ message: 'Only nodes that join later are added.', range: kept.at.range }],
-        suggestions: startWithNodes(file, subscription.call, kept, start),
+        suggestions: () => startWithNodes(file, subscription.call, kept, start),
       };
     }
   },

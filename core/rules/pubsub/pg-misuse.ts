@@ -197,7 +197,8 @@ export default {
   *check(file, context) {
     const { project } = context;
     const old = supportsBoth(file, context) ? [] : callsTo(file, pg2);
-    const suggestions = old.length > 0 ? migrationSuggestions(file, old, project && !startsScope(project) ? project : undefined) : [];
+    const suggestions = () =>
+      old.length > 0 ? migrationSuggestions(file, old, project && !startsScope(project) ? project : undefined) : [];
     for (const call of old) yield { ...removed(call), suggestions };
     for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* foreignPid(file, call);
     const [first] = callsTo(file, unscoped);
@@ -205,7 +206,7 @@ export default {
       yield {
         range: first.callee,
         message: 'Nothing starts the default scope of `:pg`: `get_members` returns `[]`, and `join` exits. Start `:pg` in a supervisor.',
-        suggestions: scopeSuggestions(file, project),
+        suggestions: () => scopeSuggestions(file, project),
       };
     }
   },
@@ -245,7 +246,7 @@ function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
     message: areMembers
       ? `These processes are of all nodes, and \`${name}\` raises for one of another node. Take \`get_local_members\`, and tell the others to ${name}.`
       : `This process may run on another node, and only processes of this node can ${name}. Let its own node do it.`,
-    suggestions: onOwnNodeSuggestions(file, call, pid, areMembers),
+    suggestions: () => onOwnNodeSuggestions(file, call, pid, areMembers),
   };
 }
 

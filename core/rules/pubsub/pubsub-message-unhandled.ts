@@ -186,11 +186,12 @@ export default {
           range,
           message,
           related: [...missed.map(broadcastOf), ...subscribed],
-          suggestions: clauseSuggestions(
-            file,
-            module,
-            missed.map(({ message }) => message),
-          ),
+          suggestions: () =>
+            clauseSuggestions(
+              file,
+              module,
+              missed.map(({ message }) => message),
+            ),
         };
       } else if (previous && evidenceOf(project) === 'signs') {
         const finding = betweenVersions(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
@@ -220,7 +221,7 @@ function betweenVersions(
   if (dropped.length === 0) return undefined;
   return {
     message: `In a rolling deployment old nodes still broadcast ${listed(dropped)}, and this process crashes. Keep the clause for one more release.`,
-    suggestions: suggest(dropped.map(({ message }) => message)),
+    suggestions: () => suggest(dropped.map(({ message }) => message)),
   };
 }
 

@@ -116,7 +116,7 @@ export default {
           message: isVariable
             ? `Nodes with another \`${name}\` silently lose broadcasts. Make sure that this variable is the same on all of them, or write a number.`
             : `\`${name}\` follows the machine: between nodes that differ broadcasts are lost. Write a number.`,
-          suggestions: literalSuggestions(file, value),
+          suggestions: () => literalSuggestions(file, value),
           ...(isVariable && { severity: 'info' as const }),
           ...((path !== file.path || !contains(range, value.range)) && {
             related: [{ message: 'The size comes from here.', range, path }],

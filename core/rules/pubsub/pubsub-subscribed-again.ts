@@ -258,7 +258,7 @@ export default {
         range: first.call.callee,
         message: `Each run of \`${name}\` subscribes once more, and every message then comes once more. Subscribe only ${name === 'update' ? 'the first time' : 'in `mount`'}, or unsubscribe first.`,
         ...(!isCall(first.to, first.call) && { related: [{ message: 'It subscribes here.', ...placeOf(first.to) }] }),
-        suggestions: subscribeOnceSuggestions(file, project, first.call, first.to),
+        suggestions: () => subscribeOnceSuggestions(file, project, first.call, first.to),
       };
     }
   },

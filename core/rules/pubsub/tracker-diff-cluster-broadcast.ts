@@ -231,7 +231,7 @@ export default {
           range: call.callee,
           message: `\`${def.name}/${def.arity}\` runs on every node, so each event arrives once per node. Broadcast locally.`,
           ...(!isOwn && { related: [{ message: 'Called for each change on every node.', range: def.nameRange }] }),
-          ...(fix ? { fix } : { suggestions: localSuggestions(file, def, broadcasts) }),
+          ...(fix ? { fix } : { suggestions: () => localSuggestions(file, def, broadcasts) }),
         };
       }
     }

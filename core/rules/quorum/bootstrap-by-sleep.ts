@@ -142,7 +142,7 @@ export default {
           ...(waits ? [{ message: 'Waits for others.', range: waits.range }] : []),
           { message: 'The cluster is formed here.', range: forms.callee },
         ],
-        suggestions: seedSuggestions(file, asked, forms, project),
+        suggestions: () => seedSuggestions(file, asked, forms, project),
       };
     }
   },

@@ -7,7 +7,6 @@ import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '
 import { type Binary, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { suggestionBudget } from '../../lint/suggestion';
 import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './shared/claims';
 import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
@@ -151,7 +150,6 @@ export default {
   },
 
   *check(file, { project }) {
-    const budgeted = suggestionBudget();
     const reported = new Set<number>();
     for (const e of file.exprs) {
       const pick = e.kind === 'binary' ? comparedPick(file, e) : firstNodeBranch(file, e);
@@ -163,7 +161,7 @@ export default {
         message,
         ...(!decidesWhoLeads(file, e) && { severity: 'info' }),
         ...related(pick, range),
-        suggestions: budgeted(() => firstNodeSuggestions(file, e, project)),
+        suggestions: () => firstNodeSuggestions(file, e, project),
       };
     }
     for (const { value } of namedValuesIn(file, namesLeader)) {
@@ -171,7 +169,7 @@ export default {
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id) || isProtected(file, value)) continue;
       reported.add(pick.at.id);
       // Only its name says that it leads.
-      yield { range: pick.at.range, message, severity: 'info', suggestions: budgeted(() => namedLeaderSuggestions(file, value, project)) };
+      yield { range: pick.at.range, message, severity: 'info', suggestions: () => namedLeaderSuggestions(file, value, project) };
     }
   },
 } satisfies Rule;

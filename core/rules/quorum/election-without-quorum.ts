@@ -1,6 +1,5 @@
 import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { suggestionBudget } from '../../lint/suggestion';
 import { hasGuard, visibleCandidatesIn } from './shared/election';
 import { candidatesSuggestions } from './shared/node-order-suggestion';
 import { takeoverSuggestions } from './shared/takeover-suggestion';
@@ -323,7 +322,6 @@ export default {
   },
 
   *check(file, { project }) {
-    const budgeted = suggestionBudget();
     const takeovers = takeoversIn(file);
     for (const takeover of takeovers) {
       const { reason, site } = takeover;
@@ -333,14 +331,14 @@ export default {
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require a majority of the configured nodes, a lease or consensus.',
         related: [{ message: 'This node makes itself the leader.', range: site.range }],
-        suggestions: budgeted(() => takeoverSuggestions(file, takeover, project)),
+        suggestions: () => takeoverSuggestions(file, takeover, project),
       };
     }
     if (takeovers.length > 0) return;
     for (const nodes of visibleCandidatesIn(file)) {
       yield {
         range: nodes.range,
-        suggestions: budgeted(() => candidatesSuggestions(file, nodes, project)),
+        suggestions: () => candidatesSuggestions(file, nodes, project),
         message:
           'Election among the visible nodes: each side of a partition elects its own leader. Require a majority of the configured nodes, or use consensus.',
       };

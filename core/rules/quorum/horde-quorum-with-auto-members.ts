@@ -182,7 +182,7 @@ export default {
       const pair = exprsAt(file, range).find((e) => e.kind === 'pair');
       yield {
         ...finding(range, visibleNodes && [{ message: 'Only nodes that are visible now.', range: visibleNodes }]),
-        suggestions: pair ? configuredMembers(file, pair.value, nameBeside(file, pair, callback), project) : [],
+        suggestions: () => (pair ? configuredMembers(file, pair.value, nameBeside(file, pair, callback), project) : []),
       };
     }
     const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
@@ -193,7 +193,7 @@ export default {
       if (nodes && names.some((other) => !other || (name ? name === other : supervisor?.kind === 'variable'))) {
         yield {
           ...finding(call.callee, [{ message: 'The node that went down is no longer among these.', range: nodes.range }]),
-          suggestions: configuredMembers(file, members, supervisor && codeOf(file, supervisor.range), project),
+          suggestions: () => configuredMembers(file, members, supervisor && codeOf(file, supervisor.range), project),
         };
       }
     }

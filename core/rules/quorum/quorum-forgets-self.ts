@@ -182,7 +182,7 @@ export default {
       yield {
         range: found.count.range,
         message: messageOf(file, found.count, ', so that this count is one too low'),
-        ...(fix ? { fix } : { suggestions: suggest(title, plusOne(file, found.count), ...others) }),
+        ...(fix ? { fix } : { suggestions: () => suggest(title, plusOne(file, found.count), ...others) }),
       };
     }
     for (const { value, uses } of namedValuesIn(file, (name) => clusterSize.test(name))) {
@@ -193,7 +193,7 @@ export default {
         range: value.range,
         ...(isOnlyReported && { severity: 'info' }),
         message: messageOf(file, value, ': the cluster is one larger'),
-        suggestions: suggest(title, plusOne(file, value)),
+        suggestions: () => suggest(title, plusOne(file, value)),
       };
     }
   },

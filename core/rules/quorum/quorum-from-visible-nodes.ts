@@ -4,7 +4,6 @@ import { shrinkingSourceOf } from '../../analysis/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { suggestionBudget } from '../../lint/suggestion';
 import { contains } from '../../text/positions';
 import { configuredTotalSuggestions } from './shared/configured-total-suggestion';
 
@@ -138,14 +137,13 @@ export default {
   triggers: { calls: [...nodeLists, 'Node.ping', 'Node.connect', ':net_adm.ping'], words: ['nodedown'], pattern: halfPattern },
 
   *check(file, { project }) {
-    const budgeted = suggestionBudget();
     const reported = new Set<number>();
     for (const half of [...quorumComparisonsIn(file), ...namedQuorumsIn(file)]) {
       if ('count' in half && !decidesForNodes(file, half)) continue;
       const finding = findingFor(file, half);
       if (!finding || reported.has(finding.range.start)) continue;
       reported.add(finding.range.start);
-      yield { ...finding, suggestions: budgeted(() => configuredTotalSuggestions(file, actualTotal(file, half), project)) };
+      yield { ...finding, suggestions: () => configuredTotalSuggestions(file, actualTotal(file, half), project) };
     }
   },
 } satisfies Rule;

@@ -265,9 +265,9 @@ export default {
         message: messageFor(shortName(file, total, 'members')),
         ...(through.length > 0 && { related: [{ message: 'Half is computed here.', range: bound.range }] }),
         ...(!fix
-          ? { suggestions: majoritySuggestions(file, comparison) }
+          ? { suggestions: () => majoritySuggestions(file, comparison) }
           : tellsCasesApart(file, comparison, context)
-            ? { suggestions: [{ ...fix, title: `${fix.title} (check the code that handles a tie)` }] }
+            ? { suggestions: () => [{ ...fix, title: `${fix.title} (check the code that handles a tie)` }] }
             : { fix }),
       };
     }
@@ -282,7 +282,7 @@ export default {
       // Someone may ask for more than this number.
       if (quorum.uses().some((use) => isOperand(parentOf(file, use)))) continue;
       const message = messageFor(shortName(file, quorum.total, 'members'));
-      yield { range: quorum.value.range, message, suggestions: majoritySuggestions(file, quorum) };
+      yield { range: quorum.value.range, message, suggestions: () => majoritySuggestions(file, quorum) };
     }
   },
 } satisfies Rule;

@@ -58,7 +58,7 @@ export default {
 
     Tell the other nodes: broadcast the key, and let a process on each node clear its copy when it hears of it. An expiry beside it covers what a partition swallows.
 
-    The whole project is asked. Silent where entries expire within an hour, where a message, a remote call or a timer renews the cache on other nodes, where the cache holds nothing that
+    Silent where entries expire within an hour, where a message, a remote call or a timer renews the cache on other nodes, where the cache holds nothing that
     came from the database, and where rows of other tables are written.
 
     Seen in supavisor, which went on with the old password of a tenant on all nodes but one.
@@ -288,7 +288,7 @@ export default {
           message:
             'This changes the cache of this node only: other nodes keep their copy. Broadcast the change to a process on each node that applies it.',
           about: cache,
-          suggestions: onOtherNodes(file, range),
+          suggestions: () => onOtherNodes(file, range),
           unless: [
             { unless: 'the cache expires', cache },
             { unless: 'the cache holds no rows', cache },

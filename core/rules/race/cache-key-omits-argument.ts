@@ -131,7 +131,7 @@ function* omitted(
     yield {
       range: key.range,
       message: `\`${missing}\` decides which row is found, but is not part of this key: one caller gets the answer of another. Add it to the key.`,
-      suggestions: widerKey(file, clause, key, known, code),
+      suggestions: () => widerKey(file, clause, key, known, code),
       related: [{ message: 'It is asked for here.', range: asked.range }],
     };
     return;

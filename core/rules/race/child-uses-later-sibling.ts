@@ -155,7 +155,7 @@ export default {
         const isNeeded = between.some((child) => usesAtStart(code, child.module).some(({ name }) => owners.get(name) === at));
         yield {
           range,
-          suggestions: isNeeded ? [] : startAfter(file, range, other),
+          suggestions: () => (isNeeded ? [] : startAfter(file, range, other)),
           ...(found.isLater && { severity: 'info' }),
           message: `This process uses \`${lastPart(other.module)}\` when it starts, or moments later, and may not find it yet. Put it behind that child.`,
           related: [{ message: 'It is used here.', ...placeOf(found.spot) }],

@@ -172,7 +172,7 @@ export default {
         yield {
           range: test.range,
           message: `The \`${key.name}\` is made before the insert and never nil: a second request passes for the first. \`Repo.insert_all\` tells how many rows are new.`,
-          suggestions: reloadSuggestions(file, insert, key.name),
+          suggestions: () => reloadSuggestions(file, insert, key.name),
           related,
         };
       if (lookup)
@@ -180,7 +180,7 @@ export default {
           range: lookup.callee,
           message:
             'A conflict is no error here: the second request gets a struct that is not in the database. Look the row up after the insert in any case.',
-          suggestions: upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()], true),
+          suggestions: () => upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()], true),
           related,
         };
     }

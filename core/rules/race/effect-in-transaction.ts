@@ -138,9 +138,8 @@ export default {
           ...(!mayFailAfter && !isRepeated && { severity: 'info' as const }),
           message:
             'A rollback does not undo this request, and the transaction keeps its locks meanwhile. Send it from a job that the transaction inserts, or outside of it.',
-          suggestions: afterCommitSuggestions(code, file, 'Send the request after the commit (its failure no longer rolls back)', body, [
-            at,
-          ]),
+          suggestions: () =>
+            afterCommitSuggestions(code, file, 'Send the request after the commit (its failure no longer rolls back)', body, [at]),
           ...(!isCall(does, at) && { related: [{ message: 'It is sent here.', ...placeOf(does) }] }),
         };
         // The next ones are moved with it.

@@ -233,7 +233,7 @@ export default {
         range: insert.range,
         message: `Two processes can both find this row absent: ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ', or `:ets.update_counter/4` alone' : ' and look at its answer'}.`,
         related: [{ message: 'The row is looked for here.', range: asked.range }],
-        ...(fix ? { fix } : { suggestions: firstInsertSuggestions(codeAround(file, project), file, found) }),
+        ...(fix ? { fix } : { suggestions: () => firstInsertSuggestions(codeAround(file, project), file, found) }),
         ...unlessOneWriter(file, insert, project),
       };
     }

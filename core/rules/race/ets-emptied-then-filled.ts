@@ -244,7 +244,7 @@ export default {
         ...(!(project && between.some((call) => findIn(waits, project.code, file, call))) && { severity: 'info' as const }),
         message:
           'Whoever reads the table between this and the last insert finds rows missing. Insert the new rows first, then delete the old ones.',
-        suggestions: refillSuggestions(file, clear, fill),
+        suggestions: () => refillSuggestions(file, clear, fill),
         related: [
           { message: 'It is filled again here.', range: fill.range },
           { message: 'Other processes read it here.', range: read.range },

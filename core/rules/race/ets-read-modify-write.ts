@@ -191,7 +191,7 @@ export default {
         message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. ${isSum ? 'Use `:ets.update_counter/4`, or let' : 'Let'} one process write.`,
         ...(!isSum && { severity: 'info', strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
-        ...(fix ? { fix } : { suggestions: lostUpdateSuggestions(codeAround(file, project), file, update, updates) }),
+        ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(codeAround(file, project), file, update, updates) }),
         ...unlessOneWriter(file, write.call, project),
       };
     }

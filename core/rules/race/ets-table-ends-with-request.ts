@@ -110,7 +110,7 @@ export default {
         about: name,
         ...(!accumulates(file) && { severity: 'info' as const }),
         message: `The first ${lifetimeOf(first)} that gets here owns this table: when its process ends, all others lose the rows. Create it when the application starts.`,
-        suggestions: tableOwnerSuggestions(project.code, file, call, name),
+        suggestions: () => tableOwnerSuggestions(project.code, file, call, name),
         related: [{ message: 'The call comes from here.', path: first.by.path, range: first.by.places.name }],
       };
     }

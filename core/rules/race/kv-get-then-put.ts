@@ -241,7 +241,7 @@ export default {
         range: write.call.range,
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
-        suggestions: lostUpdateSuggestions(code, file, update, updates),
+        suggestions: () => lostUpdateSuggestions(code, file, update, updates),
         ...((isOneOff(file, write.call) || mayHaveOneWriter(code, file, write.call)) && { severity: 'info' }),
         ...unlessOneWriter(file, write.call, project),
       };

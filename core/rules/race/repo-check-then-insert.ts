@@ -245,7 +245,7 @@ export default {
           isSafe === false
             ? 'Two requests that both find no row both insert one, and then every look-up raises. Add a unique index, and pass `on_conflict:`.'
             : `Two requests can both find no row here, and the second insert raises${isSafe ? '' : ', or makes a second row'}. Pass \`on_conflict:\`${isSafe ? '' : ', with a unique index'}.`,
-        suggestions: upsertSuggestions(file, project, insert, found.columns, isSafe !== false),
+        suggestions: () => upsertSuggestions(file, project, insert, found.columns, isSafe !== false),
         related: [{ message: 'Nothing was found here.', range: asked.callee }],
         ...(project && { unless: spotsIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       };

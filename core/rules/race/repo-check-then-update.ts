@@ -179,13 +179,14 @@ export default {
         message: twice
           ? `Two requests can both read the old \`${field}\`, and ${twice.what}. Lock the row, or put the old value in \`where\`.`
           : 'Two requests can both find this row free, and both take it. Read it with `lock: "FOR UPDATE SKIP LOCKED"`, in a transaction with the update.',
-        suggestions: rowLockSuggestions(file, project, {
-          row,
-          update,
-          read,
-          guarded: twice ? [test, twice.at] : [test],
-          lock: twice ? 'FOR UPDATE' : 'FOR UPDATE SKIP LOCKED',
-        }),
+        suggestions: () =>
+          rowLockSuggestions(file, project, {
+            row,
+            update,
+            read,
+            guarded: twice ? [test, twice.at] : [test],
+            lock: twice ? 'FOR UPDATE' : 'FOR UPDATE SKIP LOCKED',
+          }),
         related: [
           { message: 'Only the old state gets past this.', range: test.range },
           ...(twice && twice.at !== update ? [{ message: 'This happens twice.', range: twice.at.callee }] : []),

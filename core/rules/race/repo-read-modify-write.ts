@@ -217,7 +217,10 @@ export default {
         about: field,
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Lost update: a concurrent change of ${nounFor([field, ...others.map((other) => other.field)])} is overwritten. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
-        suggestions: [...increments, ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read }) : [])],
+        suggestions: () => [
+          ...increments,
+          ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read }) : []),
+        ],
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       };
     }

@@ -117,7 +117,7 @@ export default {
         range: e.callee,
         message:
           'Each start of this process, also after a crash, deletes the rows that others still use. Delete only those that nobody needs.',
-        suggestions: ownRowsOnly(file, e),
+        suggestions: () => ownRowsOnly(file, e),
         ...((place.path !== file.path || place.range.start !== e.range.start) && {
           related: [{ message: 'They are deleted here.', ...place }],
         }),

@@ -347,11 +347,12 @@ export default {
           message?.startsWith(':') && { unless: [{ unless: 'no listener reads rows', message } as const] }),
         ...(!showsHarm(code, file, early) && { severity: 'info' as const }),
         message: messages[kind],
-        suggestions: body
-          ? afterCommitSuggestions(code, file, 'Move it after the commit', body, together)
-          : write
-            ? afterWriteSuggestions(file, at, write)
-            : [],
+        suggestions: () =>
+          body
+            ? afterCommitSuggestions(code, file, 'Move it after the commit', body, together)
+            : write
+              ? afterWriteSuggestions(file, at, write)
+              : [],
         ...(does &&
           !isCall(does, at) && {
             related: [{ message: kind.startsWith('told') ? 'It is sent here.' : 'The cache is cleared here.', ...placeOf(does) }],

@@ -176,7 +176,7 @@ export default {
       yield {
         range: resolver.range,
         message: `This resolver only sends ${sent}, which nothing here takes: after a partition both processes go on. Handle it.`,
-        suggestions: conflictClauseSuggestions(file, module, resolver),
+        suggestions: () => conflictClauseSuggestions(file, module, resolver),
       };
     }
   },

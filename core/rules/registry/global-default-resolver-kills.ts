@@ -198,14 +198,14 @@ export default {
       const isOwn = module !== undefined && ownRegistration(file, module)?.at === call;
       yield {
         ...finding(call.callee, isOwn ? cleanEndOf(file, module) : undefined),
-        suggestions: resolverSuggestions(file, call, isOwn ? module : undefined),
+        suggestions: () => resolverSuggestions(file, call, isOwn ? module : undefined),
       };
     }
     for (const { clause, name } of namedStartsIn(file)) {
       const isShared = name.registry === ':global' && isSharedClusterName(file, name) !== undefined;
       const { module } = clause.def;
       const end = isShared && !registrationsIn(file, module).some(({ resolver }) => resolver) ? cleanEndOf(file, module) : undefined;
-      if (end) yield { ...finding(name.at.range, end), suggestions: reRegisterSuggestions(file, module, name.term) };
+      if (end) yield { ...finding(name.at.range, end), suggestions: () => reRegisterSuggestions(file, module, name.term) };
     }
   },
 } satisfies Rule;

@@ -630,7 +630,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     const started = onDemand(file, module, start.name.registry, shared, project);
     if (started) {
       related.push({ message: 'A supervisor starts it here.', range: started.range, path: started.path });
-      const suggestions = onDemandSuggestions(file, start, taken, started, project);
+      const suggestions = () => onDemandSuggestions(file, start, taken, started, project);
       return {
         range: taken.at === start.call ? start.call.callee : taken.at.range,
         ...dies(taken, started, start.name.registry),
@@ -648,7 +648,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
         severity: isSupervised ? 'warning' : 'info',
         message: foreign,
         related,
-        suggestions: isSupervised ? standby() : [],
+        suggestions: () => (isSupervised ? standby() : []),
       };
     }
     const isHandledElsewhere = project?.code.names('already_started') && project.code.isNamedElsewhere(module);
@@ -657,7 +657,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
   const severity = weightOf(isPlain ? start.name.registry : undefined, everywhere !== undefined, project);
   // Other callers of `start_link` would take the task for the process.
-  const suggestions = everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : [];
+  const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
   if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
@@ -796,7 +796,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     yield {
       range: value.range,
       severity: weightOf(name.registry, true, project),
-      suggestions: standby ? suggest(standby.title, ...edits) : [],
+      suggestions: () => (standby ? suggest(standby.title, ...edits) : []),
       message:
         'On a second node this child is `{:error, {:already_started, pid}}`, and the supervisor fails. Let its `start_link` stand by instead.',
     };

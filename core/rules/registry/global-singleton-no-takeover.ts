@@ -154,7 +154,7 @@ export default {
           'When the node that has this process goes away, nobody here starts it. Monitor the winner and try again, or use `Highlander`.',
         related: [{ message: 'One process of this name for the whole cluster.', range: start.name.at.range }],
         // A caller that retries by itself would start one task after another.
-        suggestions: isCalled ? [] : standbySuggestions(file, start.clause.def.module, start.call, ignored),
+        suggestions: () => (isCalled ? [] : standbySuggestions(file, start.clause.def.module, start.call, ignored)),
       };
     }
   },

@@ -141,17 +141,18 @@ export default {
         yield {
           range: given.keys.range,
           message: 'Horde raises when it starts: it has only `keys: :unique`.',
-          suggestions: suggest(
-            'Use unique keys (move keys that several processes share to `:pg`)',
-            replace(given.keys.range, 'keys: :unique'),
-          ),
+          suggestions: () =>
+            suggest(
+              'Use unique keys (move keys that several processes share to `:pg`)',
+              given.keys && replace(given.keys.range, 'keys: :unique'),
+            ),
         };
       const required = start.module === 'Horde.Registry' ? 'keys: :unique' : 'strategy: :one_for_one';
       if (isComplete && !given[known[0]])
         yield {
           range: start.at,
           message: `Horde raises when it starts: \`${known[0]}\` is required.`,
-          suggestions: suggest(`Add \`${required}\``, addOption(file, start, required)),
+          suggestions: () => suggest(`Add \`${required}\``, addOption(file, start, required)),
         };
       for (const [name, { range }] of Object.entries(given)) {
         const unread = known.includes(name) ? undefined : adviceFor(name, known);
@@ -160,12 +161,13 @@ export default {
             range,
             severity: 'info',
             message: `\`${start.module}\` does not read \`${name}\`. ${unread}`,
-            suggestions: unreadSuggestions(
-              file,
-              name,
-              range,
-              known.filter((each) => !given[each]),
-            ),
+            suggestions: () =>
+              unreadSuggestions(
+                file,
+                name,
+                range,
+                known.filter((each) => !given[each]),
+              ),
           };
       }
     }

@@ -148,7 +148,7 @@ export default {
         range: start.range,
         message: (other ? halfJoined : alone)[isRegistry ? 'registry' : 'supervisor'],
         ...(other && { severity: 'warning', related: [other] }),
-        suggestions: autoMembers(file, start, project),
+        suggestions: () => autoMembers(file, start, project),
       };
     }
   },

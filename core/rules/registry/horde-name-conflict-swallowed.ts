@@ -236,9 +236,10 @@ export default {
         message:
           'With trapped exits the `{:name_conflict, …}` of Horde is a message that nothing here handles: the loser of a conflict runs on. Stop on it.',
         related: relatedTo(registration.at, taker),
-        suggestions: module.behaviours.includes('GenServer')
-          ? suggest('Stop on a name conflict', ...addCallbackClause(file, module, 'handle_info', conflict, stop))
-          : [],
+        suggestions: () =>
+          module.behaviours.includes('GenServer')
+            ? suggest('Stop on a name conflict', ...addCallbackClause(file, module, 'handle_info', conflict, stop))
+            : [],
       };
     }
   },

@@ -371,7 +371,7 @@ export default {
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}.`,
         ...(lookup.registry === ':global' && { severity: 'warning' as const }),
         related: [{ message: 'Started here, as if nobody else could have been faster.', range: start.callee }],
-        suggestions: startRaceSuggestions(file, { lookup: call, start, registration }),
+        suggestions: () => startRaceSuggestions(file, { lookup: call, start, registration }),
       };
     }
   },

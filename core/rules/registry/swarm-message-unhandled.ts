@@ -195,7 +195,7 @@ export default {
         range: call.callee,
         message: server.message,
         related: [{ message: 'It starts this process.', ...server.place }],
-        suggestions: suggest('Add the missing clauses for Swarm (choose what happens to the state)', ...edits),
+        suggestions: () => suggest('Add the missing clauses for Swarm (choose what happens to the state)', ...edits),
       };
     }
   },

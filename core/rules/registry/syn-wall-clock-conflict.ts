@@ -318,7 +318,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
       range: time.range,
       severity: 'info',
       message: 'For equal times each of the two nodes keeps another process: their arguments are swapped. Compare `node(pid)` then.',
-      suggestions: tieBreakSuggestions(file, clause, time),
+      suggestions: () => tieBreakSuggestions(file, clause, time),
     };
   const [only] = answers;
   if (answers.length === 1 && only?.kind === 'variable' && bindingOf(file, only)?.source.from === 'parameter') {
@@ -341,7 +341,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
       range: clause.nameRange,
       severity,
       message: 'Nothing ends the process that is not kept: with a resolver of your own, `:syn` does not. Stop it here.',
-      suggestions: stopLoserSuggestions(file, clause),
+      suggestions: () => stopLoserSuggestions(file, clause),
     };
   }
   const endings = endingsOnEveryNode(file, clause);
@@ -356,7 +356,7 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
     message: raising
       ? 'Both nodes run this. The second one finds no process and raises, and `:syn` frees the name there. Ask `node(pid) == node()` before.'
       : 'Both nodes run this, and both stop the process. Ask `node(pid) == node()` before, so that only its own node does.',
-    suggestions: onOwnNodeSuggestions(file, ending.call),
+    suggestions: () => onOwnNodeSuggestions(file, ending.call),
   };
 }
 

@@ -91,7 +91,7 @@ export default {
           range: pattern.range,
           message: '`:erpc.call` never answers `{:badrpc, _}`: it raises, and this clause is dead. Catch `:error, {:erpc, reason}`.',
           related: [{ message: 'The call.', range: call.callee }],
-          suggestions: erpcSuggestions(file, call, pattern),
+          suggestions: () => erpcSuggestions(file, call, pattern),
         };
       }
     }

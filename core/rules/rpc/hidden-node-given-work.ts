@@ -163,7 +163,7 @@ export default {
         range: asked.range,
         message: 'A remote console is among these nodes, and may be given work that it cannot do. Use `Node.list/0`, without hidden nodes.',
         related: [related],
-        suggestions: visibleOnly(file, asked),
+        suggestions: () => visibleOnly(file, asked),
       };
     }
     const job = file.exprs.find(isOnAnyNode);
@@ -171,7 +171,7 @@ export default {
       yield {
         range: job.range,
         message: 'Any visible node may be chosen, also an `iex` that somebody connected: the job does not run then. Name the nodes.',
-        suggestions: namedNodes(file, job, project),
+        suggestions: () => namedNodes(file, job, project),
       };
   },
 } satisfies Rule;

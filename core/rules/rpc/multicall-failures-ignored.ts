@@ -111,7 +111,7 @@ export default {
       yield {
         range,
         message: 'Nodes that did not answer are left out without a word. Look at the failures too, if only to log them.',
-        suggestions:
+        suggestions: () =>
           libraryFunctionOf(call)?.failures === 'pair' ? suggest('Log the nodes that do not reply', ...logBadNodes(file, call)) : [],
       };
     }

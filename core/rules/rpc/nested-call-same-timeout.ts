@@ -172,10 +172,8 @@ export default {
         message:
           'Whoever waits for this answer gives up after 5 s, and so does this call: its timeout is caught too late. Give it a shorter one.',
         related: callers.slice(0, 1).map((caller) => ({ message: 'This caller has exited by then.', range: caller.callee })),
-        suggestions: suggest(
-          'Time out before the caller does (choose how long to wait)',
-          spliceArguments(file, call, 2, 1, [tabStop('4_000')]),
-        ),
+        suggestions: () =>
+          suggest('Time out before the caller does (choose how long to wait)', spliceArguments(file, call, 2, 1, [tabStop('4_000')])),
       };
     }
   },

@@ -186,7 +186,7 @@ export default {
         message:
           'The other node needs the same build of this module to run this. During a deployment it has another. Send module, function and arguments.',
         related: [{ message: 'Sent here.', range: call.callee }],
-        suggestions: mfaSuggestions(file, call, fn),
+        suggestions: () => mfaSuggestions(file, call, fn),
       };
     }
     for (const call of callsTo(file, queries)) {
@@ -199,7 +199,7 @@ export default {
         message: isRefused
           ? '`:ra` 3 takes no function here and raises. Pass `{module, function, arguments}`; the state is added as the last argument.'
           : 'The leader can only run this when it has the same build of this module. Pass `{module, function, arguments}`; `:ra` 3 takes nothing else.',
-        suggestions: mfaTupleSuggestions(file, call, call.args[1] as Expr),
+        suggestions: () => mfaTupleSuggestions(file, call, call.args[1] as Expr),
       };
     }
   },

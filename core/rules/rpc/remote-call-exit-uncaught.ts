@@ -210,7 +210,7 @@ export default {
       yield {
         range: call.callee,
         message: `When that node is gone, or does not run the server, this exits, and the process with it in \`${waiter.callback}\`. Catch \`:exit\`.`,
-        suggestions: catchExitSuggestions(file, call),
+        suggestions: () => catchExitSuggestions(file, call),
       };
     }
     for (const call of callsTo(file, ['Task.Supervisor.async'])) {
@@ -222,7 +222,7 @@ export default {
         range: call.callee,
         severity: 'warning',
         message: `When that node goes away, the linked task ends this process too, in \`${waiter.callback}\`. Use \`async_nolink\` and \`Task.yield\`.`,
-        suggestions: unlinkTaskSuggestions(file, call),
+        suggestions: () => unlinkTaskSuggestions(file, call),
       };
     }
   },

@@ -128,7 +128,7 @@ export default {
         range: pattern.range,
         message: `A call to another node also exits with ${missing.map((reason) => exits[reason]).join(' and ')}: this lets that through. Catch every reason.`,
         related: [{ message: 'The call.', range: call.callee }],
-        suggestions: missingExitSuggestions(file, exitClauses(e), named.has('noproc') ? 'nodedown' : 'noproc'),
+        suggestions: () => missingExitSuggestions(file, exitClauses(e), named.has('noproc') ? 'nodedown' : 'noproc'),
       };
     }
   },

@@ -243,7 +243,7 @@ export default {
         range: call.callee,
         message: `When the process is gone or slow this exits, and \`rescue\` takes no exit: ${isProcess ? 'this process' : 'the caller'} ends too. Write \`catch :exit, _\`.`,
         ...(!isProcess && { severity: 'info' as const, strict: !isFound(call) }),
-        ...(fix ? { fix } : { suggestions: rescueToCatchSuggestions(file, e) }),
+        ...(fix ? { fix } : { suggestions: () => rescueToCatchSuggestions(file, e) }),
       };
     }
   },

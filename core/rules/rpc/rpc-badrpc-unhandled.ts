@@ -257,7 +257,7 @@ export default {
       const uses = usesOfValue(file, call);
       if (uses.some((use) => looksAt(use))) continue;
       if (isTruthTest(file, call)) {
-        yield { range: call.range, message: truthy, suggestions: checkedCallSuggestions(file, call) };
+        yield { range: call.range, message: truthy, suggestions: () => checkedCallSuggestions(file, call) };
         continue;
       }
       for (const use of uses) {
@@ -266,7 +266,7 @@ export default {
           const branching = use.kind === 'matched' && use.at.kind === 'case' ? use.at : undefined;
           yield {
             ...finding,
-            suggestions: branching ? badrpcClauseSuggestions(file, call, branching) : checkedCallSuggestions(file, call),
+            suggestions: () => (branching ? badrpcClauseSuggestions(file, call, branching) : checkedCallSuggestions(file, call)),
           };
           break;
         }
@@ -281,7 +281,7 @@ export default {
         message:
           'A node on which the function crashes is not among the bad ones: its result is `{:badrpc, reason}`, used as a value here. Handle it.',
         related: [{ message: 'Used as a value.', range: use.range }],
-        suggestions: failedResultsSuggestions(file, call),
+        suggestions: () => failedResultsSuggestions(file, call),
       };
     }
   },

@@ -156,7 +156,7 @@ export default {
       yield {
         range: call.callee,
         message: `The nodes are called one after the other: one that hangs holds up the rest${raises ? ', one that is down ends the loop' : ''}. Use ${instead}.`,
-        suggestions: concurrentSuggestions(file, call, loop),
+        suggestions: () => concurrentSuggestions(file, call, loop),
       };
     }
   },

@@ -355,7 +355,7 @@ export default {
         range: call.callee,
         message: `\`${name}\` has no time limit: a node that hangs holds up ${heldUp(file, call, context)} for ever. ${advice}.`,
         ...waiting(file, call, context),
-        ...(fix ? { fix } : { suggestions: timeoutSuggestions(file, call, timeout) }),
+        ...(fix ? { fix } : { suggestions: () => timeoutSuggestions(file, call, timeout) }),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
@@ -365,7 +365,7 @@ export default {
         range: timeout.range,
         message: `A node that hangs holds up ${heldUp(file, call, context)} for ever. Pass a timeout, and handle the exit that it brings.`,
         ...waiting(file, call, context),
-        suggestions: suggest('Exit after a timeout (choose how long to wait)', replace(timeout.range, tabStop('30_000'))),
+        suggestions: () => suggest('Exit after a timeout (choose how long to wait)', replace(timeout.range, tabStop('30_000'))),
       };
     }
   },

@@ -99,7 +99,7 @@ export default {
       yield {
         range: call.callee,
         message: 'If the process has ended since it was looked up, this exits with `:noproc`, and what follows never runs. Catch `:exit`.',
-        suggestions: stopIfRunningSuggestions(file, call),
+        suggestions: () => stopIfRunningSuggestions(file, call),
       };
     }
   },

@@ -505,7 +505,7 @@ export default {
       const { name, value, path, valueRange } = setting;
       if (!valueRange || (name !== '-setcookie' && name !== 'RELEASE_COOKIE') || !isWritten(value) || isForTrial(path)) continue;
       // The port of the distribution is mostly closed to who reads the repository.
-      yield { path, range: valueRange, message, severity: 'info', suggestions: withoutManifestCookie(project, setting, valueRange) };
+      yield { path, range: valueRange, message, severity: 'info', suggestions: () => withoutManifestCookie(project, setting, valueRange) };
     }
   },
 } satisfies Rule;
@@ -532,7 +532,7 @@ function* setCookies(file: FileFacts): Iterable<Finding> {
     const value = cookie && evaluate(file, cookie);
     const written = value && textOf(value);
     if (!cookie || written === undefined || written === 'nocookie' || !isForProduction(file, call) || isInteractive(file, call)) continue;
-    yield { range: cookie.range, message, suggestions: cookieFromEnvironment(file, call, cookie) };
+    yield { range: cookie.range, message, suggestions: () => cookieFromEnvironment(file, call, cookie) };
   }
 }
 
@@ -545,7 +545,7 @@ function* releaseCookies(file: FileFacts, context: Context): Iterable<Finding> {
   if (isFirmware && !showsDistribution(context)) return;
   const isRead = isFirmware || (context.project?.release.some(({ value }) => value.includes('[:cookie]')) ?? false);
   for (const { range } of mix?.cookies ?? [])
-    yield { range, message, severity: 'info', suggestions: withoutReleaseCookie(file, range, isRead) };
+    yield { range, message, severity: 'info', suggestions: () => withoutReleaseCookie(file, range, isRead) };
 }
 
 /** Whether the project is seen to give its node a name, or to talk to others. */
@@ -572,7 +572,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
     message:
       'Gossip without a secret: any datagram is decoded with `binary_to_term`, and the node that it names is connected. Set `secret:`.',
-    suggestions: withGossipSecret(file, topology),
+    suggestions: () => withGossipSecret(file, topology),
   };
 }
 
@@ -636,7 +636,7 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
         : 'Remote code execution: a request chooses the code that runs on another node. Look it up in an allowlist.',
     severity: 'error',
     related: [{ message: 'It comes in here.', range: first.source.at.range }],
-    suggestions: withAllowList(file, named),
+    suggestions: () => withAllowList(file, named),
   };
 }
 

@@ -228,7 +228,7 @@ export default {
         ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.from === 'signed' || source.from === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'It comes in here.', range: source.at.range }],
-        ...(fix ? { fix } : { suggestions: withSafeDecoder(file, context.project, call) }),
+        ...(fix ? { fix } : { suggestions: () => withSafeDecoder(file, context.project, call) }),
       };
     }
   },

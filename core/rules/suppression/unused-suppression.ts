@@ -80,7 +80,7 @@ export default {
       if (suppression.error) {
         const { message, range, instead } = suppression.error;
         const remove = { title: 'Remove this comment', edits: [{ range: wholeComment(file.text, suppression.range), newText: '' }] };
-        yield { range, message, ...(instead === undefined ? { suggestions: [remove] } : { fix: replaceBy(range, instead) }) };
+        yield { range, message, ...(instead === undefined ? { suggestions: () => [remove] } : { fix: replaceBy(range, instead) }) };
       }
       for (const rule of suppression.rules) yield* findingFor(file, suppression, rule);
     }

@@ -4,7 +4,6 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { suggestionBudget } from '../../lint/suggestion';
 import { rendezvousSuggestions } from './shared/rendezvous-suggestion';
 
 const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
@@ -116,7 +115,6 @@ export default {
   triggers: { calls: hashes, pattern: /\bNode\b|nodes\b/ },
 
   *check(file) {
-    const budgeted = suggestionBudget();
     for (const call of callsTo(file, picks)) {
       // Of Erlang's functions the index comes first.
       const [first, second] = call.args as [Expr, Expr];
@@ -131,7 +129,7 @@ export default {
           ? '`Node.list/0` lacks the node that asks, so any two nodes name different owners for this key. Use a hash ring over all nodes.'
           : 'Hash modulo the node count: almost every key changes its owner when a node joins or leaves. Use rendezvous hashing or a consistent hash ring.',
         ...(!lacksSelf && !allOrigins(originsOf(file, list), ({ kind }) => kind === 'nodes') && { severity: 'info' as const }),
-        suggestions: budgeted(() => rendezvousSuggestions(file, call, list, modulus.key, lacksSelf)),
+        suggestions: () => rendezvousSuggestions(file, call, list, modulus.key, lacksSelf),
         related: [{ message: 'The owner is computed here.', range: modulus.at.range }],
       };
     }

@@ -284,7 +284,7 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   return {
     range: strategy.value.range,
     message: `This strategy connects once at boot: after a netsplit nothing reconnects. ${advice}`,
-    ...(fix ? { fix } : { suggestions: suggest(readsTimeout ? title : `${title} (needs libcluster 3.3.3 or later)`, ...edits) }),
+    ...(fix ? { fix } : { suggestions: () => suggest(readsTimeout ? title : `${title} (needs libcluster 3.3.3 or later)`, ...edits) }),
   };
 }
 

@@ -7,7 +7,6 @@ import { atomsIn, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, pa
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { suggestionBudget } from '../../lint/suggestion';
 import type { ProjectFacts } from '../../project/project';
 import { connectAllSuggestions, handleFailureSuggestions, rescheduleSuggestions } from './shared/strategy-suggestion';
 
@@ -307,11 +306,10 @@ export default {
   triggers: { words: ['connect_nodes', 'connect', 'connect_node'], pattern: /\bNode\b|connect_node|Cluster/ },
 
   *check(file, { project }) {
-    const budgeted = suggestionBudget();
     for (const module of file.modules) {
       if (!atomsIn(module, file).has('nodedown')) yield* onlyNew(file, module);
       if (!isStrategy(file, module)) continue;
-      yield* dying(file, module, project, budgeted);
+      yield* dying(file, module, project);
       yield* lookingOnce(file, module);
     }
   },
@@ -330,7 +328,7 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   for (const call of callsTo(file, connecting, module)) {
     const nodes = call.args.at(-1);
     if (nodes && moduleOf(file, call) === module && isNewOnly(file, collectionOf(file, nodes))) {
-      yield { range: call.callee, message, suggestions: connectAllSuggestions(file, collectionOf(file, nodes)) };
+      yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, collectionOf(file, nodes)) };
     }
   }
   for (const capture of exprsIn(file, module)) {
@@ -338,7 +336,7 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
     const by = parentOf(file, capture);
     const nodes = by?.kind === 'call' && by.module === 'Enum' ? by.args[0] : undefined;
     if (nodes && moduleOf(file, capture) === module && isNewOnly(file, nodes)) {
-      yield { range: capture.range, message, suggestions: connectAllSuggestions(file, nodes) };
+      yield { range: capture.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
     }
   }
 }
@@ -378,12 +376,7 @@ function subtracted(e: Expr): Expr | undefined {
 
 // --- dies when the service does not answer
 
-function* dying(
-  file: FileFacts,
-  module: ModuleDef,
-  project: ProjectFacts | undefined,
-  budgeted: ReturnType<typeof suggestionBudget>,
-): Iterable<Finding> {
+function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): Iterable<Finding> {
   for (const call of exprsIn(file, module)) {
     if (call.kind !== 'call' || moduleOf(file, call) !== module || runnersOf(file, call).includes('rescue')) continue;
     const isBang = clients.includes(call.module ?? '') && call.name.endsWith('!');
@@ -392,7 +385,7 @@ function* dying(
       range: call.callee,
       message:
         'When this fails, the strategy dies, and after three attempts `Cluster.Supervisor` with it. Log the error, and look again later.',
-      suggestions: budgeted(() => handleFailureSuggestions(file, call, (e) => e.kind === 'call' && plansLook(file, e))),
+      suggestions: () => handleFailureSuggestions(file, call, (e) => e.kind === 'call' && plansLook(file, e)),
     };
   }
 }
@@ -434,7 +427,7 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
         range: at.kind === 'call' ? at.callee : at.range,
         message: 'When this fails, nothing looks for nodes again, and lost ones stay apart. Plan the next look in every branch.',
         related: [{ message: 'The next look is planned only here.', range: call.callee }],
-        suggestions: rescheduleSuggestions(file, call, failed),
+        suggestions: () => rescheduleSuggestions(file, call, failed),
       };
       break;
     }
