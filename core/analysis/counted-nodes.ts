@@ -45,7 +45,10 @@ function choosesLabel(file: FileFacts, { expr, count, right }: QuorumComparison)
   const scale = clause && parentOf(file, clause);
   if (scale?.kind !== 'cond' || !scale.clauses.every(({ body }) => body.kind === 'atom')) return false;
   return scale.clauses.some(
-    ({ patterns: [step] }) => step?.kind === 'binary' && sameValue(file, step.left, count) && !sameValue(file, step.right, right),
+    ({ patterns: [step] }) =>
+      step?.kind === 'binary' &&
+      [count, expr.kind === 'binary' ? expr.left : count].some((counted) => sameValue(file, step.left, counted)) &&
+      !sameValue(file, step.right, right),
   );
 }
 

@@ -23,18 +23,15 @@ export function explain(rule: Rule): string {
   ].join('\n\n')}\n`;
 }
 
-/** The page in short: why, one example, and the comment that turns the rule off. */
+/** The page in short: why, the shortest example with its remedy, and the comment that turns the rule off. */
 export function explainBriefly(rule: Rule): string {
-  const example =
-    rule.examples.find(({ bad, good, suggested }) => bad !== undefined && (good ?? suggested) !== undefined) ?? rule.examples[0];
-  return `${[
-    `${rule.id}: ${rule.summary}`,
-    dedent(rule.rationale),
-    ...(example
-      ? exampleSections(rule, { ...example, suggested: example.good ? [] : (example.suggested?.slice(0, 1) ?? []) }).slice(1)
-      : []),
-    `Where it does no harm: \`${comment(rule)}\``,
-  ].join('\n\n')}\n`;
+  const remedied = rule.examples.filter(({ bad, good, suggested }) => bad !== undefined && (good ?? suggested?.[0]) !== undefined);
+  const [shown = []] = (remedied.length > 0 ? remedied : rule.examples.slice(0, 1))
+    .map((example) => exampleSections(rule, { ...example, suggested: example.good ? [] : (example.suggested?.slice(0, 1) ?? []) }))
+    .sort((a, b) => a.join('').length - b.join('').length);
+  return `${[`${rule.id}: ${rule.summary}`, dedent(rule.rationale), ...shown.slice(1), `Where it does no harm: \`${comment(rule)}\``].join(
+    '\n\n',
+  )}\n`;
 }
 
 /** Why a rule matters, in the first sentence of its rationale. */

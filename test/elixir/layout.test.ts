@@ -40,6 +40,7 @@ const blocks = [
   'case fetch(key) do\n  {:ok, value} -> log(value)\n  value\n  :error -> nil\nend',
   'case fetch(key) do\n  {:ok, value} -> if value do\n    1\n  end\n  :error -> nil\nend',
   'Enum.each(keys, fn key -> if key do\n  1\nend end)',
+  'limit =\n  now() - 5',
   '@impl true\ndef init(_) do\n  :ok\nend',
 ];
 

@@ -20,7 +20,12 @@ import {
 export function nextBlockStep(page: Page): Step | undefined {
   const open = [page.tree.root];
   for (let node = open.pop(); node; node = open.pop()) {
-    const step = keywordsToBlock(page, node) ?? breakAssignment(page, node) ?? breakClauses(page, node) ?? separate(page, node);
+    const step =
+      keywordsToBlock(page, node) ??
+      breakAssignment(page, node) ??
+      joinAssignment(page, node) ??
+      breakClauses(page, node) ??
+      separate(page, node);
     if (step) return step;
     open.push(...node.kids.filter((kid) => isTouched(page, kid)).reverse());
   }
@@ -64,6 +69,15 @@ function breakAssignment(page: Page, node: SyntaxNode): Step | undefined {
   if (operatorOf(page, node) !== '=' || !left || !right || !onOneLine(page, left.end, right.start)) return undefined;
   const movesDown = right.kind === 'call' || right.kind === 'binary_operator';
   return movesDown && isMultiline(page, right) ? moveToNewLine(page, right, indentOf(page, left.start) + 2) : undefined;
+}
+
+/** A value that has become short enough moves up behind its `=`. */
+function joinAssignment(page: Page, node: SyntaxNode): Step | undefined {
+  const [left, right] = node.kids;
+  if (operatorOf(page, node) !== '=' || !left || !right || onOneLine(page, left.end, right.start) || !isTouched(page, right))
+    return undefined;
+  const fits = columnOf(page, left.end) + ' = '.length + [...sourceOf(page, right)].length <= page.width;
+  return fits && !isMultiline(page, right) ? [{ range: { start: left.end, end: right.start }, newText: ' = ' }] : undefined;
 }
 
 /** Once one clause has its body on lines of its own, all have, with blank lines between them. */

@@ -121,6 +121,19 @@ export default {
         end`,
     },
     {
+      title: 'A ratio that picks a label',
+      good: `
+        def health(healthy_nodes) do
+          ratio = healthy_nodes / length(Node.list())
+
+          cond do
+            ratio >= 0.8 -> :healthy
+            ratio >= 0.5 -> :degraded
+            true -> :critical
+          end
+        end`,
+    },
+    {
       title: 'Half is one step on a scale of labels',
       good: `
         def health(connected) do

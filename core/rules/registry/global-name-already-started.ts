@@ -11,6 +11,7 @@ import { suggest } from '../../lint/rewrite';
 import type { Context, Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { runsAlone, runsSeveral } from '../../project/evidence';
+import { isOnlyNodeOfItsName } from '../../project/node-names';
 import { type StartedChild, startedOnDemand } from '../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../project/project';
 import type { TakenAnswer } from '../../project/usage/already-started';
@@ -146,6 +147,35 @@ export default {
           end
 
           defp via, do: {:via, Horde.Registry, {MyApp.Registry, :leader}}
+        end`,
+    },
+    {
+      title: 'A supervisor of a library may start it on one node',
+      severity: 'info',
+      path: 'lib/my_app/cleaner.ex',
+      project: {
+        'lib/my_app/application.ex':
+          'defmodule MyApp.Application do\n  def start(_, _), do: Supervisor.start_link([{OneNode, children: [MyApp.Cleaner]}], strategy: :one_for_one)\nend',
+      },
+      bad: `
+        defmodule MyApp.Cleaner do
+          def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})
+          #                      ^^^^^^^^^^^^^^^^^^^^
+        end`,
+    },
+    {
+      title: 'The cluster has one node of each service',
+      severity: 'info',
+      path: 'lib/bets/server.ex',
+      project: {
+        'config/runtime.exs':
+          'import Config\nconfig :libcluster, topologies: [all: [strategy: Cluster.Strategy.Epmd, config: [hosts: [:bets@a, :users@b]]]]',
+        'rel/env.sh.eex': 'export RELEASE_NODE=bets\n',
+      },
+      bad: `
+        defmodule Bets.Server do
+          def start_link(_), do: GenServer.start_link(__MODULE__, [], name: {:global, __MODULE__})
+          #                      ^^^^^^^^^^^^^^^^^^^^
         end`,
     },
     {
@@ -655,7 +685,9 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     if (shared !== 'same' || isHandledElsewhere || atomsIn(start.clause.def.module, file).has('already_started')) return undefined;
   }
   const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
-  const severity = weightOf(isPlain ? start.name.registry : undefined, everywhere !== undefined, project);
+  // What names the module without listing it as a child may start it on one node.
+  const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
+  const severity = weightOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project);
   // Other callers of `start_link` would take the task for the process.
   const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
   if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions };
@@ -680,7 +712,7 @@ function singletonsBeside(file: FileFacts, places: readonly ChildPlace[], projec
 /** A name of `:global` is taken on every second node. The other registries may have no members, so there the deployment has to show one. */
 function weightOf(registry: string | undefined, isChild: boolean, project: ProjectFacts | undefined): 'warning' | 'info' {
   if (isChild && project && runsSeveral(project)) return 'warning';
-  return registry === ':global' && !(project && runsAlone(project)) ? 'warning' : 'info';
+  return registry === ':global' && !(project && (runsAlone(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
 }
 
 function onDemandSuggestions(
