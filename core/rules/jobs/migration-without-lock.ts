@@ -7,7 +7,7 @@ import { evidenceOf, runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { startCallbackOf } from '../../project/usage/startup';
 import type { Place } from '../../text/positions';
-import { withAdvisoryLock } from './shared/migration-suggestion';
+import { migrationLockSuggestions } from './shared/migration-suggestion';
 
 const index = `
   defmodule Shop.Repo.Migrations.IndexOrders do
@@ -48,7 +48,8 @@ export default {
     Six instances of hex.pm did so, and were left with an invalid index.
 
     The suggestion makes both changes where all repositories use Postgres, with ecto_sql 3.9 or later. It is withheld behind a
-    connection pooler, and where \`migration_lock\` is already set.`,
+    connection pooler, where \`migration_lock\` is already set, and where a dynamic repository migrates other databases too. If no migration
+    builds an index concurrently, it only removes the attribute.`,
   references: [
     'https://github.com/hexpm/hexpm/commit/930ae8b7',
     'https://hexdocs.pm/ecto_sql/Ecto.Migration.html#index/3-adding-dropping-indexes-concurrently',
@@ -192,6 +193,46 @@ export default {
       project: { 'priv/repo/migrations/20250101000000_index_orders.exs': index },
       good: release,
     },
+    {
+      title: 'Without a concurrent index the default lock is enough',
+      path: 'lib/shop/release.ex',
+      severity: 'info',
+      project: {
+        'priv/repo/migrations/20250101000000_index_orders.exs': index.replace(', concurrently: true', ''),
+        'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n',
+        'config/config.exs': 'import Config\n\nconfig :shop, ecto_repos: [Shop.Repo]\n',
+        'lib/shop/repo.ex': repo,
+      },
+      bad: `
+        def migrate, do: Ecto.Migrator.run(Shop.Repo, :up, all: true)
+        #                ^^^^^^^^^^^^^^^^^`,
+      suggested: [
+        {
+          'priv/repo/migrations/20250101000000_index_orders.exs': `
+          defmodule Shop.Repo.Migrations.IndexOrders do
+            use Ecto.Migration
+            @disable_ddl_transaction true
+
+            def change, do: create(index(:orders, [:user_id]))
+          end`,
+        },
+      ],
+    },
+    {
+      title: 'The repository also migrates the databases of tenants',
+      path: 'lib/shop/release.ex',
+      severity: 'info',
+      project: {
+        'priv/repo/migrations/20250101000000_index_orders.exs': index,
+        'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=name\n',
+        'config/config.exs': 'import Config\n\nconfig :shop, ecto_repos: [Shop.Repo]\n',
+        'lib/shop/repo.ex': repo,
+      },
+      bad: `
+        def migrate(tenant), do: Ecto.Migrator.run(Shop.Repo, :up, all: true, dynamic_repo: tenant)
+        #                        ^^^^^^^^^^^^^^^^^`,
+      suggested: [],
+    },
   ],
   triggers: { words: ['Migrator'] },
 
@@ -212,7 +253,7 @@ export default {
         : 'A migration disables its lock, so two instances can run it at once. Keep the lock on, with `migration_lock: :pg_advisory_lock`.',
       ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
-      suggestions: () => withAdvisoryLock(file, project),
+      suggestions: () => migrationLockSuggestions(file, project),
     };
   },
 } satisfies Rule;

@@ -8,6 +8,8 @@ import { hasCrontab } from './shared/oban';
 const mix =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n';
 
+const title = 'Notify over distributed Erlang (check that every deployment connects all its Oban nodes)';
+
 export default {
   id: 'oban-notifier-behind-pooler',
   summary: 'Oban’s nodes talk through Postgres notifications, which a connection pooler does not deliver.',
@@ -26,7 +28,8 @@ export default {
 
     Seen in a cluster of two nodes that inserted each periodic job twice for 19 days, until one of them restarted.
 
-    The suggestion is withheld where nothing shows that the nodes are connected.`,
+    The suggestion is withheld where nothing shows that the nodes are connected. If only some deployments form a cluster, set the notifier for
+    those in \`config/runtime.exs\`: nodes that are not connected get no notifications from it.`,
   references: [
     'https://github.com/oban-bg/oban/issues/1488',
     'https://hexdocs.pm/oban/troubleshooting.html#no-notifications-with-pgbouncer',
@@ -156,7 +159,7 @@ export default {
           ? '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: two nodes can lead and insert each cron job twice. Set `notifier: Oban.Notifiers.PG`.'
           : '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: other nodes miss cancelled jobs and paused queues. Set `notifier: Oban.Notifiers.PG`.',
         related: [{ message: 'This repository is set up for a pooler.', path: pooled.path, range: pooled.range }],
-        suggestions: () => (project.signs.length > 0 ? suggestionOf('Notify over distributed Erlang', edits, file.path) : []),
+        suggestions: () => (project.signs.length > 0 ? suggestionOf(title, edits, file.path) : []),
       };
     }
   },

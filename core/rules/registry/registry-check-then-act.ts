@@ -2,7 +2,7 @@ import { answersOf, branchesFor } from '../../analysis/answers';
 import { notFoundBranches } from '../../analysis/not-found-branches';
 import { protectionOf } from '../../analysis/protection';
 import { definitionsOf } from '../../analysis/values';
-import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -417,10 +417,10 @@ const isRegistration = (call: Call): boolean => doesAny(call, 'registers name');
 const isTested = (file: FileFacts, call: Call): boolean =>
   answersOf(file, call).some((result) => parentOf(file, result)?.kind === 'binary');
 
+const registrationsByStart = onceFor((file: FileFacts) => groupBy(registrationsIn(file), ({ call }) => starterOf(file, call)));
+
 /** The call that gives the started process its name afterwards. */
-function registrationAfter(file: FileFacts, start: Call): Call | undefined {
-  return registrationsIn(file).find(({ call }) => starterOf(file, call) === start)?.call;
-}
+const registrationAfter = (file: FileFacts, start: Call): Call | undefined => registrationsByStart(file).get(start)?.[0]?.call;
 
 /** `{:ok, pid} = …`, or a `case` without a clause for anything else. */
 function isAsserted(file: FileFacts, start: Call): boolean {

@@ -28,7 +28,7 @@ export default {
     node goes away the link ends the process, caught or not. \`async_nolink\` with \`Task.yield/2\` tells of it instead.
 
     The suggestions log the failure and keep the process running. What it does without the reply is for you to choose: usually it retries later,
-    or on another node.`,
+    or on another node. They are withheld where the error would be discarded and the code would continue as after a success.`,
   references: [
     'https://hexdocs.pm/elixir/GenServer.html#call/3',
     'https://hexdocs.pm/elixir/Task.Supervisor.html#async_nolink/3',
@@ -136,12 +136,19 @@ export default {
             def init(_), do: {:ok, []}
 
             def handle_info({:nodedown, _node}, _state) do
-              tasks =
-                for node <- Node.list(),
-                    do: Task.Supervisor.async_nolink({Store.Tasks, node}, Store, :replica, [])
-
+              tasks = for node <- Node.list(), do: async_remote({Store.Tasks, node}, Store, :replica, [])
               {:noreply, Enum.map(tasks, &await_remote/1)}
             end
+
+            defp async_remote(supervisor, module, function, args) do
+              Task.Supervisor.async_nolink(supervisor, module, function, args)
+            catch
+              :exit, reason ->
+                Logger.warning("Task on another node did not start: #{inspect(reason)}")
+                {:not_started, reason}
+            end
+
+            defp await_remote({:not_started, reason}), do: {:error, reason}
 
             defp await_remote(task) do
               case Task.yield(task, 5_000) || Task.shutdown(task) || {:exit, :timeout} do
@@ -198,6 +205,45 @@ export default {
             GenServer.call({Shop.Stock, Enum.random(Node.list())}, {:count, sku})
           end
         end`,
+    },
+    {
+      title: 'The caller would discard the error of the task',
+      severity: 'warning',
+      bad: `
+        defmodule Store.Leader do
+          use GenServer
+
+          def handle_info({:elected, node}, state) do
+            register(node)
+            announce(state)
+            {:noreply, state}
+          end
+
+          defp register(node) do
+            Task.Supervisor.async({Store.Tasks, node}, Store, :register, []) |> Task.await()
+          # ^^^^^^^^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [],
+    },
+    {
+      title: 'The caller would discard the error of the call',
+      bad: `
+        defmodule Store.Leader do
+          use GenServer
+
+          def handle_info(:elected, state) do
+            register()
+            announce(state)
+            {:noreply, state}
+          end
+
+          defp register do
+            GenServer.call({Store.Names, hd(Node.list())}, :register)
+          # ^^^^^^^^^^^^^^
+          end
+        end`,
+      suggested: [],
     },
   ],
   triggers: { calls: ['GenServer.call', 'Task.Supervisor.async'], pattern: /\bNode\.list\b|\bnodes\(|\bSupervisor\.async\b/ },

@@ -26,7 +26,8 @@ export default {
     Reported when the \`catch\` names some of these reasons, and neither \`:nodedown\` nor everything; or not \`:noproc\`. A \`catch\` that only names
     \`:timeout\` is taken to mean it.
 
-    The suggestion handles an unreachable node like a missing process. Check that this fits: behind a partition the process is still running.
+    The suggestion gives an unreachable node its own result, because behind a partition the process is still running. It is withheld where the
+    result is a boolean or is discarded: the callers first need a way to handle "unknown".
     \`:exit, {reason, _call} -> {:error, reason}\` catches every reason.`,
   references: ['https://hexdocs.pm/elixir/GenServer.html#call/3', 'https://www.erlang.org/doc/apps/stdlib/gen_server.html#call/3'],
   examples: [
@@ -45,7 +46,7 @@ export default {
             GenServer.call({Cache, node}, :status)
           catch
             :exit, {:noproc, _call} -> {:error, :not_running}
-            :exit, {{:nodedown, _node}, _call} -> {:error, :not_running}
+            :exit, {{:nodedown, _node}, _call} -> {:error, :nodedown}
           end`,
       ],
     },
@@ -65,6 +66,7 @@ export default {
             end
           end
         end`,
+      suggested: [],
     },
     {
       title: 'Every reason',
@@ -128,7 +130,7 @@ export default {
         range: pattern.range,
         message: `A call to another node also exits with ${missing.map((reason) => exits[reason]).join(' and ')}: this lets that through. Catch every reason.`,
         related: [{ message: 'The call.', range: call.callee }],
-        suggestions: () => missingExitSuggestions(file, exitClauses(e), named.has('noproc') ? 'nodedown' : 'noproc'),
+        suggestions: () => missingExitSuggestions(file, e, exitClauses(e), named.has('noproc') ? 'nodedown' : 'noproc'),
       };
     }
   },

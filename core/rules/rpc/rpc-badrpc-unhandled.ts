@@ -32,7 +32,8 @@ export default {
     Answers that are returned, compared, tested with a guard, or only passed to a function of the project are left alone, so are
     tests.
 
-    The suggestions add a clause for the failure, or switch to \`:erpc.call\`, which raises at the call with the real reason.`,
+    The suggestions add a clause for the failure, or switch to \`:erpc.call\`, which raises at the call with the real reason and needs OTP 23.
+    A match that already crashes gets a clause that logs the failure and returns it, unless that result would be discarded.`,
   references: ['https://www.erlang.org/doc/apps/kernel/rpc.html#call/5'],
   examples: [
     {
@@ -238,13 +239,78 @@ export default {
         end`,
       suggested: [
         `
+          require Logger
+
           def rejoin(node) do
             case :rpc.block_call(node, :mnesia, :start, [], 60_000) do
-              :ok -> :ok
-              {:badrpc, reason} -> raise "Remote call failed: #{inspect(reason)}"
-            end
+              :ok ->
+                announce(node)
 
+              {:badrpc, reason} ->
+                Logger.error("Remote call failed: #{inspect(reason)}")
+                {:error, reason}
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'Asserted for each node',
+      severity: 'info',
+      bad: `
+        def stop(nodes) do
+          for node <- nodes do
+            :stopped = :rpc.call(node, :mnesia, :stop, [], 60_000)
+            #          ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
             announce(node)
+          end
+        end`,
+      suggested: [
+        `
+          require Logger
+
+          def stop(nodes) do
+            for node <- nodes do
+              case :rpc.call(node, :mnesia, :stop, [], 60_000) do
+                :stopped ->
+                  announce(node)
+
+                {:badrpc, reason} ->
+                  Logger.error("Remote call to #{node} failed: #{inspect(reason)}")
+                  {:error, reason}
+              end
+            end
+          end`,
+      ],
+    },
+    {
+      title: 'The next step must not run after a failure',
+      severity: 'info',
+      bad: `
+        def reload(node, tables) do
+          for table <- tables, do: :ok = :rpc.call(node, Tables, :reset, [table], 5_000)
+          #                              ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          announce(node)
+        end`,
+      suggested: [],
+    },
+    {
+      title: 'Before OTP 23',
+      severity: 'info',
+      project: {
+        'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, elixir: "~> 1.7"]\nend\n',
+      },
+      bad: `
+        def total(node) do
+          :rpc.call(node, Queue, :size, [], 5_000) + 1
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [
+        `
+          def total(node) do
+            case :rpc.call(node, Queue, :size, [], 5_000) do
+              {:badrpc, reason} -> raise "Remote call failed: #{inspect(reason)}"
+              value -> value + 1
+            end
           end`,
       ],
     },
@@ -257,7 +323,7 @@ export default {
       const uses = usesOfValue(file, call);
       if (uses.some((use) => looksAt(use))) continue;
       if (isTruthTest(file, call)) {
-        yield { range: call.range, message: truthy, suggestions: () => checkedCallSuggestions(file, call) };
+        yield { range: call.range, message: truthy, suggestions: () => checkedCallSuggestions(file, call, context.project) };
         continue;
       }
       for (const use of uses) {
@@ -266,7 +332,8 @@ export default {
           const branching = use.kind === 'matched' && use.at.kind === 'case' ? use.at : undefined;
           yield {
             ...finding,
-            suggestions: () => (branching ? badrpcClauseSuggestions(file, call, branching) : checkedCallSuggestions(file, call)),
+            suggestions: () =>
+              branching ? badrpcClauseSuggestions(file, call, branching) : checkedCallSuggestions(file, call, context.project),
           };
           break;
         }

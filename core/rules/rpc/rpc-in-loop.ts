@@ -31,8 +31,8 @@ export default {
 
     Silent for tasks that run beside each other, and for searches such as \`Enum.find\` that stop at the first answer.
 
-    The suggestion is a multicall where the results are dropped, and one task per node otherwise. There is none where the order may matter, as in a
-    rolling restart.`,
+    The suggestion is a multicall, or one task per node where a failed node does not raise: a caller cannot catch the failure of a linked task. There
+    is none where the order may matter, as in a rolling restart.`,
   references: ['https://www.erlang.org/doc/apps/kernel/erpc.html#multicall/5', 'https://hexdocs.pm/elixir/GenServer.html#multi_call/4'],
   examples: [
     {
@@ -89,6 +89,21 @@ export default {
           Enum.map(Node.list(), &GenServer.call({Cache, &1}, :state))
           #                      ^^^^^^^^^^^^^^
         end`,
+      suggested: [
+        `
+          def states do
+            nodes = Node.list()
+            {results, _bad_nodes} = GenServer.multi_call(nodes, Cache, :state, 5_000)
+
+            nodes
+            |> Enum.map(fn target ->
+              case List.keyfind(results, target, 0) do
+                {^target, value} -> value
+                nil -> raise "No reply from #{target}"
+              end
+            end)
+          end`,
+      ],
     },
     {
       title: 'All at once',
@@ -137,6 +152,39 @@ export default {
       bad: `
         def restart(nodes) do
           for node <- nodes, do: :erpc.call(node, Workers, :restart, [], 60_000)
+          #                      ^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
+    {
+      title: 'The results are used, and a failed node raises',
+      bad: `
+        def sizes(timeout) do
+          for node <- [node() | Node.list()] do
+            {node, :erpc.call(node, Queue, :size, [], timeout)}
+            #      ^^^^^^^^^^
+          end
+        end`,
+      suggested: [
+        `
+          def sizes(timeout) do
+            nodes = [node() | Node.list()]
+            results = :erpc.multicall(nodes, Queue, :size, [], timeout)
+
+            nodes
+            |> Enum.zip(results)
+            |> Enum.map(fn
+              {node, {:ok, value}} -> {node, value}
+              {node, failure} -> raise "Call to #{node} failed: #{inspect(failure)}"
+            end)
+          end`,
+      ],
+    },
+    {
+      title: 'Each node gets other arguments, and a failure would end a linked task',
+      bad: `
+        def sizes(nodes) do
+          for node <- nodes, do: :erpc.call(node, Queue, :size, [shard_of(node)], 5_000)
           #                      ^^^^^^^^^^
         end`,
       suggested: [],

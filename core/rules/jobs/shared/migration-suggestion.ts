@@ -1,4 +1,4 @@
-/** The suggestion that migrates under a Postgres advisory lock. */
+/** The suggestion that keeps the migration lock on: Ecto's default lock where that is enough, else a Postgres advisory lock. */
 
 import type { FileFacts } from '../../../elixir/facts';
 import { isAtom, keywordValue } from '../../../elixir/ir';
@@ -25,13 +25,16 @@ const disabledLocksIn = ({ path, exprs }: FileFacts): readonly Place[] =>
     e.kind === 'attribute-write' && e.name === 'disable_migration_lock' && isAtom(e.value, 'true') ? { path, range: e.range } : [],
   );
 
-export function withAdvisoryLock(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+export function migrationLockSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+  const disabled = project.code.gather(['@disable_migration_lock'], disabledLocksIn);
+  const removals = disabled.map(({ path, range }) => editIn(project, path, (text) => removeLines(text, range)));
+  if (!disabled.some(({ path }) => /concurrent/i.test(project.textOf(path) ?? '')))
+    return suggestionOf('Remove `@disable_migration_lock` (check that no index is built concurrently)', removals, file.path);
   const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
-  if (repos.length === 0 || isBefore(project, 'ecto_sql', '3.9')) return [];
+  // The setting would also apply to the other databases that are migrated through a dynamic repository.
+  const migratesOthers = project.code.filesWith(['dynamic_repo', 'Migrator']).length > 0;
+  if (repos.length === 0 || migratesOthers || isBefore(project, 'ecto_sql', '3.9')) return [];
   const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
-  const removals = project.code
-    .gather(['@disable_migration_lock'], disabledLocksIn)
-    .map(({ path, range }) => editIn(project, path, (text) => removeLines(text, range)));
   return suggestionOf('Migrate under an advisory lock, and remove `@disable_migration_lock`', [...settings, ...removals], file.path);
 }
 

@@ -1,9 +1,11 @@
 /** Handles the failure of `:rpc.call` before its result is used, and repairs a `{:badrpc, _}` clause for `:erpc.call`. */
 
 import { isStatement } from '../../../analysis/answers';
+import { bindingOf } from '../../../analysis/bindings';
 import { runnersOf } from '../../../analysis/linking';
-import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
-import type { Call, Case, Expr } from '../../../elixir/ir';
+import { mayMatch } from '../../../analysis/patterns';
+import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import type { Call, Case, Expr, Match } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/fix';
 import {
   addCaseClause,
@@ -12,44 +14,48 @@ import {
   codeOf,
   elixir,
   endOfLastLine,
+  endsFunction,
   failureAt,
   freshName,
   losesComment,
   replaceCode,
+  requireLogger,
   restOfBlock,
   statementOf,
+  statementsAfter,
   suggest,
 } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { indentationAt } from '../../../text/positions';
+import type { ProjectFacts } from '../../../project/project';
+import { contains, indentationAt } from '../../../text/positions';
+import { continuesAfter, fallbackFor, hasErpc, runsFirst } from './failure-flow';
 
 const handle = 'Handle `{:badrpc, reason}` (choose the result)';
 
+const failureHead = (call: Call, reason: string): string =>
+  call.module === ':rpc' ? `{:badrpc, ${reason}}` : `{tag, ${reason}} when tag in [:badrpc, :badtcp]`;
+
 /** The clause for a failed call, whose result takes the place of `statement`. */
-function failureClause(file: FileFacts, call: Call, statement: Expr): string {
-  const head = call.module === ':rpc' ? '{:badrpc, reason}' : '{tag, reason} when tag in [:badrpc, :badtcp]';
-  return `${head} -> ${failureAt(file, statement, 'reason', 'Remote call failed: #{inspect(reason)}')}`;
-}
+const failureClause = (file: FileFacts, call: Call, statement: Expr): string =>
+  `${failureHead(call, 'reason')} -> ${failureAt(file, statement, 'reason', 'Remote call failed: #{inspect(reason)}')}`;
 
 export const badrpcClauseSuggestions = (file: FileFacts, call: Call, branching: Case): readonly Suggestion[] =>
   suggest(handle, addCaseClause(file, branching, failureClause(file, call, branching)));
 
 /** For a result that is used without a `case`. Where the function would raise anyway, `:erpc.call` is the shorter way. */
-export function checkedCallSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const statement = statementOf(file, call);
+  const isMatched = statement.kind === 'match' && statement.value === call;
+  if (isMatched && !mayMatch(statement.pattern, ['badrpc', undefined]))
+    return runsFirst(file, call, statement) ? returnedFailureSuggestions(file, call, statement) : [];
   const raising =
-    textOf(file, call.callee) === ':rpc.call'
+    textOf(file, call.callee) === ':rpc.call' && hasErpc(project)
       ? suggest('Use `:erpc.call`, which raises on failure', replace(call.callee, ':erpc.call'))
       : [];
-  const statement = statementOf(file, call);
   const failure = failureClause(file, call, statement);
   if (!runsFirst(file, call, statement) || (raising.length > 0 && failure.includes('raise "'))) return raising;
   const rest = restOfBlock(file, statement);
-  const isMatched = statement.kind === 'match' && statement.value === call;
-  if (isMatched && statement.pattern.kind === 'atom' && failure.includes('raise "')) {
-    const expected = codeOf(file, statement.pattern.range);
-    return suggest(handle, replaceCode(file, statement.range, caseOn(file, call, [clauseOf(expected, expected), failure])));
-  }
   const parent = parentOf(file, call);
   const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent : undefined;
   const name = bound ? codeOf(file, bound.pattern.range) : freshName(file, call, 'value');
@@ -60,20 +66,35 @@ export function checkedCallSuggestions(file: FileFacts, call: Call): readonly Su
   return [...suggest(handle, replaceCode(file, rest.range, caseOn(file, call, [failure, success]))), ...raising];
 }
 
-/** Whether the call can be taken out of its statement: it always runs, and needs nothing that the statement binds. */
-function runsFirst(file: FileFacts, call: Call, statement: Expr): boolean {
-  const holder = parentOf(file, statement);
+/** A match that already crashes on `{:badrpc, reason}` gains nothing from another exception: the failure is logged and returned. */
+function returnedFailureSuggestions(file: FileFacts, call: Call, match: Match): readonly Suggestion[] {
+  const last = statementsAfter(file, match).at(-1) ?? match;
+  const skipsNode = isInLoopOverNodes(file, call, match);
+  if (!skipsNode && (!endsFunction(file, match) || continuesAfter(file, last))) return [];
+  const [rest, pattern] = [restOfBlock(file, match), codeOf(file, match.pattern.range)];
+  const [reason, result] = [freshName(file, call, 'reason'), freshName(file, call, 'value')];
+  const node = skipsNode && call.args[0] ? `to #{${codeOf(file, call.args[0].range)}} ` : '';
+  const log = `Logger.error("Remote call ${node}failed: #{inspect(${reason})}")`;
+  const failure = clauseOf(failureHead(call, reason), `${log}\n${tabStop(fallbackFor(file, match, reason))}`);
+  const success =
+    rest.code || match.pattern.kind === 'atom' ? clauseOf(pattern, rest.code || pattern) : clauseOf(`${pattern} = ${result}`, result);
+  return suggest(
+    skipsNode
+      ? 'Log `{:badrpc, reason}` and skip this node (choose the result)'
+      : 'Log `{:badrpc, reason}` and return an error (check the callers)',
+    ...requireLogger(file, moduleOf(file, call)),
+    replaceCode(file, rest.range, caseOn(file, call, [success, failure])),
+  );
+}
+
+/** Whether the statement stands directly in a loop that binds the node of the call. */
+function isInLoopOverNodes(file: FileFacts, { args: [node] }: Call, statement: Expr): boolean {
+  const binding = node?.kind === 'variable' ? bindingOf(file, node) : undefined;
+  const holder = [...ancestorsOf(file, statement)].find(({ kind }) => kind !== 'block');
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
-  if (fn?.kind === 'fn' && fn.capture) return false;
-  let below: Expr = call;
-  for (const above of ancestorsOf(file, call)) {
-    if (below === statement) break;
-    const isOptional = above.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(above.operator) && above.right === below;
-    const isPipedOn = above.kind === 'call' && above.piped && textOf(file, above.range).includes('\n');
-    if (isOptional || isPipedOn || /^(?:with|for|clause|fn)$/.test(above.kind)) return false;
-    below = above;
-  }
-  return true;
+  const loop = fn ? parentOf(file, fn) : holder;
+  const isLoop = loop?.kind === 'for' || (loop?.kind === 'call' && /^(?:each|map)$/.test(loop.name));
+  return isLoop && binding?.source.from === 'element' && contains(loop.range, binding.at.range);
 }
 
 /** For `{results, bad_nodes} = :rpc.multicall(…)`. */

@@ -6,10 +6,11 @@ import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../.
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/fix';
-import { codeOf, elixir, freshName, losesComment, replaceCode, requireLogger, statementOf, suggest } from '../../../lint/rewrite';
+import { clauseOf, codeOf, elixir, freshName, losesComment, replaceCode, requireLogger, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains } from '../../../text/positions';
+import { runsFirst } from './failure-flow';
 
 interface Loop {
   readonly whole: Expr;
@@ -23,8 +24,11 @@ interface Loop {
 export function concurrentSuggestions(file: FileFacts, call: Call, whole: Expr): readonly Suggestion[] {
   const loop = loopOf(whole);
   if (!loop || losesComment(file, whole.range, [loop.body.range]) || needsOrder(file, call, loop)) return [];
-  const multicall = asMulticall(file, call, loop);
-  return multicall.length > 0 ? multicall : asTasks(file, call, loop);
+  const args = multicallArguments(file, call, loop);
+  const multicall = args ? asMulticall(file, call, loop, args) : [];
+  if (multicall.length > 0) return multicall;
+  if (!mayFail(file, call, loop)) return asTasks(file, call, loop);
+  return args && call.module !== ':rpc' ? asMulticallWithResults(file, call, loop, args) : [];
 }
 
 function loopOf(whole: Expr): Loop | undefined {
@@ -48,28 +52,38 @@ function needsOrder(file: FileFacts, call: Call, { body }: Loop): boolean {
   return hasSteps || /[:_](?:stop|restart|upgrade|drain|migrate)/.test(textOf(file, call.range));
 }
 
-/** `Enum.each(nodes, fn node -> call end)`, where every node gets the same arguments. */
-function asMulticall(file: FileFacts, call: Call, { whole, name, list, pattern, body }: Loop): readonly Suggestion[] {
+/** Whether a failed node makes the body raise or exit. In a linked task, no caller could catch that. */
+function mayFail(file: FileFacts, call: Call, { body }: Loop): boolean {
+  const around = [...ancestorsOf(file, call)].filter(({ range }) => contains(body.range, range));
+  if (around.some((e) => e.kind === 'try' && (e.catch.length > 0 || (e.rescue.length > 0 && call.module !== 'GenServer')))) return false;
+  const asserts = (e: Expr) =>
+    (e.kind === 'match' && e.pattern.kind !== 'variable') || (e.kind === 'call' && /^(?:raise|exit|throw)$|!$/.test(e.name));
+  return !libraryFunctionOf(call)?.badrpc || [...descendants(body)].some(asserts);
+}
+
+/** What follows the nodes in a multicall; undefined unless every node gets the same arguments. */
+function multicallArguments(file: FileFacts, call: Call, { whole, pattern }: Loop): string | undefined {
   const [target, ...rest] = call.args;
   const [server, node] = call.module === 'GenServer' && target?.kind === 'tuple' ? target.items : [undefined, target];
   const given = server ? [server, ...rest] : rest;
+  if (pattern.kind !== 'variable' || node?.kind !== 'variable' || node.name !== pattern.name || losesComment(file, whole.range))
+    return undefined;
+  if (call.name !== 'call' || !/^(?::rpc|:erpc|GenServer)$/.test(call.module ?? '')) return undefined;
+  const isOfLoop = (e: Expr) => e.kind === 'variable' && contains(whole.range, (bindingOf(file, e)?.at ?? e).range);
+  if (given.some((e) => [...descendants(e)].some(isOfLoop))) return undefined;
+  const hasTimeout = given.length === (server ? 3 : given.length <= 2 ? 2 : 4);
+  return [...given.map((e) => codeOf(file, e.range)), ...(hasTimeout ? [] : [tabStop('5_000')])].join(', ');
+}
+
+/** `Enum.each(nodes, fn node -> call end)`. */
+function asMulticall(file: FileFacts, call: Call, { whole, name, list, body }: Loop, given: string): readonly Suggestion[] {
   const isOnlyCall = body === call || (body.kind === 'block' && body.body.length === 1 && body.body[0] === call);
   const isDropped = name === 'each' || isStatement(file, whole);
-  if (!isOnlyCall || !isDropped || statementOf(file, whole) !== whole || pattern.kind !== 'variable' || node?.kind !== 'variable')
-    return [];
-  const isOfLoop = (e: Expr) => e.kind === 'variable' && contains(whole.range, (bindingOf(file, e)?.at ?? e).range);
-  if (
-    call.name !== 'call' ||
-    !/^(?::rpc|:erpc|GenServer)$/.test(call.module ?? '') ||
-    given.some((e) => [...descendants(e)].some(isOfLoop))
-  )
-    return [];
   const listed = codeOf(file, list.range);
-  if (listed.includes('\n') || losesComment(file, whole.range)) return [];
-  const hasTimeout = given.length === (server || given.length <= 2 ? (server ? 3 : 2) : 4);
-  const args = [listed, ...given.map((e) => codeOf(file, e.range)), ...(hasTimeout ? [] : [tabStop('5_000')])].join(', ');
+  if (!isOnlyCall || !isDropped || statementOf(file, whole) !== whole || listed.includes('\n')) return [];
+  const args = `${listed}, ${given}`;
   const [bad, results] = [freshName(file, call, call.module === ':erpc' ? 'failures' : 'bad_nodes'), freshName(file, call, 'results')];
-  const callee = server ? 'GenServer.multi_call' : `${call.module}.multicall`;
+  const callee = call.module === 'GenServer' ? 'GenServer.multi_call' : `${call.module}.multicall`;
   // What raised for a failed node still raises, after all nodes have been called.
   const report = `${call.module === ':rpc' ? 'Logger.warning' : 'raise'}("${call.module === ':erpc' ? 'Remote calls failed:' : 'No reply from'} #{inspect(${bad})}")`;
   const lines = [
@@ -83,7 +97,67 @@ function asMulticall(file: FileFacts, call: Call, { whole, name, list, pattern, 
   return suggest(`Call all nodes at once with \`${callee}\``, ...required, replaceCode(file, whole.range, lines.join('\n')));
 }
 
-function asTasks(file: FileFacts, call: Call, { whole, name, list, pattern, body }: Loop): readonly Suggestion[] {
+/** The loop runs over the results of a multicall. A failed node still raises, in the caller and after all nodes have been called. */
+function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: string): readonly Suggestion[] {
+  const { whole, name, list, body } = loop;
+  const [statement, first] = [statementOf(file, whole), body.kind === 'block' ? body.body[0] : body];
+  let head = whole;
+  for (const above of ancestorsOf(file, whole)) if (above.kind === 'call' && above.piped && above.args[0] === head) head = above;
+  const isAssigned = statement.kind === 'match' && statement.value === head;
+  if ((statement !== head && !isAssigned) || !runsFirst(file, statement, statement)) return [];
+  if (statementOf(file, call) !== first || !(isCapture(loop) || runsFirst(file, call, first))) return [];
+  const fresh = (wanted: string) => freshName(file, call, wanted);
+  const [nodes, results, value, failure] = [
+    list.kind === 'variable' ? list.name : fresh('nodes'),
+    fresh('results'),
+    fresh('value'),
+    fresh('failure'),
+  ];
+  const { param, renamed } = parameterOf(file, call, loop);
+  const work = codeOf(file, body.range, [replace(call.range, value), ...renamed.filter(({ range }) => !contains(call.range, range))]);
+  const listed = codeOf(file, list.range);
+  const bound = listed === nodes ? '' : `${nodes} =${listed.includes('\n') ? `\n${listed}`.replaceAll('\n', '\n  ') : ` ${listed}`}\n`;
+  const isServer = call.module === 'GenServer';
+  const callee = isServer ? 'GenServer.multi_call' : ':erpc.multicall';
+  const visit = isServer
+    ? elixir`
+        ${nodes}
+        |> Enum.${name}(fn ${param} ->
+          case List.keyfind(${results}, ${param}, 0) do
+            ${clauseOf(`{^${param}, ${value}}`, work)}
+            nil -> ${tabStop(`raise "No reply from #{${param}}"`)}
+          end
+        end)`
+    : elixir`
+        ${nodes}
+        |> Enum.zip(${results})
+        |> Enum.${name}(fn
+          ${clauseOf(`{${new RegExp(`\\b${param}\\b(?!\\()`).test(work) ? '' : '_'}${param}, {:ok, ${value}}}`, work)}
+          {${param}, ${failure}} -> ${tabStop(`raise "Call to #{${param}} failed: #{inspect(${failure})}"`)}
+        end)`;
+  const rest = codeOf(file, { start: whole.range.end, end: head.range.end })
+    .replace(/^\s*\|>/, '\n|>')
+    .replace(/\n +\|>/g, '\n|>');
+  const pipeline = `${visit}${rest}`;
+  const used = isAssigned ? `${codeOf(file, statement.pattern.range)} =${`\n${pipeline}`.replaceAll('\n', '\n  ')}` : pipeline;
+  const code = `${bound}${isServer ? `{${results}, _bad_nodes}` : results} = ${callee}(${nodes}, ${given})\n\n${used}`;
+  return suggest(
+    `Call all nodes at once with \`${callee}\` (choose the result for a failed node)`,
+    replaceCode(file, statement.range, code),
+  );
+}
+
+const isCapture = ({ pattern }: Loop): boolean => pattern.kind === 'variable' && pattern.name === '&1';
+
+/** The loop's parameter, and the edits that give `&1` this name. */
+function parameterOf(file: FileFacts, call: Call, loop: Loop) {
+  const param = isCapture(loop) ? freshName(file, call, 'target') : codeOf(file, loop.pattern.range);
+  const uses = [...descendants(loop.body)].filter((e) => isCapture(loop) && e.kind === 'variable' && e.name === '&1');
+  return { param, renamed: uses.map((e) => replace(e.range, param)) };
+}
+
+function asTasks(file: FileFacts, call: Call, loop: Loop): readonly Suggestion[] {
+  const { whole, name, list, body } = loop;
   // A task has another pid, and its failure cannot be rescued by the caller.
   const isCaughtOutside = [...ancestorsOf(file, whole)].some(({ kind }) => kind === 'try');
   if (isCaughtOutside || [...descendants(body)].some((e) => e.kind === 'call' && (e.name === 'self' || e.module === 'Process'))) return [];
@@ -91,11 +165,7 @@ function asTasks(file: FileFacts, call: Call, { whole, name, list, pattern, body
   const isPipedOn = parent?.kind === 'call' && parent.piped && parent.args[0] === whole;
   if (statementOf(file, whole) !== whole && parent?.kind !== 'match' && !isPipedOn) return [];
   if (isPipedOn && whole.kind === 'for') return [];
-  const isCapture = pattern.kind === 'variable' && pattern.name === '&1';
-  const param = isCapture ? freshName(file, call, 'target') : codeOf(file, pattern.range);
-  const renamed = [...descendants(body)]
-    .filter((e) => isCapture && e.kind === 'variable' && e.name === '&1')
-    .map((e) => replace(e.range, param));
+  const { param, renamed } = parameterOf(file, call, loop);
   const work = codeOf(file, body.range, renamed);
   const task = work.includes('\n')
     ? elixir`

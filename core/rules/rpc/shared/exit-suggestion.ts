@@ -2,6 +2,8 @@
 
 import { isStatement } from '../../../analysis/answers';
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
+import { runnersOf } from '../../../analysis/linking';
+import { resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/fix';
@@ -11,17 +13,18 @@ import {
   codeOf,
   elixir,
   endOfLastLine,
-  endsFunction,
   freshName,
   replaceCode,
   requireLogger,
   restOfBlock,
   statementOf,
+  statementsAfter,
   suggest,
 } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { continuesAfter, fallbackFor } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
   try do
@@ -39,25 +42,14 @@ export function catchExitSuggestions(file: FileFacts, call: Call): readonly Sugg
   const reason = freshName(file, call, 'reason');
   const log = `Logger.warning("Call to another node failed: #{inspect(${reason})}")`;
   const isAlone = statement.kind !== 'match' && isStatement(file, statement);
+  if (!isAlone && continuesAfter(file, statementsAfter(file, statement).at(-1) ?? statement)) return [];
   const { range } = isAlone ? statement : restOfBlock(file, statement);
   const body = isAlone ? log : `${log}\n${tabStop(fallbackFor(file, statement, reason))}`;
   return suggest(
-    isAlone ? 'Catch the exit and log it' : 'Catch the exit and log it (choose the result)',
+    `Catch the exit and log it (${isAlone ? 'check that the code below may run after a failure' : 'choose the result'})`,
     ...requireLogger(file, moduleOf(file, call)),
     replaceCode(file, range, tryCatch(codeOf(file, range), clauseOf(`:exit, ${reason}`, body))),
   );
-}
-
-/** A callback keeps its state; any other function returns the error. */
-function fallbackFor(file: FileFacts, statement: Expr, reason: string): string {
-  const own = functionClauseOf(file, statement);
-  const error = `{:error, ${reason}}`;
-  if (!own?.def.callback || !endsFunction(file, statement)) return error;
-  const last = own.clause.patterns.at(-1);
-  const state = (last?.kind === 'match' ? [last.pattern, last.value] : [last]).find((e) => e?.kind === 'variable');
-  if (own.def.name === 'init') return `{:stop, ${reason}}`;
-  const name = state?.kind === 'variable' ? state.name : 'state';
-  return own.def.name === 'handle_call' ? `{:reply, ${error}, ${name}}` : `{:noreply, ${name}}`;
 }
 
 /** For `Task.Supervisor.async` on another node, whose function awaits the task. `Task.await` would exit without the link too. */
@@ -68,7 +60,23 @@ export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Sug
   const captures = (file.captures.get('Task.await') ?? []).filter(({ range }) => contains(own.clause.range, range));
   const [arity, otherArity] = new Set([...calls.map(({ args }) => args.length), ...captures.map((capture) => capture.arity)]);
   if (arity === undefined || otherArity !== undefined) return [];
-  const name = freshName(file, call, 'await_remote');
+  if ([...calls, ...captures].some((awaited) => continuesAfter(file, awaited))) return [];
+  const [start, name] = [freshName(file, call, 'async_remote'), freshName(file, call, 'await_remote')];
+  const params = ['supervisor', ...(call.args.length < 4 ? ['fun'] : ['module', 'function', 'args']), 'options']
+    .slice(0, call.args.length)
+    .join(', ');
+  // `async_nolink` itself exits if the node is already down.
+  const isCaught = runnersOf(file, call).includes('catch');
+  const starter = elixir`
+    defp ${start}(${params}) do
+      Task.Supervisor.async_nolink(${params})
+    catch
+      :exit, reason ->
+        Logger.warning("Task on another node did not start: #{inspect(reason)}")
+        {:not_started, reason}
+    end
+
+    defp ${name}({:not_started, reason}${arity === 2 ? ', _timeout' : ''}), do: ${tabStop('{:error, reason}')}`;
   const helper = elixir`
     defp ${name}(task${arity === 2 ? ', timeout' : ''}) do
       case Task.yield(task, ${arity === 2 ? 'timeout' : '5_000'}) || Task.shutdown(task) || {:exit, :timeout} do
@@ -83,10 +91,10 @@ export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Sug
   return suggest(
     'Use `async_nolink` and handle a failed task (choose the result)',
     ...requireLogger(file, own.def.module),
-    insertAt(call.callee.end, '_nolink'),
+    isCaught ? insertAt(call.callee.end, '_nolink') : replace(call.callee, start),
     ...calls.map(({ callee }) => replace(callee, name)),
     ...captures.map(({ range }) => replace(range, `&${name}/${arity}`)),
-    addFunction(file, call, helper),
+    addFunction(file, call, isCaught ? helper : `${starter}\n\n${helper}`),
   );
 }
 
@@ -95,25 +103,35 @@ function insertAfterClause(file: FileFacts, { range }: Clause, code: string, out
   return insertAt(endOfLastLine(file, range), `\n${code}`.replace(/\n(?=.)/g, `\n${indentation}`));
 }
 
-/** Treats an unreachable node like a missing process, or the other way round. A timeout stays an exit: slow is not gone. */
-export function missingExitSuggestions(file: FileFacts, clauses: readonly Clause[], missing: 'noproc' | 'nodedown'): readonly Suggestion[] {
-  const reasonOf = ({ patterns: [, exit] }: Clause) => (exit?.kind === 'tuple' && exit.items.length === 2 ? exit.items[0] : undefined);
-  const isSibling = (reason: Expr | undefined) =>
-    missing === 'nodedown' ? isAtom(reason, 'noproc') : reason?.kind === 'tuple' && isAtom(reason.items[0], 'nodedown');
+/** Adds the missing clause. An unreachable node never gets the result of a missing process: that process may still be running. */
+export function missingExitSuggestions(
+  file: FileFacts,
+  attempt: Try,
+  clauses: readonly Clause[],
+  missing: 'noproc' | 'nodedown',
+): readonly Suggestion[] {
+  const last = clauses.at(-1);
+  if (!last) return [];
+  const result = tabStop(fallbackFor(file, attempt, `:${missing}`));
+  if (missing === 'nodedown') {
+    // A boolean has no value for "unknown", and an error tuple would count as `true`.
+    const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => /^(?:true|false)$/.test(textOf(file, e.range))));
+    if (isBoolean || continuesAfter(file, attempt)) return [];
+    const title = 'Handle an unreachable node (choose the result: its process may still be running)';
+    return suggest(title, insertAfterClause(file, last, `:exit, {{:nodedown, _node}, _call} -> ${result}`));
+  }
   const isRead = (e: Expr) => {
     const binding = e.kind === 'variable' ? bindingAt(file, e) : undefined;
     return binding !== undefined && usesOf(file, binding).length > 0;
   };
-  const [sibling, last] = [clauses.find((clause) => isSibling(reasonOf(clause))), clauses.at(-1)];
-  const reason = sibling && reasonOf(sibling);
-  const added = missing === 'nodedown' ? '{:nodedown, _node}' : ':noproc';
-  const what = missing === 'nodedown' ? 'an unreachable node' : 'a missing process';
-  if (sibling && reason && ![...descendants(reason)].some(isRead)) {
-    const copy = codeOf(file, sibling.range, [replace(reason.range, added)]).trimEnd();
-    return suggest(`Handle ${what} in the same way`, insertAfterClause(file, sibling, copy));
+  for (const clause of clauses) {
+    const exit = clause.patterns[1];
+    const reason = exit?.kind === 'tuple' && exit.items.length === 2 ? exit.items[0] : undefined;
+    if (reason?.kind !== 'tuple' || !isAtom(reason.items[0], 'nodedown') || [...descendants(reason)].some(isRead)) continue;
+    const copy = codeOf(file, clause.range, [replace(reason.range, ':noproc')]).trimEnd();
+    return suggest('Handle a missing process in the same way', insertAfterClause(file, clause, copy));
   }
-  const clause = `:exit, {${added}, _call} -> ${tabStop(`{:error, :${missing}}`)}`;
-  return suggest(`Handle ${what} too (choose the result)`, last && insertAfterClause(file, last, clause));
+  return suggest('Handle a missing process too (choose the result)', insertAfterClause(file, last, `:exit, {:noproc, _call} -> ${result}`));
 }
 
 /** For a `rescue` that reads its variable. An exit reason is no exception: only `inspect` and a message carry over. */
@@ -152,7 +170,11 @@ export function stopIfRunningSuggestions(file: FileFacts, call: Call): readonly 
     catch
       :exit, ${wrapped(':noproc')} -> :ok
       # The process may still run on the unreachable node.
-      :exit, ${wrapped('{{:nodedown, _node}, _request}')} -> :ok
+      :exit, ${wrapped('{{:nodedown, _node}, _request}')} -> ${tabStop(':ok')}
     end`;
-  return suggest('Continue if the process is already gone', replace(call.callee, name), addFunction(file, call, helper));
+  return suggest(
+    'Continue if the process is gone (choose the result for an unreachable node)',
+    replace(call.callee, name),
+    addFunction(file, call, helper),
+  );
 }
