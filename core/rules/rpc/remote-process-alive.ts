@@ -317,7 +317,7 @@ export default {
         message: message(call, call.args.length),
         ...weightOf(source),
         related: [evidence],
-        suggestions: () => onOwnNodeSuggestions(file, call),
+        suggestions: () => onOwnNodeSuggestions(file, call, project),
       };
     }
     for (const capture of raising.flatMap((name) => file.captures.get(name) ?? [])) {
@@ -331,7 +331,7 @@ export default {
           message: message(capture, capture.arity),
           ...weightOf(source),
           related: [found(source)],
-          suggestions: () => onOwnNodeSuggestions(file, capture),
+          suggestions: () => onOwnNodeSuggestions(file, capture, project),
         };
     }
   },

@@ -189,6 +189,35 @@ export default {
         end`,
       suggested: [],
     },
+    {
+      title: 'The result is bound, then used',
+      bad: `
+        def sizes(nodes) do
+          Enum.map(nodes, fn node ->
+            size = :erpc.call(node, Queue, :size, [], 5_000)
+            #      ^^^^^^^^^^
+            report(size)
+            size
+          end)
+        end`,
+      suggested: [
+        `
+          def sizes(nodes) do
+            results = :erpc.multicall(nodes, Queue, :size, [], 5_000)
+
+            nodes
+            |> Enum.zip(results)
+            |> Enum.map(fn
+              {_node, {:ok, size}} ->
+                report(size)
+                size
+
+              {node, failure} ->
+                raise "Call to #{node} failed: #{inspect(failure)}"
+            end)
+          end`,
+      ],
+    },
   ],
   triggers: { calls },
 

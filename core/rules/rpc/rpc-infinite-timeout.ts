@@ -355,7 +355,7 @@ export default {
         range: call.callee,
         message: `\`${name}\` has no time limit: a node that hangs holds up ${heldUp(file, call, context)} for ever. ${advice}.`,
         ...waiting(file, call, context),
-        ...(fix ? { fix } : { suggestions: () => timeoutSuggestions(file, call, timeout) }),
+        ...(fix ? { fix } : { suggestions: () => timeoutSuggestions(file, call, timeout, context.project) }),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {

@@ -6,10 +6,21 @@ import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../.
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/fix';
-import { clauseOf, codeOf, elixir, freshName, losesComment, replaceCode, requireLogger, statementOf, suggest } from '../../../lint/rewrite';
+import {
+  clauseOf,
+  codeOf,
+  elixir,
+  freshName,
+  losesComment,
+  replaceCode,
+  requireLogger,
+  statementOf,
+  statementsAfter,
+  suggest,
+} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { contains } from '../../../text/positions';
+import { contains, type Range } from '../../../text/positions';
 import { runsFirst } from './failure-flow';
 
 interface Loop {
@@ -23,7 +34,7 @@ interface Loop {
 
 export function concurrentSuggestions(file: FileFacts, call: Call, whole: Expr): readonly Suggestion[] {
   const loop = loopOf(whole);
-  if (!loop || losesComment(file, whole.range, [loop.body.range]) || needsOrder(file, call, loop)) return [];
+  if (!loop || losesComment(file, whole.range, [codeRangeOf(loop.body)]) || needsOrder(file, call, loop)) return [];
   const args = multicallArguments(file, call, loop);
   const multicall = args ? asMulticall(file, call, loop, args) : [];
   if (multicall.length > 0) return multicall;
@@ -107,14 +118,19 @@ function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: 
   if ((statement !== head && !isAssigned) || !runsFirst(file, statement, statement)) return [];
   if (statementOf(file, call) !== first || !(isCapture(loop) || runsFirst(file, call, first))) return [];
   const fresh = (wanted: string) => freshName(file, call, wanted);
-  const [nodes, results, value, failure] = [
-    list.kind === 'variable' ? list.name : fresh('nodes'),
-    fresh('results'),
-    fresh('value'),
-    fresh('failure'),
-  ];
+  const [nodes, results, failure] = [list.kind === 'variable' ? list.name : fresh('nodes'), fresh('results'), fresh('failure')];
   const { param, renamed } = parameterOf(file, call, loop);
-  const work = codeOf(file, body.range, [replace(call.range, value), ...renamed.filter(({ range }) => !contains(call.range, range))]);
+  // In `size = call` the variable moves into the pattern of the clause.
+  const second = statementsAfter(file, first)[0];
+  const binding = second && first.kind === 'match' && first.value === call && first.pattern.kind === 'variable' ? first.pattern : undefined;
+  const value = binding?.name ?? fresh('value');
+  const work =
+    binding && second
+      ? codeOf(file, { ...codeRangeOf(body), start: second.range.start })
+      : codeOf(file, codeRangeOf(body), [replace(call.range, value), ...renamed.filter(({ range }) => !contains(call.range, range))]);
+  const usesNode = [...descendants(body)].some(
+    (e) => e.kind === 'variable' && e.name === (isCapture(loop) ? '&1' : param) && !contains(call.range, e.range),
+  );
   const listed = codeOf(file, list.range);
   const bound = listed === nodes ? '' : `${nodes} =${listed.includes('\n') ? `\n${listed}`.replaceAll('\n', '\n  ') : ` ${listed}`}\n`;
   const isServer = call.module === 'GenServer';
@@ -132,7 +148,7 @@ function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: 
         ${nodes}
         |> Enum.zip(${results})
         |> Enum.${name}(fn
-          ${clauseOf(`{${new RegExp(`\\b${param}\\b(?!\\()`).test(work) ? '' : '_'}${param}, {:ok, ${value}}}`, work)}
+          ${clauseOf(`{${usesNode ? '' : '_'}${param}, {:ok, ${value}}}`, work)}
           {${param}, ${failure}} -> ${tabStop(`raise "Call to #{${param}} failed: #{inspect(${failure})}"`)}
         end)`;
   const rest = codeOf(file, { start: whole.range.end, end: head.range.end })
@@ -145,6 +161,12 @@ function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: 
     `Call all nodes at once with \`${callee}\` (choose the result for a failed node)`,
     replaceCode(file, statement.range, code),
   );
+}
+
+/** A block's own range includes the whitespace around its statements. */
+function codeRangeOf(body: Expr): Range {
+  const [first = body, last = first] = body.kind === 'block' ? [body.body[0], body.body.at(-1)] : [];
+  return { start: first.range.start, end: last.range.end };
 }
 
 const isCapture = ({ pattern }: Loop): boolean => pattern.kind === 'variable' && pattern.name === '&1';
@@ -166,7 +188,7 @@ function asTasks(file: FileFacts, call: Call, loop: Loop): readonly Suggestion[]
   if (statementOf(file, whole) !== whole && parent?.kind !== 'match' && !isPipedOn) return [];
   if (isPipedOn && whole.kind === 'for') return [];
   const { param, renamed } = parameterOf(file, call, loop);
-  const work = codeOf(file, body.range, renamed);
+  const work = codeOf(file, codeRangeOf(body), renamed);
   const task = work.includes('\n')
     ? elixir`
         Task.async(fn ->

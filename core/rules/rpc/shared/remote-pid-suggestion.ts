@@ -6,9 +6,11 @@ import type { Call, Capture } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import { addFunction, codeOf, elixir, freshName, replaceCode, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
 import { lookupOf } from '../../../project/usage/cluster-names';
+import { hasErpc } from './failure-flow';
 
-export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture): readonly Suggestion[] {
+export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture, project: ProjectFacts | undefined): readonly Suggestion[] {
   if (use.name === 'register' || (use.kind === 'call' && use.applied)) return [];
   if (use.name === 'terminate_child') return use.kind === 'call' ? terminateOnOwnNode(file, use) : [];
   const arity = use.kind === 'call' ? use.args.length : use.arity;
@@ -21,7 +23,7 @@ export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture): read
   const isThere = existing?.clauses.some(({ clause }) => textOf(file, clause.range).includes(remote)) ?? false;
   const name = isThere ? wanted : freshName(file, use, wanted);
   const renamed = use.kind === 'call' ? replace(use.callee, name) : replace(use.range, `&${name}/${arity}`);
-  const title = 'Ask the node that runs the process';
+  const title = `Ask the node that runs the process${hasErpc(project) ? '' : ' (needs OTP 23)'}`;
   if (isThere) return suggest(title, renamed);
   // What the local function returns for a process that has exited.
   const dead = isInfo ? (use.module === 'Process' ? 'nil' : ':undefined') : 'false';

@@ -20,8 +20,10 @@ import {
 } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
 import { usesOfValue } from '../../../project/usage/remote';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { hasErpc } from './failure-flow';
 
 /** The name of the function that runs on the other node. */
 function remoteFunctionOf(call: Call): string {
@@ -38,7 +40,7 @@ export function timeoutAbove(file: FileFacts, inner: Expr): string {
   return known === undefined ? `${codeOf(file, inner.range)} + 5_000` : (known + 5_000).toLocaleString('en-US').replaceAll(',', '_');
 }
 
-export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string): readonly Suggestion[] {
+export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
   const title = 'Add a timeout (choose how long to wait)';
   const added = withTimeout(file, call, tabStop(timeout));
   const known = libraryFunctionOf(call);
@@ -52,7 +54,7 @@ export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string)
   }
   if (!known?.badrpc) return suggest(title, added);
   if (added && isTakenForData(file, call))
-    return [...raisingCall(file, call, timeout), ...(checksLiveness(call) ? [] : suggest(title, added))];
+    return [...raisingCall(file, call, timeout, project), ...(checksLiveness(call) ? [] : suggest(title, added))];
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
   const index = branching && indexForTimeout(branching, checksLiveness(call));
   if (!branching || index === undefined) return checksLiveness(call) && !isReturned(file, call) ? [] : suggest(title, added);
@@ -69,11 +71,12 @@ function isTakenForData(file: FileFacts, call: Call): boolean {
   return isTruthTest(file, call) || (match !== undefined && uses.length > 0 && uses.every((use) => takesData(parentOf(file, use))));
 }
 
-function raisingCall(file: FileFacts, call: Call, timeout: string): readonly Suggestion[] {
+function raisingCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
   const title = 'Add a timeout and raise if the call fails (choose how long to wait)';
   const added = spliceArguments(file, call, call.args.length, 0, [tabStop(timeout)]);
   if (!added) return [];
-  if (added.newText.startsWith(':rpc.call(')) return suggest(title, { ...added, newText: added.newText.replace(':rpc', ':erpc') });
+  if (hasErpc(project) && added.newText.startsWith(':rpc.call('))
+    return suggest(title, { ...added, newText: added.newText.replace(':rpc', ':erpc') });
   const match = parentOf(file, call);
   if (match?.kind !== 'match' || !isStatement(file, match)) return [];
   const name = codeOf(file, match.pattern.range);
