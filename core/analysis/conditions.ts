@@ -5,7 +5,7 @@ import type { Place } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { type Answer, does, keyOf, onEveryWayTo, placeOf, type Spot, stepAt } from './linking';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './local-caches';
-import { isRunByOneServer } from './processes';
+import { isRunByOneServer } from './one-writer';
 import { isLockedByCallers } from './protection';
 import { isAskedByNoRequest } from './request-state';
 import { isBeside } from './role';

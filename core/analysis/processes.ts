@@ -8,7 +8,7 @@ import { apart } from '../elixir/step-budget';
 import { knownBehaviours } from '../libraries/functions';
 import type { Place } from '../text/positions';
 import { type Code, codeAround, onceInCode } from './code';
-import { type Answer, callersOfFunction, maxFunctions, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
+import { callersOfFunction, maxFunctions, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
 import type { Summary } from './summary';
 
 /** Where a process enters the code of the project on its way to a call. */
@@ -80,18 +80,6 @@ export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
     behaviourOf(by)?.isProcess === true &&
     [start, ...through.map((call) => call.by)].every((each) => each === by || each?.isPrivate);
   return entries.length > 0 && entries.every(isOwn);
-}
-
-/** Whether every way to a call begins in one server with a fixed name: a node has one of it, and that does one thing at a time. */
-export function isRunByOneServer(code: Code, call: Spot): Answer {
-  const entries = entriesOf(code, call);
-  const module = entries[0]?.by.module ?? '';
-  if (!entries.every(({ kind, by }) => kind === 'callback' && by.module === module && behaviourOf(by)?.isProcess)) return { holds: false };
-  for (const by of code.functionsOf(module)) {
-    const at = by.steps.findIndex(({ calls, args }) => calls.endsWith('.start_link') && args.at(-1)?.options?.name === module);
-    if (at >= 0) return { holds: true, because: `Only ${module} gets here, and a node has one process of this name.`, at: { by, at } };
-  }
-  return { holds: false };
 }
 
 /** Whether its names say that a person runs the code, once: a task of Mix, a migration of data. */

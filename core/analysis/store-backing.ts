@@ -3,7 +3,7 @@
 import type { Call } from '../elixir/ir';
 import { modulesThat, splitName } from '../libraries/functions';
 import { type Code, onceInCode } from './code';
-import { calleesOf, depth, libraryOf } from './linking';
+import { calleesOf, depth, libraryOf, type Spot, searchFor } from './linking';
 import { privateModules, serverModules } from './store-operations';
 import type { Step } from './summary';
 
@@ -40,6 +40,12 @@ function backingOfLibrary(code: Code, call: Asked): readonly Backing[] | undefin
   const does = libraryOf(code, call)?.does;
   return does && (/(?:store|cache|rows)$|^asks another system$/.test(does) ? ['server'] : ['unknown']);
 }
+
+const externalStores = /Redi[sx]|:eredis|Memcache|Dynamo|[Ee]tcd|Consul|Mongo|Xandra|:erlfdb|Repo\b/;
+const external = searchFor(externalStores, (_, { calls }) => externalStores.test(calls));
+
+/** Whether the call gets to a store outside the BEAM, which nodes share whether or not they are connected. */
+export const isExternal = (code: Code, call: Spot | undefined): boolean => call !== undefined && external(code, call) !== undefined;
 
 /** Whether the call only computes a value, so that it can be repeated or run by another process. */
 export function isPureCall(code: Code, { module, name, args }: Call): boolean {

@@ -35,7 +35,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
   'in a pipe': {
     bad: 'key |> Store.get() |> Kernel.+(amount) |> then(&Store.put(key, &1))',
     fixed: ':global.trans({key, self()}, fn -> key |> Store.get() |> Kernel.+(amount) |> then(&Store.put(key, &1)) end)',
-    offers: ':global.trans({{Store, key}, self()}',
+    offers: 'Store.compare_and_set(key, current, updated)',
   },
   'read and write under a condition': {
     bad: 'balance = KV.read(key)\nif balance >= amount, do: KV.write(key, balance - amount), else: {:error, :insufficient}',
@@ -289,3 +289,95 @@ test('a lost update through private helpers', () => {
 for (const [name, { body, other }] of Object.entries(noStores)) {
   test(`no lost update: ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));
 }
+
+const bump = 'Store.put(key, Store.get(key) + amount)';
+const worker = (name: string, callback: string) =>
+  `defmodule Worker do\n  use GenServer\n  def start_link(id), do: GenServer.start_link(__MODULE__, id, name: ${name})\n  ${callback}\nend\n`;
+const perKey = '{:via, Registry, {Workers, id}}';
+const boot = 'defmodule Shop.Application do\n  use Application\n  def start(_, _), do: Shop.run(:boots, 1)\nend';
+const redis =
+  'defmodule Store do\n  def get(k), do: Redix.command!(:r, ["GET", k])\n  def put(k, v), do: Redix.command!(:r, ["SET", k, v])\nend\n';
+const row = (pattern: string, then: string) => `[${pattern}] = :ets.lookup(:rows, key)\n${then}`;
+
+/** The severities of the findings for a body of `run(key, amount)`. */
+const verdicts: Record<string, { body: string; other?: string; are: readonly string[] }> = {
+  'in the transaction of any library': { body: `:erlfdb.transactional(:db, fn _ -> ${bump} end)`, are: [] },
+  'with a worker of a pool': { body: `:poolboy.transaction(:pool, fn _ -> ${bump} end)`, are: ['warning'] },
+  'with the handle of a transaction': {
+    body: 'tx = Store.begin()\nStore.put(tx, key, Store.get(tx, key) + amount)\nStore.commit(tx)',
+    are: [],
+  },
+  'a repair in a read-through cache': {
+    body: 'raw = Cache.fetch(key, fn -> Db.load(key, amount) end)\nCache.put(key, Block.repair(raw))',
+    are: [],
+  },
+  'an addition to a read-through cache': {
+    body: 'items = Cache.fetch(key, fn -> Db.load(key) end)\nCache.put(key, [amount | items])',
+    are: ['warning'],
+  },
+  'a memo': {
+    body: 'memo = Cache.get(key)\ncase Map.get(memo, :size) do\n  nil -> Cache.put(key, Map.put(memo, :size, amount.()))\n  size -> size\nend',
+    are: [],
+  },
+  'a seqlock': {
+    body: 'gen = :atomics.get(key, 1)\n:atomics.put(key, 1, gen + 1)\n:atomics.put(key, 2, amount)\n:atomics.put(key, 1, gen + 2)',
+    are: [],
+  },
+  'one server and a benchmark': {
+    body: bump,
+    other: `${worker('__MODULE__', 'def handle_info(key, _), do: Shop.run(key, 1)')}defmodule Shop.Bench do\n  def run, do: Shop.run(:a, 1)\nend`,
+    are: [],
+  },
+  'one server per key': { body: bump, other: worker(perKey, 'def handle_info(n, state), do: Shop.run(state.id, n)'), are: [] },
+  'servers that share a key': { body: bump, other: worker(perKey, 'def handle_info(n, _), do: Shop.run(:total, n)'), are: ['info'] },
+  'a boot step': { body: bump, other: boot, are: [] },
+  'a boot step on a store of all nodes': { body: bump, other: redis + boot, are: ['info'] },
+  'two writes of one read': {
+    body: 'n = Store.get(key)\nif n > 9, do: Store.put(key, n - amount), else: Store.put(key, n + amount)',
+    are: ['warning'],
+  },
+  'statistics in ETS': { body: row('{_, n, _}', ':ets.insert(:rows, {key, n + 1, amount})'), are: ['info'] },
+  'a checked count in ETS': { body: row('{_, n, _}', 'if n < 9, do: :ets.insert(:rows, {key, n + 1, amount})'), are: ['warning'] },
+};
+
+for (const [name, { body, other, are }] of Object.entries(verdicts)) {
+  test(`the severity of a lost update: ${name}`, () => {
+    const found = findingsIn(moduleWith(body), other).filter(isLostUpdate);
+    assert.deepEqual(
+      found.map(({ severity }) => severity),
+      are,
+    );
+  });
+}
+
+test('a lost update in test support is not reported', () => {
+  assert.deepEqual(findingsIn(moduleWith(bump).replace('Shop', 'Shop.TestSupport.Timer')), []);
+});
+
+function offered(body: string, other?: string) {
+  const finding = findingsIn(moduleWith(body), other).find(isLostUpdate);
+  assert.ok(finding);
+  return finding.suggestions?.() ?? [];
+}
+
+test('a lost update on an external store without a cluster gets the lock last', () => {
+  const [first, second] = offered(bump, redis);
+  assert.match(first?.title ?? '', /compare-and-set.*has to be written/);
+  assert.match(second?.title ?? '', /needs connected nodes/);
+});
+
+test('the lock for a lost update has the whole key, and is withheld for an asynchronous write', () => {
+  const lock = offered('Store.put(key, amount, Store.get(key, amount) + 1)').at(-1);
+  assert.match(lock?.edits[0]?.newText ?? '', /\{\{Store, key, amount\}, self\(\)\}/);
+  const later = server.replace(/def put.*/, 'def put(key, value), do: Task.start(fn -> GenServer.call(Kv, {:put, key, value}) end)');
+  assert.ok(offered('Kv.put(key, Kv.get(key) + amount)', later).every(({ title }) => !title.includes(':global.trans')));
+});
+
+test('a lost update in the steps of a with gets INCRBY', () => {
+  const get = 'with {:ok, raw} <- Redix.command(:r, ["GET", key])';
+  const sum = 'used = String.to_integer(raw || "0") + amount';
+  const set = 'Redix.command(:r, ["SET", key, used])';
+  for (const body of [`${get}, ${sum}, {:ok, _} <- ${set}, do: {:ok, used}`, `${get} do\n  ${sum}\n  ${set}\nend`]) {
+    assert.equal(offered(body)[0]?.title, 'Use `INCRBY`');
+  }
+});

@@ -1,12 +1,13 @@
 import { type Binding, bindingOf, usesOf } from '../../analysis/bindings';
 import { codeAround } from '../../analysis/code';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores';
-import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
+import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
 import type { TextEdit } from '../../text/positions';
+import { isCounter, isRate } from './shared/ets-counters';
 import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
 import { etsApi, isWritableByMany } from './shared/stores';
 import { unlessOneWriter } from './shared/writers';
@@ -26,10 +27,12 @@ export default {
     processes: it is public, or it is named and the function can be called by anybody. Silent inside callbacks of the one process that owns
     the table, under a lock, and for memoisation, where the inserted value does not depend on the old one.
 
-    A counter or balance is a warning. Other changes, such as a list that grows, are reported in the strict profile only.
+    A counter or balance is a warning where \`:ets.update_counter\` can keep it or a check guards the write. Other sums, such as token
+    buckets and statistics, are information. Other changes, such as a list that grows, are reported in the strict profile only.
 
     The fix uses \`:ets.update_counter\` where a constant is added and the result of the insert is not used. Otherwise the suggestion is
-    \`:ets.update_counter\` where the code only adds, or a lock on this node around the lookup and the insert.`,
+    \`:ets.update_counter\` where the code only adds, or a compare-and-swap with \`:ets.select_replace\` and a retry. A lock on this node
+    is the last choice, and is withheld for token buckets and on request paths, where it would make all callers queue.`,
   references: ['https://www.erlang.org/doc/apps/stdlib/ets.html#update_counter/4', 'https://github.com/ExHammer/hammer/issues/129'],
   examples: [
     {
@@ -121,6 +124,42 @@ export default {
       ],
     },
     {
+      title: 'A token bucket',
+      severity: 'info',
+      bad: `
+        def allow?(key, now, rate) do
+          [{_, tokens, last}] = :ets.lookup(:buckets, key)
+          available = tokens + (now - last) * rate
+
+          if available >= 1 do
+            :ets.insert(:buckets, {key, available - 1, now})
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            true
+          else
+            false
+          end
+        end`,
+      suggested: [
+        `
+        def allow?(key, now, rate) do
+          [{_, tokens, last} = old_row] = :ets.lookup(:buckets, key)
+          available = tokens + (now - last) * rate
+
+          if available >= 1 do
+            new_row = {key, available - 1, now}
+
+            if :ets.select_replace(:buckets, [{old_row, [], [{:const, new_row}]}]) == 1 do
+              true
+            else
+              allow?(key, now, rate)
+            end
+          else
+            false
+          end
+        end`,
+      ],
+    },
+    {
       title: 'Memoisation: the value does not depend on the old one',
       good: `
         def cached(key, fun) do
@@ -178,20 +217,23 @@ export default {
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
   *check(file, { project }) {
-    const reported = new Set<number>();
     const updates = lostUpdates(file, etsApi(file));
-    for (const update of updates) {
+    const shared = updates.filter(({ write }) => write.store && isWritableByMany(file, write.store));
+    for (const ofRead of groupBy(shared, ({ read }) => read.call).values()) {
+      const counter = ofRead.some((each) => isRate(file, each)) ? undefined : ofRead.find((each) => isCounter(file, each));
+      const sum = counter ?? ofRead.find(({ read, write }) => isSumOf(file, write.value, read.call));
+      const update = sum ?? (ofRead[0] as LostUpdate);
       const { read, write } = update;
-      if (reported.has(write.call.id) || !write.store || !isWritableByMany(file, write.store)) continue;
-      reported.add(write.call.id);
       const fix = useUpdateCounter(file, update);
-      const isSum = updates.some((each) => each.write.call === write.call && isSumOf(file, each.write.value, each.read.call));
+      const remedy = counter ? '`:ets.update_counter/4`' : '`:ets.select_replace/2` with a retry';
       yield {
         range: write.call.range,
-        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. ${isSum ? 'Use `:ets.update_counter/4`, or let' : 'Let'} one process write.`,
-        ...(!isSum && { severity: 'info', strict: true }),
+        about: `write ${write.call.id}`,
+        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}, or let one process write.`,
+        ...(!counter && { severity: 'info' }),
+        ...(!sum && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
-        ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(codeAround(file, project), file, update, updates) }),
+        ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(codeAround(file, project), file, update, updates, project) }),
         ...unlessOneWriter(file, write.call, project),
       };
     }

@@ -11,6 +11,7 @@ import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor
 import { stringValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { isHarmless } from './shared/harmless-updates';
 import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
 import { mayLoseUpdate, writesStore } from './shared/store-words';
 import { libraryStores, overwriting, redisCommandOf } from './shared/stores';
@@ -32,14 +33,16 @@ export default {
     \`{:get, key}\` and then \`{:put, key, value}\`; a module called through \`:rpc\` or \`:erpc\`; a \`:ra\` query followed by a command; or any
     module with a pair such as \`get\` and \`put\`, \`read\` and \`write\`, \`load\` and \`save\`, \`balance\` and \`set_balance\`.
 
-    Not reported: filling a cache (the value does not depend on what was read), code under a transaction or lock, callbacks of the one process
-    that owns the value, a table that is handed in, files, the process dictionary and pure data structures. In a Mix task or a data migration,
-    and where the only callers that are known run in one server, it is only information.
+    Not reported: filling a cache (the value does not depend on what was read), code under a transaction or lock, code that only one server,
+    one server per key or the start of the application runs, a seqlock, test support, a table that is handed in, files, the process dictionary
+    and pure data structures. In a Mix task or a data migration, and where the known callers run in one server module that may have several
+    processes, it is only information. Several writes of one read are one finding.
 
     The suggestion is the store's own atomic operation where one is known. Otherwise there are two. A compare-and-set with a retry needs the
     store to supply that function, and is withheld where a retry would repeat a side effect. A \`:global.trans\` lock works with any store,
     but only if every writer takes it, and each side of a partition gets its own lock; it is withheld around calls to a database or another
-    service, which both sides can still reach.`,
+    service, which both sides can still reach, and where the write is asynchronous. It also needs connected nodes: for an external store in a
+    project that shows no cluster, it is only offered as a second choice.`,
   references: [
     'https://hexdocs.pm/elixir/Agent.html#get_and_update/3',
     'https://hexdocs.pm/cachex/Cachex.html#get_and_update/4',
@@ -231,17 +234,19 @@ export default {
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
     const updates = [...known, ...agentUpdates(file), ...namedUpdates(code, file)].filter((update) => !takesOwnLock(file, update));
     for (const update of updates) {
+      if (isHarmless(file, update, updates)) continue;
       const { read, write } = update;
       const [got, put] = isNamed(update)
-        ? [update.reading.name, update.writing.name]
+        ? [update.reading, update.writing].map(({ name, call }) => (call.name === `${name}!` ? call.name : name))
         : [read, write].map(({ call }) => redisCommandOf(file, call)?.verb ?? call.name);
       const remedy = write.call.module === 'Agent' ? '`Agent.get_and_update/3`' : libraryFunctionOf(write.call)?.atomic;
       const defect = `Lost update: \`${got}\` followed by \`${put}\` is not atomic.`;
       yield {
         range: write.call.range,
+        about: `read ${read.call.id}`,
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
-        suggestions: () => lostUpdateSuggestions(code, file, update, updates),
+        suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
         ...((isOneOff(file, write.call) || mayHaveOneWriter(code, file, write.call)) && { severity: 'info' }),
         ...unlessOneWriter(file, write.call, project),
       };

@@ -215,6 +215,17 @@ export default {
         end`,
     },
     {
+      title: 'It already follows its own write, so moving it would change nothing',
+      bad: `
+        def rename(user, attrs) do
+          user = Repo.update!(User.changeset(user, attrs))
+          Cachex.del(:users, user.id)
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          Repo.update!(Profile.changeset(user.profile, attrs))
+        end`,
+      suggested: [],
+    },
+    {
       title: 'Cleared before and after, and for something else',
       good: `
         def update(user, attrs) do
@@ -351,7 +362,7 @@ export default {
           body
             ? afterCommitSuggestions(code, file, 'Move it after the commit', body, together)
             : write
-              ? afterWriteSuggestions(file, at, write)
+              ? afterWriteSuggestions(code, file, at, write)
               : [],
         ...(does &&
           !isCall(does, at) && {

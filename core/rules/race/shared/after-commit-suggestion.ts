@@ -3,6 +3,7 @@
 import { bindingAt, bindingOf } from '../../../analysis/bindings';
 import type { Code } from '../../../analysis/code';
 import { findIn } from '../../../analysis/linking';
+import { dependenciesOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
@@ -139,7 +140,10 @@ function afterResult(
 }
 
 /** Moves a statement behind the statement that holds the write. */
-export function afterWriteSuggestions(file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {
+export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {
+  // It clears what an earlier write returned, so it already follows its write: moving it would only silence the finding.
+  const inputs = clear.args.flatMap((arg) => [...dependenciesOf(file, arg)]);
+  if (inputs.some((e) => e.kind === 'call' && findIn(writes, code, file, e))) return [];
   const later = statementsAfter(file, clear);
   const index = later.findIndex(({ range }) => contains(range, write.range));
   const statement = later[index];
@@ -149,10 +153,10 @@ export function afterWriteSuggestions(file: FileFacts, clear: Call, write: Call)
   const isSubject = statement.kind === 'case' && parentOf(file, write) === statement;
   if (isReboundIn(file, clear, later.slice(0, isSubject ? index : index + 1))) return [];
   const first = (range: Range) => `${assigned(result, codeOf(file, range))}\n${call}`;
-  const code = isSubject
+  const moved = isSubject
     ? `${first(write.range)}\n\n${codeOf(file, statement.range, [replace(write.range, result)])}`
     : index === later.length - 1
       ? `${first(statement.range)}\n${result}`
       : `${codeOf(file, statement.range)}\n${call}`;
-  return suggest('Clear the cache after the write', removal, replaceCode(file, statement.range, code));
+  return suggest('Clear the cache after the write', removal, replaceCode(file, statement.range, moved));
 }

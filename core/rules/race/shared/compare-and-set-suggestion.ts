@@ -1,10 +1,11 @@
 /** An optimistic write that the function retries on a conflict. */
 
+import { onlyClauseOf } from '../../../analysis/agent-updates';
 import { bindingAt } from '../../../analysis/bindings';
 import { type Code, onceInCode } from '../../../analysis/code';
 import type { NamedUpdate } from '../../../analysis/named-updates';
 import { isPureCall } from '../../../analysis/store-backing';
-import { precedes, resultsOf } from '../../../analysis/values';
+import { inputsOf, precedes, resultsOf } from '../../../analysis/values';
 import {
   ancestorsOf,
   callsIn,
@@ -23,17 +24,25 @@ import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } 
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type TextEdit } from '../../../text/positions';
+import { assigned } from './critical-section';
 
-export function compareAndSetSuggestion(code: Code, file: FileFacts, update: NamedUpdate, defined?: string): Suggestion | undefined {
+export function compareAndSetSuggestion(
+  code: Code,
+  file: FileFacts,
+  update: NamedUpdate,
+  defined: string | undefined,
+  isMissing: boolean,
+): Suggestion | undefined {
   const { read, write, reading, writing, place } = update;
   const clause = functionClauseOf(file, write.call);
   const parent = parentOf(file, write.call);
-  const statement = parent?.kind === 'match' ? parent : write.call;
+  const piped = pipeInto(file, update);
+  const statement = piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
   const rest = statementsAfter(file, statement);
-  if (!clause || statementOf(file, write.call) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
+  if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
   // A default in place of a missing key would never equal what is stored, and a retry repeats whatever ran before the write.
   if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
-  const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call);
+  const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call && call !== piped?.pipe);
   if (others.some((call) => precedes(file, call, write.call) || isAlternative(call, write.call, rest))) return undefined;
   const retry = retryOf(file, clause);
   const bound = boundValueOf(file, read.call);
@@ -47,12 +56,13 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Nam
   if (!retry || (bound ? isBoundTwice(file, clause, bound) : !isHoistable)) return undefined;
 
   const hoisted = bound ? [] : [replace(read.call.range, expected)];
+  const updated = freshName(file, statement, 'updated');
   const attempt = attemptOf(
     file,
     update,
     tabStop(defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set')),
     expected,
-    reads === statement ? hoisted : [],
+    piped ? [replace(write.value.range, updated)] : reads === statement ? hoisted : [],
   );
   if (!attempt) return undefined;
   const last = rest.at(-1) ?? statement;
@@ -64,13 +74,16 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Nam
       ? `${pattern ?? '_'} ->\n  ${after.replace(/\n(?=.)/g, '\n  ')}`
       : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
   const conflict = defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}';
-  const written = elixir`
+  const computed = piped ? `${assigned(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
+  const written =
+    computed +
+    elixir`
     # Must return {:error, :conflict} if the stored value is no longer ${`\`${expected}\``}.
     case ${attempt} do
       ${writing.via === 'raft' ? `{:ok, ${conflict}, _leader}` : conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}
       ${success}
     end`;
-  const binding = bound ? '' : `${expected} = ${codeOf(file, read.call.range)}\n`;
+  const binding = bound ? '' : `${assigned(expected, codeOf(file, read.call.range))}\n`;
   const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
   const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
@@ -79,8 +92,18 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Nam
   const supplier = writing.via === 'message' ? 'server' : writing.via === 'raft' ? 'state machine' : 'store';
   const title = defined
     ? `Write with \`${defined}\` and retry on a conflict (check what it returns for one)`
-    : `Write with a compare-and-set and retry on a conflict (the ${supplier} must supply it)`;
+    : `Write with a compare-and-set and retry on a conflict (${isMissing ? `the ${supplier} has none yet: it has to be written` : `the ${supplier} must supply it`})`;
   return { title, edits };
+}
+
+/** `value |> then(&Store.put(key, &1))`. */
+function pipeInto(file: FileFacts, { write }: NamedUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
+  const call = [...ancestorsOf(file, write.call)].find((e) => e.kind === 'call');
+  const [value, fun] = call?.module === 'Kernel' && call.name === 'then' ? call.args : [];
+  const clause = fun && onlyClauseOf(fun);
+  return call && value && clause?.body === write.call && write.value.kind === 'variable' && inputsOf(file, write.value).includes(value)
+    ? { pipe: call, value }
+    : undefined;
 }
 
 /** Another write of the same kind, in a branch that would stay unconditional. */

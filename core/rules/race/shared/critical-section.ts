@@ -94,6 +94,8 @@ export interface Lock {
   readonly resource: string;
   /** The store is memory of this node. */
   readonly isLocal: boolean;
+  /** Nothing shows that the nodes which share the store are connected. */
+  readonly mayBeApart?: boolean;
   /** A call that returns once an asynchronous write has been applied. */
   readonly barrier?: Call | undefined;
 }
@@ -105,7 +107,7 @@ export function lockSuggestion(
   code: Code,
   file: FileFacts,
   section: Section,
-  { resource, isLocal, barrier }: Lock,
+  { resource, isLocal, mayBeApart, barrier }: Lock,
 ): Suggestion | undefined {
   const own = section.statements[0] && functionClauseOf(file, section.statements[0])?.def;
   if (exprsOf(section).some((e) => e.kind === 'call' && own && calledFunction(file, e) === own)) return undefined;
@@ -127,7 +129,9 @@ export function lockSuggestion(
   return {
     title: isLocal
       ? 'Read and write under a lock on this node (every writer must take it)'
-      : 'Read and write under a `:global.trans` lock (every writer must take it; it does not hold across a partition)',
+      : mayBeApart
+        ? 'Read and write under a `:global.trans` lock (needs connected nodes, and no cluster was found; every writer must take it)'
+        : 'Read and write under a `:global.trans` lock (every writer must take it; it does not hold across a partition)',
     edits: [wrap(file, section, isLocal ? onNode : inCluster, lastStep)],
   };
 }

@@ -1,8 +1,10 @@
 /** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set and a lock. */
 
 import type { Code } from '../../../analysis/code';
+import { findIn, searchFor, spotOf } from '../../../analysis/linking';
 import { isNamed, type NamedUpdate } from '../../../analysis/named-updates';
-import { backingOf } from '../../../analysis/store-backing';
+import { isRunByMany } from '../../../analysis/processes';
+import { backingOf, isExternal } from '../../../analysis/store-backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores';
 import { definitionOf } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
@@ -10,9 +12,13 @@ import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import { codeOf, elixir } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
+import { evidenceOf } from '../../../project/evidence';
+import type { ProjectFacts } from '../../../project/project';
 import { compareAndSetSuggestion } from './compare-and-set-suggestion';
 import { exprsOf, isKnownBefore, lockSuggestion, prefixOf, type Section, sectionOf, wrap } from './critical-section';
-import { type Increment, incrementSuggestion } from './increment-suggestion';
+import { isRate } from './ets-counters';
+import { type Increment, incrementInWith, incrementSuggestion } from './increment-suggestion';
+import { selectReplaceSuggestion } from './select-replace-suggestion';
 import { redisCommandOf } from './stores';
 import { agentFunctions, updateFunctionSuggestion } from './update-function-suggestion';
 
@@ -24,7 +30,13 @@ interface Subject {
 }
 
 /** `all` are the lost updates of the file: those that overlap, as in a transfer between two keys, need one lock together. */
-export function lostUpdateSuggestions(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): readonly Suggestion[] {
+export function lostUpdateSuggestions(
+  code: Code,
+  file: FileFacts,
+  update: LostUpdate,
+  all: readonly LostUpdate[],
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
   const overlaps = ({ read, write }: LostUpdate) => read.call.id < update.write.call.id && update.read.call.id < write.call.id;
   const together = all.filter(overlaps);
   const section = sectionOf(
@@ -37,27 +49,47 @@ export function lostUpdateSuggestions(code: Code, file: FileFacts, update: LostU
   const isWrapped = isNamed(update) && (update.reading.isWrapped || update.writing.isWrapped);
   const atomic = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
   if (atomic && !atomic.title.endsWith(')')) return [atomic];
-  const lock = lockFor(
-    subject,
-    together.every(({ write }) => sameOrAbsent(file, write.key, update.write.key)),
-  );
+  const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
+  if (update.write.call.module === ':ets') {
+    const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, update.write.call);
+    return [atomic, selectReplaceSuggestion(code, file, update), isHot ? undefined : lockFor(subject, isOneKey)].flatMap(
+      (each) => each ?? [],
+    );
+  }
+  // Nodes that are not connected each get the lock. A store that the project does not define may be external too.
+  const isOutside = isExternal(code, spotOf(file, update.write.call));
+  const isUnknown =
+    isNamed(update) && update.writing.via === 'function' && !update.write.call.local && !code.defines(update.writing.module);
+  const mayBeApart = (isOutside || isUnknown) && (!project || evidenceOf(project) !== 'signs');
+  const lock = lockFor(subject, isOneKey, mayBeApart);
+  const lockLast = (...others: readonly (Suggestion | undefined)[]): readonly Suggestion[] =>
+    mayBeApart && isOutside && !others.some(Boolean) ? [] : [...others, lock].flatMap((each) => each ?? []);
   if (!isAlone || !isNamed(update) || isWrapped || /^(?::(?:counters|atomics|dets)|Application)$/.test(update.writing.module)) {
-    return [atomic, lock].flatMap((each) => each ?? []);
+    return lockLast(atomic);
   }
   const { module, via } = update.writing;
   const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
-  const optimistic = compareAndSetSuggestion(code, file, update, defined?.name);
   // Where the project shows that the store has no such function yet, what works at once comes first.
   const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || update.write.call.local));
-  return [atomic, ...(isMissing ? [lock, optimistic] : [optimistic, lock])].flatMap((each) => each ?? []);
+  const optimistic = compareAndSetSuggestion(code, file, update, defined?.name, isMissing);
+  return isMissing && !mayBeApart ? [atomic, lock, optimistic].flatMap((each) => each ?? []) : lockLast(atomic, optimistic);
 }
 
-function lockFor({ code, file, update, section }: Subject, isOneKey: boolean): Suggestion | undefined {
+/** The arguments that say which value is written. */
+const keysOf = (update: LostUpdate): readonly Expr[] =>
+  isNamed(update) && update.place.length > 0 ? update.place : [update.write.store, update.write.key].flatMap((e) => e ?? []);
+
+const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }) =>
+  /_async!?$|\.(?:async|noreply)_(?!stream)|^Task\.(?:Supervisor\.)?start|^Kernel\.spawn/.test(calls),
+);
+
+function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
   const { read, write } = update;
   const { call } = write;
   const isCast = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length }).has('cast');
   // A lock orders neither a stale read nor a write that may still be on its way.
   if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
+  if (findIn(asynchronous, code, file, call)) return undefined;
   const isFunction = isNamed(update) && update.writing.via === 'function';
   const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
   const owner = isFunction && !call.local ? prefixOf(file, call).slice(0, -1) : '__MODULE__';
@@ -69,9 +101,15 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean): S
       : undefined;
   const known = (e: Expr | undefined) => (e && isKnownBefore(file, e, section) ? codeOf(file, e.range) : undefined);
   // The path of `put_in(state.count, n)` means nothing outside of the agent.
-  const key = isOneKey && call.module !== 'Agent' ? known(write.key) : undefined;
-  const resource = key === undefined ? (known(store) ?? owner) : `{${known(store) ?? owner}, ${key}}`;
-  return lockSuggestion(code, file, section, { resource, isLocal, barrier: isCast ? read.call : undefined });
+  const keys =
+    isOneKey && call.module !== 'Agent'
+      ? keysOf(update)
+          .filter((key) => key !== store && key !== (isNamed(update) && update.writing.target))
+          .map(known)
+      : [];
+  const holder = known(store) ?? owner;
+  const resource = keys.length === 0 || keys.includes(undefined) ? holder : `{${[...new Set([holder, ...keys])].join(', ')}}`;
+  return lockSuggestion(code, file, section, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
 }
 
 /** A title that ends in a parenthesis asks the user to check something. */
@@ -128,7 +166,11 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
         return { title, code: `${sum ? `${sum} = ` : ''}${counted}${isResultUsed ? '\ntrue' : ''}` };
       });
   }
-  if (!isNamed(update)) return increment((by) => redisIncrement(file, call, by));
+  if (!isNamed(update)) {
+    return (
+      increment((by) => redisIncrement(file, call, by)) ?? incrementInWith(file, update, section, (by) => redisIncrement(file, call, by))
+    );
+  }
   if (update.writing.via !== 'function') return undefined;
   if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache')) return ownFunction(subject, update);
   const prefix = prefixOf(file, call);
@@ -164,7 +206,7 @@ function redisIncrement(file: FileFacts, call: Call, { subtracts, amount, signed
   const command = codeOf(file, call.range, [replace(list.range, `["${name}", ${place.join(', ')}, ${by}]`)]);
   const raising = `${sum ? `${sum} = ` : ''}${command}${isResultUsed ? '\n"OK"' : ''}`;
   const returning = isResultUsed ? `with {:ok, _count} <- ${command} do\n  {:ok, "OK"}\nend` : `{:ok, ${sum ?? '_count'}} = ${command}`;
-  return { title: `Use \`${name}\``, code: call.name.endsWith('!') ? raising : returning };
+  return { title: `Use \`${name}\``, command, code: call.name.endsWith('!') ? raising : returning };
 }
 
 /** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
