@@ -58,7 +58,7 @@ for (const body of ['{:ok, a - b}', 'Shop.record(x, a - b)', '%{x | age: a - b}'
 }
 
 for (const [body, severity] of [
-  ['Logger.info("took #{System.os_time(:millisecond) - started}")', 'strict'],
+  ['Logger.info("took #{System.os_time(:millisecond) - started}")', 'info'],
   ['if System.os_time(:millisecond) - started > 5000, do: :timeout, else: :ok', 'warning'],
   ['Shop.record(System.os_time(:millisecond) - started)', 'info'],
 ] as const) {

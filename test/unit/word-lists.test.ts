@@ -221,7 +221,7 @@ const lists: Readonly<Record<string, List>> = {
         says: 'warning',
         code: `
           def heartbeat(link), do: %{link | at: System.os_time(:second)}
-          def late?(link), do: System.os_time(:second) - link.at > 5`,
+          def down?(link), do: System.os_time(:second) - link.at > 5`,
       },
     ],
   },

@@ -1,10 +1,9 @@
 import { clockReads } from '../../analysis/known-functions';
 import type { Rule } from '../../lint/rule';
-import { differenceText, fieldReads } from './shared/clocks';
-import { decidesLiveness } from './shared/lease-words';
+import { differenceText } from './shared/clocks';
 import { localChecksIn, recordedAt } from './shared/local-checks';
 import { monotonicSuggestions } from './shared/monotonic-suggestion';
-import { purposeOf } from './shared/purposes';
+import { recordedTimeOf } from './shared/time-checks';
 
 export default {
   id: 'clock-wall-elapsed-state',
@@ -16,10 +15,13 @@ export default {
     When the wall clock is stepped between the two readings, the heartbeat looks hours old and the connection is torn down, or it looks younger than
     zero and is never checked again. Both readings are made by the same process, so monotonic time serves it better.
 
-    Reported when the module itself records the time, in the state of a process, a field, a map, a tuple, an Agent or an ETS table, and does not
-    send it to another node or persist it. It is a warning where it decides whether a peer is dead. A time that only ends in a log line, a text or a
-    metric is for the strict profile. Silent for names that a schema of the project declares, which are dates of the database, and, outside of
-    processes, for fields that other modules set, too.
+    Reported once for each time that the module itself records, in the state of a process, a field, a map, a tuple, an Agent or an ETS table. It is
+    a warning in a failure detector: events refresh the time, and its expiry removes, stops or marks something down. An age, a throttle and a
+    duration that is only logged are information.
+
+    Not reported is a time that leaves the module, because other code may need the date: one that is sent, persisted, passed to another module or
+    to a dynamic call, or returned from the module's storage to another module. Nor are certificates, tokens, replay windows, queries that return
+    dated rows, names that a schema of the project declares and, outside of processes, fields that other modules set, too.
 
     The suggestion changes the readings that record the time together with those that check it. Where the date is also shown or returned, it
     records monotonic time in a second field.`,
@@ -151,22 +153,16 @@ export default {
   triggers: { calls: clockReads.wall, pattern: differenceText },
 
   *check(file, { project }) {
-    const checks = localChecksIn(file, project);
-    const deciding = new Set(checks.flatMap(({ expr, trace }) => (purposeOf(file, expr) === 'decides' ? [...trace.readings] : [])));
-    for (const check of checks) {
-      const { expr, time, trace } = check;
+    for (const check of localChecksIn(file, project)) {
+      const { expr, trace, isLiveness } = check;
       if (!check.isDifference || trace.shifts.size > 0) continue;
-      const isLiveness = decidesLiveness(file, check);
-      // The other uses of the field count unless one of them has a finding of its own.
-      const fields = [...trace.readings].some((reading) => deciding.has(reading)) ? [] : [...trace.fields.keys()];
-      const uses = [expr, ...fields.flatMap((name) => fieldReads(file, time, name))];
       yield {
         range: expr.range,
         message: isLiveness
-          ? 'Liveness measured with the wall clock: a clock step makes live peers look dead, or dead ones alive. Use `System.monotonic_time/1`.'
+          ? 'Liveness measured with the wall clock: a clock step triggers the timeout at once, or delays it. Use `System.monotonic_time/1`.'
           : 'Elapsed time measured with the wall clock: a clock step makes it negative or far too long. Use `System.monotonic_time/1`.',
         ...(isLiveness && { severity: 'warning' }),
-        ...(uses.every((e) => purposeOf(file, e) === 'shown') && { strict: true }),
+        about: recordedTimeOf(file, check),
         related: recordedAt(check),
         suggestions: () => monotonicSuggestions(file, check, project),
       };

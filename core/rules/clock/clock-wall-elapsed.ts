@@ -15,7 +15,8 @@ import {
   readingOf,
 } from './shared/clocks';
 import { elapsedSuggestions, helperSuggestions } from './shared/elapsed-suggestion';
-import { decidesLease, decidesLiveness } from './shared/lease-words';
+import { decidesLease } from './shared/lease-words';
+import { decidesLiveness } from './shared/liveness';
 import { useMonotonicTime } from './shared/monotonic-fix';
 import { purposeOf } from './shared/purposes';
 import { timeCheckAt } from './shared/time-checks';
@@ -43,8 +44,8 @@ export default {
     negative, or hours long: retries stop at once or never, a latency alarm fires for a request that took 3 ms, a rate limiter lets
     everything through. Since OTP 26 the runtime no longer smooths such steps out by default (\`+C multi_time_warp\`), so code that seemed
     to work before is now exposed: with OTP 26 or later this is a warning where a comparison or a branch depends on the time, and else
-    information. It is always a warning where it decides a lease or whether a peer is dead. A difference of \`Time\` is always a warning, being wrong every midnight. What only ends in a log line, a text or a metric is for
-    the strict profile.
+    information. It is always a warning where it decides a lease or whether a peer is dead. A difference of \`Time\` is always a warning, being wrong every midnight. What only ends in a log line, a text or a metric is
+    information.
 
     Only a difference of *two readings in this run* is reported. A reading minus a database timestamp, a token's expiry or a constant epoch
     needs the wall clock and is left alone; so is what was stored and is read with a reading in its place, \`job.failed_at || now\`.
@@ -70,7 +71,6 @@ export default {
           fun.()
           Logger.info("took #{System.monotonic_time(:millisecond) - start} ms")
         end`,
-      strict: true,
     },
     {
       title: 'Dates, with the unit of the difference',
@@ -264,7 +264,6 @@ export default {
         ...((isCritical || isTimeOfDay(difference) || (purpose === 'decides' && jumps && readsClocks(file, difference))) && {
           severity: 'warning',
         }),
-        ...(purpose === 'shown' && { strict: true }),
         ...(related.length > 0 && { related }),
         ...(fix ? { fix } : { suggestions: () => elapsedSuggestions(file, difference, context.project) }),
       };

@@ -7,12 +7,13 @@ import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isReading } from './shared/clocks';
+import { escapes } from './shared/escapes';
 import { decidesLease } from './shared/lease-words';
 import { monotonicSuggestions } from './shared/monotonic-suggestion';
 import { isStoredByProject } from './shared/persisted-fields';
 import { purposeOf } from './shared/purposes';
 import { skewSuggestions } from './shared/skew-suggestion';
-import { isShared, type TimeCheck, timeChecksIn } from './shared/time-checks';
+import { recordedTimeOf, type TimeCheck, timeChecksIn } from './shared/time-checks';
 import { traceAll } from './shared/time-flow';
 
 export default {
@@ -33,7 +34,8 @@ export default {
     Tokens, sessions and the accounts of users expire on dates that somebody else sets; those are not leases and not reported. Nor
     is a comparison that only chooses what people are shown.
 
-    This is a warning unless the code shows that the deadline is stored, shared or set by somebody else. The suggestion changes the readings that
+    This is a warning unless the code shows that the deadline is set by somebody else or leaves the module: it is sent, persisted, passed to
+    another module or to a dynamic call, or returned from the module's storage to another module. The suggestion changes the readings that
     set the deadline together with those that check it: a monotonic reading compared with a wall-clock deadline never expires. Where the deadline
     is set in another file, it reads a new field, such as \`expiry_monotonic\`, and raises until that field is set.
 
@@ -181,16 +183,21 @@ export default {
 
   *check(file, { project }) {
     const reported = new Set<Expr>();
-    for (const check of timeChecksIn(file)) {
+    const checks = timeChecksIn(file).filter((check) => {
       const { expr, time } = check;
-      if (isReading(file, time, 'wall') || !decidesLease(file, check) || inDatabase(file) || purposeOf(file, expr) === 'shown') continue;
-      const inputs = [...dependenciesOf(file, expr)];
-      if (inputs.some((e) => reported.has(e))) continue;
+      if (isReading(file, time, 'wall') || !decidesLease(file, check) || inDatabase(file) || purposeOf(file, expr) === 'shown')
+        return false;
+      if ([...dependenciesOf(file, expr)].some((e) => reported.has(e))) return false;
       reported.add(expr);
+      return true;
+    });
+    for (const check of checks.sort((a, b) => a.expr.range.start - b.expr.range.start)) {
+      const { expr } = check;
+      const about = recordedTimeOf(file, check);
       if (!needsWallClock(file, check, project)) {
-        yield { range: expr.range, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
-      } else if (![...wordsOf(...inputs)].some((word) => word === 'skew' || word === 'drift')) {
-        yield { range: expr.range, severity: 'info', message: sharedMessage, suggestions: () => skewSuggestions(file, check) };
+        yield { range: expr.range, about, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
+      } else if (![...wordsOf(...dependenciesOf(file, expr))].some((word) => word === 'skew' || word === 'drift')) {
+        yield { range: expr.range, about, severity: 'info', message: sharedMessage, suggestions: () => skewSuggestions(file, check) };
       }
     }
   },
@@ -203,7 +210,7 @@ const sharedMessage =
 
 /** Whether the deadline is stored, shared or comes from outside. */
 function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
-  if (trace.isExternal || isShared(file, trace) || traceAll(file, [...trace.fields.values()]).isExternal) return true;
+  if (trace.isExternal || escapes(file, expr, trace, project) || traceAll(file, [...trace.fields.values()]).isExternal) return true;
   return isStoredByProject(file, expr, [...trace.fields.keys()], project);
 }
 

@@ -1,9 +1,10 @@
 import { clockReads } from '../../analysis/known-functions';
 import type { Rule } from '../../lint/rule';
-import { decidesLiveness, outsideWords } from './shared/lease-words';
+import { outsideWords } from './shared/lease-words';
 import { localChecksIn, recordedAt } from './shared/local-checks';
 import { monotonicSuggestions } from './shared/monotonic-suggestion';
 import { purposeOf } from './shared/purposes';
+import { recordedTimeOf } from './shared/time-checks';
 
 export default {
   id: 'clock-wall-local-deadline',
@@ -15,9 +16,13 @@ export default {
     When the wall clock is stepped forward every entry expires at once, when it is stepped back nothing expires until it has caught up. Monotonic
     time has neither problem.
 
-    Reported for a time that the module itself records and later compares with the wall clock: in a variable, an argument, the state of a process,
-    a map, an Agent or an ETS table. It is a warning where it decides whether a peer is dead. A deadline that leaves the VM (another node, a database, a cookie) must stay in
-    wall-clock time, and so must one that somebody else computed, like the expiry of a token.
+    Reported once for each time that the module itself records and later compares with the wall clock: in a variable, an argument, the state of a
+    process, a map, an Agent or an ETS table. It is a warning in a failure detector: events refresh the time, and its expiry removes, stops or
+    marks something down.
+
+    Not reported is a deadline that leaves the module, because other code may need the date: one that is sent, persisted, passed to another module
+    or to a dynamic call, or returned from the module's storage to another module. Nor are deadlines that somebody else computed, certificates,
+    tokens, replay windows, and queries that return dated rows.
 
     The suggestion changes the readings that set the deadline together with those that check it. Where the date is also shown or returned, it
     records monotonic time in a second field.`,
@@ -112,14 +117,15 @@ export default {
   *check(file, { project }) {
     for (const check of localChecksIn(file, project)) {
       if ((check.isDifference && check.trace.shifts.size === 0) || outsideWords(file, check.time)) continue;
-      const isLiveness = decidesLiveness(file, check);
+      const { isLiveness } = check;
       yield {
         range: check.expr.range,
         message: isLiveness
-          ? 'Liveness checked against the wall clock: a clock step makes live peers look dead, or dead ones alive. Use `System.monotonic_time/1`.'
+          ? 'Liveness checked against the wall clock: a clock step triggers the timeout at once, or delays it. Use `System.monotonic_time/1`.'
           : 'Local deadline in wall-clock time: a clock step makes it expire early or late. Use `System.monotonic_time/1`.',
         ...(isLiveness && { severity: 'warning' }),
         ...(purposeOf(file, check.expr) === 'shown' && { strict: true }),
+        about: recordedTimeOf(file, check),
         related: recordedAt(check),
         suggestions: () => monotonicSuggestions(file, check, project),
       };

@@ -1,21 +1,10 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/bindings';
-import { patternIds } from '../../../analysis/field-writes';
 import { type Clock, clockOf } from '../../../analysis/known-functions';
 import { allOrigins, type Origin, originsOf } from '../../../analysis/origins';
 import { definitionOf, sameValue } from '../../../analysis/values';
-import {
-  ancestorsOf,
-  exprsIn,
-  type FileFacts,
-  functionClauseOf,
-  groupBy,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-  parentOf,
-} from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import type { Binary, Call, Expr } from '../../../elixir/ir';
 import { doesAny, modulesThat } from '../../../libraries/functions';
 
@@ -139,25 +128,6 @@ const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
   }
   return true;
 });
-
-/** Every place of the module of `within` that reads the field: `state.name`, or a pattern that binds it. */
-export function fieldReads(file: FileFacts, within: Expr, name: string): readonly Expr[] {
-  const module = moduleOf(file, within);
-  return (module && readsByName(module, file).get(name)) ?? [];
-}
-
-const readsByName = onceFor((module: ModuleDef, file: FileFacts) => {
-  const patterns = patternIds(file);
-  const reads = exprsIn(file, module).filter((e) => !patterns.has(e.id));
-  return groupBy(reads, (e) => nameOfRead(file, e));
-});
-
-function nameOfRead(file: FileFacts, e: Expr): string | undefined {
-  if (e.kind === 'field') return e.name;
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  const last = source && 'path' in source ? source.path.at(-1) : undefined;
-  return last?.step === 'key' ? last.key : undefined;
-}
 
 function callName(e: Expr): string {
   return e.kind === 'call' ? `${e.module}.${e.name}` : '';

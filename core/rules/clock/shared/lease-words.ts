@@ -4,7 +4,7 @@ import { bindingOf } from '../../../analysis/bindings';
 import { originsOf } from '../../../analysis/origins';
 import { reachedFrom } from '../../../analysis/values';
 import { functionWords, namesLease, wordsIn } from '../../../analysis/words';
-import { callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { type Expr, stringValue, tagOf } from '../../../elixir/ir';
 import { purposeOf } from './purposes';
 import type { TimeCheck } from './time-checks';
@@ -19,6 +19,16 @@ export function outsideWords(file: FileFacts, e: Expr): boolean {
   return [...namesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) =>
     wordsIn(name).some((word) => outside.test(word)),
   );
+}
+
+/** Certificates and tokens are valid between dates, and a replay window has to move with the dates that it accepts. */
+const credentialWords = /^(?:certs?|certificates?|x509|token|jwt|signed|signature|issued|replay|nonces?)$/;
+
+/** Whether the value, its function or its module is named after a credential. A token bucket is none. */
+export function isCredential(file: FileFacts, e: Expr): boolean {
+  const module = moduleOf(file, e)?.name.split('.').at(-1) ?? '';
+  const words = [...namesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(wordsIn);
+  return words.some((word) => credentialWords.test(word)) && !words.some((word) => /^(?:bucket|refill(?:ed)?)$/.test(word));
 }
 
 /** Whether the value, its function or the last part of its module is named after a lease, a lock or leadership. */
@@ -38,7 +48,7 @@ const untilWords = /expir|until|deadline|renew|acquired|granted|obtained/;
 const waitingWords = /^(?:acquire|a?wait|retry|try|poll)$/;
 
 /** A comparison decides something unless it is only shown; a difference has to be compared. */
-const decides = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
+export const decides = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
   isDifference ? purposeOf(file, expr) === 'decides' : purposeOf(file, expr) !== 'shown';
 
 /** Whether the check decides that a lease, a lock or leadership still holds; how long to wait for one is another question. */
@@ -50,23 +60,6 @@ export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   if (names.some(namesLease)) return isRecorded(trace) || decides(file, check) || names.some((name) => untilWords.test(name));
   if (!trace.isStored && [...functionWords(file, expr)].some((word) => waitingWords.test(word))) return false;
   return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
-}
-
-const livenessWords =
-  /^(?:heartbeats?|beats?|pongs?|alive|dead|liveness|peers?|suspect(?:ed|s)?|unreachable|failover|election|follower|nodes?)$/;
-
-/** Whether the check decides that a peer is dead, by the names around it and around the readings. */
-export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
-  const { expr, time, trace } = check;
-  const heads = [expr, ...trace.readings].flatMap((e) => {
-    const own = functionClauseOf(file, e);
-    const [message] = own?.clause.patterns ?? [];
-    return [own?.def.name ?? '', tagOf(message) ?? (message?.kind === 'atom' ? message.value : '')];
-  });
-  const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
-  const own = functionClauseOf(file, expr);
-  const disconnects = own !== undefined && callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
-  return decides(file, check) && (disconnects || names.flatMap(wordsIn).some((word) => livenessWords.test(word)));
 }
 
 /** The names by which a value is reached: `lease.expiry` is `lease` and `expiry`, of a variable also what it was taken out of. */

@@ -1,25 +1,65 @@
 /** Checks of a wall-clock time that the module itself recorded and that stays on its node. */
 
-import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isReading, isWallElapsed } from './clocks';
-import { decidesLease } from './lease-words';
+import { everything, type Part } from './containers';
+import { escapes, readingsReturnedBy } from './escapes';
+import { decidesLease, isCredential } from './lease-words';
+import { decidesLiveness } from './liveness';
 import { livesInThisRun } from './persisted-fields';
-import { isShared, type TimeCheck, timeChecksIn } from './time-checks';
-import { isRecorded } from './time-flow';
+import { purposeOf } from './purposes';
+import { type TimeCheck, timeChecksIn } from './time-checks';
+import { isRecorded, traceAll, traceOf } from './time-flow';
 
-/** Without leases and differences of two readings in one call, which have rules of their own. */
-export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined): readonly TimeCheck[] {
+export interface LocalCheck extends TimeCheck {
+  readonly isLiveness: boolean;
+}
+
+/**
+ * Without leases and differences of two readings in one call, which have rules of their own. Of several checks of one time the first is reported,
+ * so those that matter most come first.
+ */
+export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined): readonly LocalCheck[] {
   const elapsed = new Set<unknown>(differencesIn(file).flatMap((difference) => (isWallElapsed(file, difference) ? difference.expr : [])));
-  return timeChecksIn(file).filter((check) => {
+  const checks = timeChecksIn(file).flatMap((found): readonly LocalCheck[] => {
+    if (!isRecorded(found.trace) || elapsed.has(found.expr) || decidesLease(file, found) || isCredential(file, found.time)) return [];
+    const check = escapes(file, found.expr, found.trace, project) ? ofOwnRecord(file, found) : found;
     const { expr, time, trace } = check;
-    if (!isRecorded(trace) || elapsed.has(expr) || decidesLease(file, check) || isShared(file, trace)) return false;
     const module = moduleOf(file, expr);
-    if (module && isHybridClock(module, file)) return false;
-    if (!trace.isStored && trace.shifts.size === 0 && check.isDifference) return false;
-    return [...trace.fields.keys()].every((name) => livesInThisRun(file, time, name, project));
+    if (escapes(file, expr, trace, project) || (module && isHybridClock(module, file)) || isHistoryQuery(file, check)) return [];
+    if (!trace.isStored && ((trace.shifts.size === 0 && check.isDifference) || hasOneReading(file, check))) return [];
+    if (![...trace.fields.keys()].every((name) => livesInThisRun(file, time, name, project))) return [];
+    return [{ ...check, isLiveness: decidesLiveness(file, check) }];
   });
+  const rank = ({ expr, isLiveness }: LocalCheck): number => (isLiveness ? 0 : purposeOf(file, expr) === 'shown' ? 2 : 1);
+  return checks.sort((a, b) => rank(a) - rank(b) || a.expr.range.start - b.expr.range.start);
+}
+
+/** Fields are matched by name, so an unrelated record with a `timestamp` counts too. This keeps the readings that the checked record holds. */
+function ofOwnRecord(file: FileFacts, check: TimeCheck): TimeCheck {
+  const { time, trace } = check;
+  if (time.kind !== 'field' || traceOf(file, time.subject).isExternal) return check;
+  const whole: Part = [time.subject, [everything]];
+  const readings = new Set([...traceAll(file, [whole]).readings].filter((reading) => trace.readings.has(reading)));
+  return readings.size > 0 ? { ...check, trace: { ...trace, readings } } : check;
+}
+
+/** `now > now - 100 + ttl`: no clock step can come between a reading and itself. */
+const hasOneReading = (file: FileFacts, { now, trace }: TimeCheck): boolean =>
+  new Set([...trace.readings, ...traceOf(file, now).readings]).size === 1;
+
+/** Whether the check selects rows by their date, and its function returns them with that date. */
+function isHistoryQuery(file: FileFacts, { expr, trace }: TimeCheck): boolean {
+  const own = functionClauseOf(file, expr);
+  const selects =
+    expr.kind === 'tuple' ||
+    [...ancestorsOf(file, expr)].some(
+      (e) => e.kind === 'for' || (e.kind === 'call' && /^(?:filter|reject|(?:take|drop)_while)$/.test(e.name)),
+    );
+  if (own?.def.kind !== 'def' || !selects || trace.shifts.size > 0) return false;
+  return [...trace.readings].some((reading) => readingsReturnedBy(own, file).has(reading));
 }
 
 /** A module that takes the later of the wall clock and another time keeps a hybrid logical clock, which needs wall time and allows for steps. */

@@ -127,8 +127,11 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, each, check)))
     return undefined;
   const name = fieldNameOf(file, time);
+  const isOfOtherRecord = (call: Call): boolean => traceOf(file, check.time).readings.has(call) && !check.trace.readings.has(call);
   const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
-  const besides = writes.map((write) => ({ write, ...recordedAs(file, write) }));
+  const besides = writes
+    .map((write) => ({ write, ...recordedAs(file, write) }))
+    .filter(({ base }) => base?.kind !== 'call' || !isOfOtherRecord(base));
   const setsAll =
     isRecorded(check.trace) && besides.length > 0 && besides.every(({ write, base }) => base && parentOf(file, write)?.kind === 'pair');
   const rewrite = new MonotonicRewrite(file, [check], shifts);

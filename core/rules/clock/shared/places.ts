@@ -4,7 +4,7 @@ import { fieldWritesIn, patternIds } from '../../../analysis/field-writes';
 import { definitionOf, resultsOf } from '../../../analysis/values';
 import { ancestorsOf, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Atom, type Call, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
-import { accessPathOf, isWildcard, lastFieldIn, type Part, returnedBy, type Selector, underKey, within } from './containers';
+import { accessPathOf, everything, isWildcard, lastFieldIn, type Part, returnedBy, type Selector, underKey, within } from './containers';
 
 /** Returns where a part of the place's content comes from, as far as one write is concerned. */
 type Write = (path: readonly Selector[]) => readonly Part[];
@@ -131,6 +131,25 @@ export function placeRead(file: FileFacts, call: Call, path: readonly Selector[]
 /** All that the module inserts into the table of an `:ets` call. */
 export function rowsOf(file: FileFacts, module: ModuleDef, call: Call, path: readonly Selector[]): readonly Part[] {
   return (placesIn(module, file).get(tableOf(file, call.args[0])) ?? []).flatMap((write) => write(path));
+}
+
+/** All that `:ets.select` returns: the columns that the bodies of its match specification name, or else whole rows. */
+export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
+  const module = moduleOf(file, call);
+  const [, spec] = call.args;
+  if (!module || !spec || !/^select(?:_reverse)?$/.test(call.name)) return [];
+  const rows = () => rowsOf(file, module, call, [everything]);
+  const clauses = definitionOf(file, spec);
+  if (clauses.kind !== 'list') return rows();
+  return clauses.items.flatMap((clause) => {
+    const [head, , body] = clause.kind === 'tuple' ? clause.items : [];
+    if (head?.kind !== 'tuple' || !body) return rows();
+    return [...descendants(body)].flatMap((e) => {
+      if (e.kind !== 'atom' || !e.value.startsWith('$')) return [];
+      const index = head.items.findIndex((item) => isAtom(item, e.value));
+      return index < 0 ? rows() : rowsOf(file, module, call, ['item', `${index}/${head.items.length}`, everything]);
+    });
+  });
 }
 
 /** The column that `:"$1"` stands for in a match specification. */

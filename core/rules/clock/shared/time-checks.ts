@@ -5,9 +5,9 @@ import { calledFunction, definitionOf, resultsOf } from '../../../analysis/value
 import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import { sinksIn } from '../../../project/usage/sinks';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
 import { everything, type Part, resultParts, unnamed } from './containers';
+import { passedOutReadings, returnedReadings } from './escapes';
 import { placeRead, rowsOf, storedBy } from './places';
 import { convertsShiftedDate, isDuration, isRecorded, isStandard, type Trace, traceAll, traceOf } from './time-flow';
 
@@ -94,24 +94,12 @@ export function connectedTo(file: FileFacts, start: readonly Operation[], readin
   return { operations: all, traces: all.flatMap((operation) => tracesOf(file, operation)), readings: [...reached] };
 }
 
-/** Functions of other modules that, by their name, store or send what they are given. */
-const storing =
-  /^(?:put|set|insert|update|upsert|create|write|save|store|persist|patch|broadcast|publish|encode|abcast|multi_call)(?:_|!|$)/;
-
-/** The readings that are sent to another node, or written to something that outlives the VM. */
-const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
-  const stores = file.exprs.filter(
-    (e): e is Call => e.kind === 'call' && storing.test(e.name) && !isStandard(e) && !calledFunction(file, e) && !doesAny(e, 'sets field'),
-  );
-  const data = [...sinksIn(file).flatMap((sink) => sink.data), ...stores.flatMap(({ args }) => args)];
-  return traceAll(
-    file,
-    data.map((e): Part => [e, [everything]]),
-  ).readings;
-});
-
-export const isShared = (file: FileFacts, { readings }: Trace): boolean =>
-  [...readings].some((reading) => sharedReadings(file).has(reading));
+/** Names the recorded time of a check, for `Finding.about`: its field and the readings that set it. */
+export function recordedTimeOf(file: FileFacts, { expr, trace }: TimeCheck): string {
+  const [field = ''] = trace.fields.keys();
+  const readings = [...trace.readings].map(({ id }) => id).sort();
+  return field === '' && readings.length === 0 ? `${expr.id}` : `${moduleOf(file, expr)?.name} ${field} ${readings.join()}`;
+}
 
 /** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
 export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
@@ -122,7 +110,7 @@ export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): Rea
     .filter(({ kind, callback }) => kind === 'def' && callback === undefined)
     .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => resultsOf(clause.body)));
   const returned = results.flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
-  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...sharedReadings(file)]);
+  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
 });
 
 function exposedBy(file: FileFacts, module: ModuleDef, e: Expr): readonly Part[] {

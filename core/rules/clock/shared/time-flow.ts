@@ -22,7 +22,7 @@ import {
   type Selector,
   values,
 } from './containers';
-import { matchSpecColumn, placeRead, placesIn } from './places';
+import { matchSpecColumn, placeRead, placesIn, selectedBy, storedBy } from './places';
 
 export interface Trace {
   /** The wall-clock readings that the value may be; a call of a helper such as `now()` counts as one. */
@@ -189,6 +189,8 @@ class Tracer {
         return this.ofOperator(e, path);
       case 'call':
         return this.ofCall(e, path);
+      case 'apply':
+        return this.end('isExternal');
       case 'atom':
         return matchSpecColumn(this.file, e, path) ?? [];
       case 'attribute': {
@@ -266,8 +268,11 @@ class Tracer {
     if (read) return [...this.ofPlace(call, read.place, read.path), ...(read.fallback ? [[read.fallback, path] as const] : [])];
     const parts = resultParts(this.file, call, path);
     if (parts) return parts;
-    this.end(isStandard(call) || clockOf(call) ? 'isUnknown' : 'isExternal');
-    return path[0] === everything ? call.args.map((arg): Part => [arg, path]) : [];
+    this.end((isStandard(call) && call.name !== 'apply') || clockOf(call) ? 'isUnknown' : 'isExternal');
+    if (path[0] !== everything) return [];
+    if (call.module === ':ets') return selectedBy(this.file, call);
+    // A call that stores a value does not return it.
+    return storedBy(this.file, call).length > 0 && call.name !== 'get_and_update' ? [] : call.args.map((arg): Part => [arg, path]);
   }
 
   private ofVariable(variable: Variable, wanted: readonly Selector[]): readonly Part[] {

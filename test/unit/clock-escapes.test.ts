@@ -1,0 +1,131 @@
+/** Which recorded wall-clock times may move to the monotonic clock, and which checks of them are warnings. */
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { lint } from '../../core/lint/linter';
+import { rules } from '../../core/rules';
+import { parsedProject } from '../support/project';
+import { resultsOfSuggestions } from '../support/suggestions';
+
+const extract = await createExtractor();
+const clockRules = rules.filter(({ id, strict }) => id.startsWith('clock-') && !strict);
+
+function check(name: string, code: string, caller = '') {
+  const text = `defmodule ${name} do\n${code}\nend`;
+  const file = extract('lib/example.ex', text);
+  const project = parsedProject({ facts: [file, extract('lib/api.ex', `defmodule Api do\ndef run(x), do: ${caller || 'x'}\nend`)] });
+  const context = { rpcWrappers: [], project };
+  const { findings, failures } = lint(file, { rules: clockRules, context, levelOf: ({ severity }) => severity });
+  assert.deepEqual(failures, []);
+  const results = findings.flatMap((finding) =>
+    resultsOfSuggestions(finding, {}, text).map(({ files }) => files?.['lib/example.ex'] ?? ''),
+  );
+  return { severities: findings.map(({ severity }) => severity), results };
+}
+
+const now = 'System.os_time(:second)';
+
+const detector = (extra: string) => `
+  use GenServer
+  def init(_), do: {:ok, %{}}
+  def beat(peer), do: GenServer.cast(__MODULE__, {:heartbeat, peer})
+  def handle_cast({:heartbeat, peer}, seen), do: {:noreply, Map.put(seen, peer, %{at: ${now}})}
+  def handle_info(:sweep, seen), do: {:noreply, Map.reject(seen, fn {_, entry} -> ${now} - entry.at > 5 end)}
+  ${extra}`;
+const reporting = (call: string) => detector(`def handle_info({:report, x}, seen) do\n${call}\n{:noreply, seen}\nend`);
+const getter = detector('def handle_call(:all, _, seen), do: {:reply, seen, seen}\ndef all, do: GenServer.call(__MODULE__, :all)');
+
+const pause = `
+  def pause(seconds), do: :persistent_term.put(:pause, %{ends: ${now} + seconds})
+  def paused? do
+    pause = :persistent_term.get(:pause)
+    ${now} < pause.ends
+  end
+  def status, do: %{until: :persistent_term.get(:pause).ends}`;
+
+const connection = (expiry: string, refresh = '') => `
+  use GenServer
+  def init(_), do: {:ok, %{at: ${now}}}
+  ${refresh}
+  def handle_info(:tick, state) do
+    if ${now} - state.at > 300, do: ${expiry}, else: {:noreply, state}
+  end`;
+const pong = `def handle_info(:pong, state), do: {:noreply, %{state | at: ${now}}}`;
+
+const cache = (field: string) => `
+  def put(key), do: :ets.insert(:table, {key, %{${field}: ${now}}})
+  def fresh?(key), do: ${now} - :ets.lookup_element(:table, key, 2).${field} < 60`;
+
+const history = (body: string) => `
+  def add(sample), do: :ets.insert(:samples, {${now}, sample})
+  def since(seconds), do: :ets.select(:samples, [{{:"$1", :"$2"}, [{:>, :"$1", ${now} - seconds}], [${body}]}])`;
+
+const cases: readonly (readonly [title: string, severities: readonly string[], module: string, code: string, caller?: string])[] = [
+  ['passed to another module', [], 'Peers', reporting('Crypto.sign(x, seen)')],
+  ['passed to apply', [], 'Peers', reporting('apply(x, :keep, [seen])')],
+  ['passed to a function value', [], 'Peers', reporting('x.(seen)')],
+  ['passed to a dynamic module', [], 'Peers', reporting('x.keep(seen)')],
+  ['sent to another process', [], 'Peers', reporting('send(x, {:seen, seen})')],
+  ['only logged', ['warning'], 'Peers', reporting('Logger.debug(inspect(seen))')],
+  ['only the keys are passed on', ['warning'], 'Peers', reporting('Ring.keep(Map.keys(seen))')],
+  ['in a reply that another module asks for', [], 'Peers', getter, 'Peers.all()'],
+  ['in a reply that another module asks for directly', [], 'Peers', getter, 'GenServer.call(Peers, :all)'],
+  ['in a reply that nothing asks for', ['warning'], 'Peers', getter, 'Peers.beat(x)'],
+  ['returned to another module', [], 'Pause', pause, 'Pause.status()'],
+  ['only set by another module', ['info'], 'Pause', pause, 'Pause.pause(x)'],
+  ['refreshed, and the expiry stops the process', ['warning'], 'Peer', connection('{:stop, :timeout, state}', pong)],
+  ['an age since the start', ['info'], 'Peer', connection('{:stop, :timeout, state}')],
+  ['refreshed, and the expiry takes nothing down', ['info'], 'Peer', connection('{:noreply, Map.put(state, :quiet, true)}', pong)],
+  ['a throttle', ['info'], 'Peer', connection(`{:noreply, %{state | at: ${now}}}`)],
+  ['a cache', ['info'], 'Prices', cache('at')],
+  ['a token bucket', ['info'], 'TokenBucket', cache('at')],
+  ['a certificate', [], 'CertStore', cache('at')],
+  ['a token', [], 'Auth', cache('token_at')],
+  ['a replay window', [], 'Replay', cache('at')],
+  ['a query that returns dated rows', [], 'Samples', history(':"$_"')],
+  ['a window whose dates stay inside', ['info'], 'Samples', history(':"$2"')],
+  ['both operands from one reading', [], 'Bench', `def run do\nnow = ${now}\ncreated = now - 100\nnow > created + 60\nend`],
+  ['checked twice', ['info'], 'Prices', `${cache('at')}\ndef old?(key), do: ${now} - :ets.lookup_element(:table, key, 2).at > 600`],
+  ['checked twice, once for liveness', ['warning'], 'Peers', `def age(entry), do: ${now} - entry.at\n${detector('')}`],
+  ['a duration that is only logged', ['info'], 'Peer', connection('Logger.info("old")').replace(', else: {:noreply, state}', '')],
+];
+
+for (const [title, severities, name, code, caller] of cases) {
+  test(`a recorded time: ${title}`, () => assert.deepEqual(check(name, code, caller).severities, severities));
+}
+
+test('a date that a public function returns stays a date', () => {
+  const [result = ''] = check('Pause', pause).results;
+  assert.ok(result.includes(`ends: ${now} + seconds`), result);
+  assert.match(result, /ends_monotonic: System\.monotonic_time/);
+});
+
+test('a field of the same name in a published record neither hides the finding nor is edited', () => {
+  const event = `Events.publish(%{at: ${now}})`;
+  const { severities, results } = check('Peers', reporting(event));
+  assert.deepEqual(severities, ['warning']);
+  assert.ok(results[0]?.includes(event) && results[0].includes('monotonic_time'), results[0]);
+});
+
+const valid = `def valid?(lease), do: ${now} < lease.expiry`;
+
+test('a lease that its caller only holds is local', () => {
+  const { severities, results } = check('Lease', `def grant(ttl), do: %{expiry: ${now} + ttl}\n${valid}`, 'Lease.valid?(Lease.grant(x))');
+  assert.deepEqual(severities, ['warning']);
+  assert.doesNotMatch(results[0] ?? 'os_time', /os_time/);
+});
+
+for (const [title, code] of Object.entries({
+  'written through apply': `def grant, do: kv(:put, [%{expiry: ${now} + 5}])\ndefp kv(name, args), do: apply(KV, name, args)`,
+  'read through apply': 'def held?, do: valid?(apply(KV, :get, []))',
+  'read through a function value': 'def held?(read), do: valid?(read.())',
+  'signed, and checked twice': `def grant, do: Crypto.sign(%{expiry: ${now} + 5})\ndef over?(lease), do: ${now} >= lease.expiry`,
+})) {
+  test(`a lease is shared: ${title}`, () => {
+    const { severities, results } = check('Lease', `${code}\n${valid}`);
+    assert.deepEqual(severities, ['info']);
+    assert.ok(results.length > 0);
+    for (const result of results) assert.doesNotMatch(result, /monotonic/);
+  });
+}
