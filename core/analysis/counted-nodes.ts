@@ -29,7 +29,13 @@ export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): 
   if (asksNodes) return true;
   const isModuleAboutIt = has(new Set(wordsIn(moduleOf(file, expr)?.name ?? '')), /^(?:quorum|election|consensus|raft|paxos)$/);
   if (!has(counted, agreeing) && !has(counted, voting)) return false;
-  return isModuleAboutIt || countsCluster(file, total) || (has(totalled, voting) && has(counted, /^(?:confirm|ack|grant|promise|pong)/));
+  // A helper may call its parameter `n`: then the argument says what is counted.
+  const totals = [total, ...through.flatMap((name) => (name.kind === 'call' ? name.args : []))];
+  return (
+    isModuleAboutIt ||
+    totals.some((e) => countsCluster(file, e)) ||
+    (has(totalled, voting) && has(counted, /^(?:confirm|ack|grant|promise|pong)/))
+  );
 }
 
 const countsCluster = (file: FileFacts, total: Expr): boolean =>

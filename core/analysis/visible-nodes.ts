@@ -50,10 +50,10 @@ export function shrinkingSourceOf(file: FileFacts, total: Expr): Expr | undefine
 const nameOf = (e: Expr): string => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : '');
 const isSelection = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(nameOf(e));
 const isLivenessTest = (e: Expr): boolean => /^(?:Node\.(?:ping|connect|list)|:net_adm\.ping|:erlang\.nodes)$/.test(nameOf(e));
-const isRemoval = (e: Expr): boolean =>
+export const isRemoval = (e: Expr): boolean =>
   /^(?:List|MapSet|Map)\.delete$|^Enum\.reject$/.test(nameOf(e)) || (e.kind === 'binary' && e.operator === '--');
 
-function handlesNodedown(file: FileFacts, e: Expr): boolean {
+export function handlesNodedown(file: FileFacts, e: Expr): boolean {
   return functionClauseOf(file, e)?.clause.patterns.some((pattern) => namesTag(pattern, 'nodedown')) ?? false;
 }
 

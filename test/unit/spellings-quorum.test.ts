@@ -6,6 +6,7 @@ import { emptyConfiguration } from '../../core/lint/configuration';
 import { lint } from '../../core/lint/linter';
 import { createPrefilter } from '../../core/lint/prefilter';
 import { levelOf } from '../../core/lint/severity';
+import { tabStop } from '../../core/lint/suggestion';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent } from '../../core/text/positions';
 import { resultsOfSuggestions } from '../support/suggestions';
@@ -74,6 +75,9 @@ const spellings = {
     'a field': `
       def init(members), do: {:ok, %{needed: div(length(members), 2)«¦ + 1», granted: []}}
       def won?(state), do: length(state.granted) >= state.needed`,
+    'a helper that is given a length': `
+      def locked?(granted, servers), do: length(granted) >= required(length(servers))
+      defp required(n), do: div(n + «1¦2», 2)`,
     'too few': 'def check(up, cluster_size), do: if(up «<¦<=» cluster_size / 2, do: :read_only, else: :ok)',
   },
   'quorum-from-visible-nodes': {
@@ -250,6 +254,39 @@ const spellings = {
           _ -> «:ets.insert(:cluster, {:coordinator, node()})¦:ets.delete(:cluster, :coordinator)»
         end
       end`,
+    'no higher node answers': `
+      def elect(members) do
+        higher = Enum.filter(members, &(&1 > node()))
+
+        cond do
+          Enum.any?(higher, &(Node.ping(&1) == :pong)) -> :waiting
+          «members == []¦Enum.count(members, &(Node.ping(&1) == :pong)) <= div(length(members), 2)» -> :alone
+          true -> GenServer.abcast(members, Lobby, {:coordinator, node()})
+        end
+      end`,
+    'the higher nodes that answer are none': `
+      def elect(members) do
+        higher = Enum.filter(members, fn member -> member > node() end)
+        alive = Enum.filter(higher, &(Node.ping(&1) == :pong))
+        if alive == []«¦ and Peers.majority?()», do: become_leader()
+      end`,
+    'an Agent': `
+      def ensure_master do
+        unless Agent.get(__MODULE__, & &1) in [node() | Node.list()] do
+          Agent.update(__MODULE__, fn _ -> «node()¦nil» end)
+        end
+      end`,
+    'a table': `
+      def check_leader(current) do
+        if current not in Node.list(), do: :ets.insert(:cluster, {«:current¦:reporter», node()})
+      end`,
+    'a global name': `
+      def handle_info({:DOWN, _ref, :process, _pid, _reason}, state), do: {:noreply, claim(state)}
+      def handle_call(:send?, _from, state), do: {:reply, state.role == :leader«¦ and Peers.quorum?()», state}
+
+      defp claim(state) do
+        if :global.register_name(:sender, self()) == :yes, do: %{state | role: :leader}, else: state
+      end`,
     'a predicate without parentheses': `
       def elect(cluster_size) do
         if heartbeat_expired?«¦ and length(Node.list()) + 1 > cluster_size / 2», do: claim_leadership(cluster_size)
@@ -311,3 +348,49 @@ for (const [id, cases] of Object.entries(spellings)) {
     });
   }
 }
+
+/** The titles of the suggestions for the only finding of a module. */
+function titlesFor(text: string): readonly string[] {
+  const [finding, ...others] = findingsIn(dedent(text));
+  assert.deepEqual(others, []);
+  return finding?.suggestions?.().map(({ title }) => title) ?? [];
+}
+
+test('a cluster size that is guessed from a name is a tab stop, and the title says so', () => {
+  const suggestionWith = (attribute: string) =>
+    findingsIn(moduleOf(`${attribute}\ndef leader?, do: node() == Enum.min([node() | Node.list()])`, ''))[0]?.suggestions?.()[0];
+  const guessed = suggestionWith('@members [:ann, :bob]');
+  assert.match(guessed?.title ?? '', /\(check that members covers all nodes\)$/);
+  assert.ok(guessed?.edits.some(({ newText }) => newText.includes(tabStop('length(@members)'))));
+  assert.equal(suggestionWith('@cluster_size 3')?.title, 'Lead only while a majority is visible');
+});
+
+test('a standby gets the tie-break first', () => {
+  const [first, second] = titlesFor(`
+    defmodule Depot.Standby do
+      def check(primary), do: if(Node.ping(primary) == :pang, do: promote_to_primary())
+    end`);
+  assert.match(first ?? '', /only its lowest node/);
+  assert.match(second ?? '', /for a single standby/);
+});
+
+test('an election that answers a call asks for callers that wait', () => {
+  const [title] = titlesFor(`
+    defmodule Depot.Nodes do
+      def handle_call(:elect, _from, state), do: {:reply, elect(state.nodes), state}
+      defp elect(nodes), do: if(Enum.all?(nodes, &(&1 <= node())), do: become_leader())
+    end`);
+  assert.match(title ?? '', /callers must wait for a leader/);
+});
+
+test('a named half stays half where other code adds one to it', () => {
+  const text = moduleOf('@limit div(@nodes, 2)\ndef won?(votes), do: votes >= @limit\ndef needed, do: @limit + 1', '');
+  const fix = findingsIn(text).find(({ fix }) => fix)?.fix;
+  assert.equal(applyEdits(text, fix?.edits ?? []), text.replace('>=', '>'));
+});
+
+test('a quorum of the peers and this node keeps this node', () => {
+  const text = moduleOf('def quorum(peers), do: div(length(peers) + 1, 2)\ndef won?(votes, s), do: votes >= quorum(s.all)', '');
+  const fix = findingsIn(text)[0]?.fix;
+  assert.equal(applyEdits(text, fix?.edits ?? []), text.replace('+ 1, 2)', '+ 1, 2) + 1'));
+});

@@ -3,7 +3,7 @@ import { allOrigins, originsOf } from '../../analysis/origins';
 import { namedValuesIn, namesQuorum } from '../../analysis/quorum';
 import { callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values';
 import { wordsIn } from '../../analysis/words';
-import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
+import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Binary, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -11,6 +11,7 @@ import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './shared/claims';
 import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
 import { firstNodeSuggestions, namedLeaderSuggestions } from './shared/node-order-suggestion';
+import { departures } from './shared/shrinking-members';
 
 export default {
   id: 'election-by-node-order',
@@ -22,14 +23,18 @@ export default {
     “The leader is the first node of the sorted list” needs no messages and agrees on every node, as long as every node sees the same
     list. When the network splits, each side sees a list of its own and has a first node of its own: two leaders run the same jobs
     and write the same rows, and nobody notices until the data is compared. It also happens without a split, while nodes join and
-    leave at a deploy. The same holds for the members of a \`:pg\` group, which converge only in time.
+    leave at a deploy. The same holds for the members of a \`:pg\` group, which converge only in time, and for a member set from
+    which lost nodes are removed.
 
     A warning where the code asks whether this node is the leader; otherwise information. Silent where a quorum, a lock or a lease is checked
     in the same function, in one that it calls, or in all of its callers.
 
     The suggestion lets a node lead only while a majority of the configured nodes is visible. Two leaders can still overlap until a partition is
     detected, which takes about \`net_ticktime\`. Where that is too long, elect with a consensus library (\`:ra\`) or with a lock that the database
-    holds (a Postgres advisory lock, Oban's peers).`,
+    holds (a Postgres advisory lock, Oban's peers).
+
+    A leader that is stored has to be elected again whenever a node joins or leaves. There is no suggestion where a caller passes the connected
+    nodes: check the majority in that caller, and clear the leader there.`,
   references: ['https://www.erlang.org/doc/apps/kernel/pg.html', 'https://github.com/elixir-horde/horde/issues/45'],
   examples: [
     {
@@ -102,6 +107,88 @@ export default {
             oldest.node
           end
         end`,
+      suggested: [],
+    },
+    {
+      title: 'Elected again only when the leader goes down',
+      severity: 'info',
+      bad: `
+        defmodule Shop.Coordinator do
+          def init(leader) do
+            :ok = :net_kernel.monitor_nodes(true)
+            {:ok, %{leader: leader}}
+          end
+
+          def handle_info({:nodedown, down}, %{leader: down} = state) do
+            {:noreply, %{state | leader: Enum.min([node() | Node.list()])}}
+            #                            ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          end
+
+          def handle_info(_message, state), do: {:noreply, state}
+        end`,
+      suggested: [
+        `
+        defmodule Shop.Coordinator do
+          def init(leader) do
+            :ok = :net_kernel.monitor_nodes(true)
+            {:ok, %{leader: leader}}
+          end
+
+          def handle_info({event, _node}, state) when event in [:nodeup, :nodedown] do
+            {:noreply, %{state | leader: if(quorum?(), do: Enum.min([node() | Node.list()]))}}
+          end
+
+          def handle_info(_message, state), do: {:noreply, state}
+
+          # Only one side of a partition has a majority.
+          defp quorum? do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            length(Node.list()) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'Members from which a lost node is removed',
+      severity: 'info',
+      bad: `
+        defmodule Shop.View do
+          def node_down(view, node), do: elect(%{view | members: List.delete(view.members, node)})
+
+          defp elect(view), do: %{view | leader: Enum.min(view.members)}
+          #                                      ^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      good: `
+        defmodule Shop.View do
+          def node_down(view, node), do: elect(%{view | members: List.delete(view.members, node)})
+
+          defp elect(view) when length(view.members) <= div(view.size, 2), do: %{view | leader: nil}
+          defp elect(view), do: %{view | leader: Enum.min(view.members)}
+        end`,
+      suggested: [
+        `
+        defmodule Shop.View do
+          def node_down(view, node), do: elect(%{view | members: List.delete(view.members, node)})
+
+          defp elect(view), do: %{view | leader: if(quorum?(view.members), do: Enum.min(view.members))}
+
+          # Only one side of a partition has a majority.
+          # Elect whenever a node joins or leaves, or a cut-off leader stays and nil outlasts the partition.
+          defp quorum?(nodes) do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            Enum.count(nodes) >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'The leader of a team',
+      good: `
+        defmodule Shop.Team do
+          def member_left(team, user), do: elect(%{team | members: List.delete(team.members, user)})
+
+          defp elect(team), do: %{team | leader: hd(team.members)}
+        end`,
     },
     {
       title: 'Members of a group',
@@ -146,7 +233,17 @@ export default {
   ],
   triggers: {
     calls: [...nodeLists, 'Node.ping'],
-    parts: ['connected_nodes', 'visible_nodes', 'alive_nodes', 'live_nodes', 'online_nodes', 'reachable_nodes', 'available_nodes'],
+    parts: [
+      'connected_nodes',
+      'visible_nodes',
+      'alive_nodes',
+      'live_nodes',
+      'online_nodes',
+      'reachable_nodes',
+      'available_nodes',
+      'nodedown',
+      ...departures,
+    ],
   },
 
   *check(file, { project }) {
@@ -169,7 +266,7 @@ export default {
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id) || isProtected(file, value)) continue;
       reported.add(pick.at.id);
       // Only its name says that it leads.
-      yield { range: pick.at.range, message, severity: 'info', suggestions: () => namedLeaderSuggestions(file, value, project) };
+      yield { range: pick.at.range, message, severity: 'info', suggestions: () => namedLeaderSuggestions(file, value, pick, project) };
     }
   },
 } satisfies Rule;
@@ -215,11 +312,15 @@ const checksItself = onceFor(({ clause }: FunctionClause, file: FileFacts) => {
   return isGuarded(descendants(clause)) || exprsRunBy(file, [clause]).some(isCheck);
 });
 
+const hasQuorumGuard = onceFor(({ clauses }: FunctionDef, file: FileFacts) =>
+  clauses.some(({ clause: { guard } }) => guard && [...descendants(guard)].some((e) => checksQuorum(file, e))),
+);
+
 /** A quorum, a lock or a lease is checked in the function, in one that it calls, or in all of its callers. */
 function isProtected(file: FileFacts, e: Expr, hops = 2): boolean {
   const own = functionClauseOf(file, e);
   if (!own) return false;
-  if (checksItself(own, file)) return true;
+  if (checksItself(own, file) || hasQuorumGuard(own.def, file)) return true;
   const callers = hops > 0 ? callSitesOf(file, own.def) : [];
   return callers.length > 0 && callers.every((call) => isProtected(file, call, hops - 1));
 }

@@ -1,6 +1,7 @@
 import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { hasGuard, visibleCandidatesIn } from './shared/election';
+import { nameRaceSuggestions, nameRacesIn } from './shared/name-races';
 import { candidatesSuggestions } from './shared/node-order-suggestion';
 import { takeoverSuggestions } from './shared/takeover-suggestion';
 import { takeoversIn } from './shared/takeovers';
@@ -21,8 +22,12 @@ export default {
 
     Any kind of silence counts: a timeout, missed heartbeats, \`:pang\`, \`:nodedown\`, \`:DOWN\` or a failed remote call.
 
+    A \`:global\` name is unique only among connected nodes, so a leader that is whoever registers it after a \`:DOWN\` exists on both sides. There
+    the suggestion adds the majority to every test of the role. Where the role is matched in a pattern or is not kept in the state, add that check
+    before each piece of the leader's work.
+
     The first suggestion requires a majority of the configured nodes and lets only the lowest of them take over, since a majority alone lets
-    every node of the larger side claim. Where the code already ranks nodes or has a single standby, the majority alone comes first. A leader must
+    every node of the larger side claim. Where the code already ranks nodes, the majority alone is enough. A leader must
     also step down when it loses its majority: the suggestion adds that where the role is a field of the state and the module handles \`:nodedown\`.
     A cluster of two has no majority once either node is gone, so it needs a third node or an external lock. Every visible node counts,
     so connect remote shells as hidden nodes.
@@ -210,19 +215,74 @@ export default {
           def elect(nodes) do
             stronger = Enum.filter(nodes, &(&1 > Node.self()))
 
-            if Enum.empty?(stronger) and quorum?() do
+            if Enum.empty?(stronger) and quorum?(nodes) do
               announce_leader(nodes, Node.self())
             end
           end
 
           # Only one side of a partition has a majority.
           # A leader must also step down when it loses the majority: check it on every :nodedown.
+          defp quorum?(nodes) do
+            cluster_size = Application.fetch_env!(:my_app, :cluster_size)
+            Enum.count(Node.list(), &(&1 in nodes)) + 1 >= div(cluster_size, 2) + 1
+          end
+        end`,
+      ],
+    },
+    {
+      title: 'Whoever registers the name leads',
+      bad: `
+        defmodule Shop.Sender do
+          def handle_info({:DOWN, _ref, :process, _pid, _reason}, state) do
+            case :global.register_name(:sender, self(), &:global.random_notify_name/3) do
+              #  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+              :yes -> {:noreply, %{state | leader?: true}}
+              :no -> {:noreply, follow(state)}
+            end
+          end
+
+          def handle_call(:may_send?, _from, state), do: {:reply, state.leader?, state}
+        end`,
+      suggested: [
+        `
+        defmodule Shop.Sender do
+          def handle_info({:DOWN, _ref, :process, _pid, _reason}, state) do
+            case :global.register_name(:sender, self(), &:global.random_notify_name/3) do
+              :yes -> {:noreply, %{state | leader?: true}}
+              :no -> {:noreply, follow(state)}
+            end
+          end
+
+          def handle_call(:may_send?, _from, state), do: {:reply, state.leader? && quorum?(), state}
+
+          # Each side of a partition can register the name, but only one has a majority.
           defp quorum? do
             cluster_size = Application.fetch_env!(:my_app, :cluster_size)
             length(Node.list()) + 1 >= div(cluster_size, 2) + 1
           end
         end`,
       ],
+    },
+    {
+      title: 'The winner of the name starts to work at once',
+      bad: `
+        defmodule Shop.Sender do
+          def handle_info({:DOWN, _ref, :process, _pid, _reason}, state) do
+            if :global.register_name(:leader, self()) == :yes, do: Jobs.start()
+            #  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {:noreply, state}
+          end
+        end`,
+      suggested: [],
+    },
+    {
+      title: 'A global name that is not called a leader',
+      good: `
+        defmodule Shop.Cache do
+          def handle_info({:DOWN, _ref, :process, _pid, _reason}, state) do
+            {:noreply, %{state | registered: :global.register_name(:cache_coordinator, self())}}
+          end
+        end`,
     },
     {
       title: 'No answer to a ping',
@@ -318,10 +378,18 @@ export default {
     parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],
     // Primary keys and selects are in every second file.
     pattern:
-      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|\blead\(|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader/,
+      /(?<![a-z-])(?:leader(?:ship)?|master|coordinator)(?![a-z-])|(?:[:.@]|(?:become|promote|assume|announce|register|set|as|is)_\w{0,30})primary\b|primary(?:_node|\?)?[:)]|\blead\(|:standby\b|:leading\b|Elect(?:or|ion)|Standby|Failover|Leader|Master\b|Coordinator\b/,
   },
 
   *check(file, { project }) {
+    for (const race of nameRacesIn(file)) {
+      yield {
+        range: race.registration.range,
+        message:
+          'Leader elected by a `:global` name: each side of a partition registers its own. Lead only with a majority of the configured nodes, or use consensus.',
+        suggestions: () => nameRaceSuggestions(file, race, project),
+      };
+    }
     const takeovers = takeoversIn(file);
     for (const takeover of takeovers) {
       const { reason, site } = takeover;

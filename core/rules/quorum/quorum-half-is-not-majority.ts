@@ -19,7 +19,7 @@ import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseO
 import type { Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
-import { majoritySuggestions } from './shared/majority-suggestion';
+import { definitionFix, isOperand, majoritySuggestions } from './shared/majority-suggestion';
 
 export default {
   id: 'quorum-half-is-not-majority',
@@ -40,8 +40,9 @@ export default {
     of them is enough to block), a function that also asks for more than half, and so decides a tie by itself, and halves that have nothing to
     do with members. Silent too where reaching half ends in an error: then neither side of a tie acts.
 
-    The fix is unsafe, like every change of a quorum: see first what depends on the answer. It is a suggestion where the comparison is not in
-    sight, where other code handles a tie, and where the arithmetic has to be rewritten.`,
+    The fix is unsafe, like every change of a quorum: see first what depends on the answer. A quorum that has a name is corrected where it is
+    defined. The fix is a suggestion where the comparison is not in sight, where other code handles a tie, and where the arithmetic of the
+    comparison itself has to be rewritten.`,
   references: ['https://raft.github.io/raft.pdf', 'https://github.com/apache/geode/pull/7126'],
   examples: [
     {
@@ -112,6 +113,38 @@ export default {
           end
 
           defp quorum(n), do: trunc(n / 2) + 1
+        end`,
+    },
+    {
+      title: 'An attribute that is rounded up',
+      bad: `
+        defmodule Cluster do
+          @cluster_size 4
+          @quorum ceil(@cluster_size / 2)
+
+          def writable?, do: length(Node.list()) + 1 >= @quorum
+          #                  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      good: `
+        defmodule Cluster do
+          @cluster_size 4
+          @quorum div(@cluster_size, 2) + 1
+
+          def writable?, do: length(Node.list()) + 1 >= @quorum
+        end`,
+    },
+    {
+      title: 'A public function that other modules may call',
+      bad: `
+        defmodule Ring do
+          def quorum_size(nodes), do: nodes |> Enum.count() |> div(2)
+          def durable?(nodes, acks), do: length(acks) >= quorum_size(nodes)
+          #                              ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      good: `
+        defmodule Ring do
+          def quorum_size(nodes), do: nodes |> Enum.count() |> div(2) |> Kernel.+(1)
+          def durable?(nodes, acks), do: length(acks) >= quorum_size(nodes)
         end`,
     },
     {
@@ -287,8 +320,6 @@ export default {
   },
 } satisfies Rule;
 
-const isOperand = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
-
 function messageFor(total: string): string {
   return `Half of ${total} is not a majority: both sides of a split can reach it. Require \`div(n, 2) + 1\`.`;
 }
@@ -344,12 +375,14 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
   return false;
 }
 
-/** The smallest edit after which exactly a majority is enough, or undefined where none of them does. */
+/** An edit after which exactly a majority is enough: of the quorum's definition where it has a name, else the smallest one. */
 function fixOf(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
   const { operatorRange, bound } = comparison;
   if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
   }
+  const definition = definitionFix(file, comparison);
+  if (definition) return definition;
   const operator = oppositeAtEquality(comparison);
   if (operator !== undefined && isMajorityAfter(file, comparison, { operator })) {
     return { title: 'Require more than half', edits: [replace(operatorRange, operator)] };

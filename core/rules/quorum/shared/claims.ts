@@ -2,8 +2,9 @@
 
 import { patternIds } from '../../../analysis/field-writes';
 import { allOrigins, originsOf } from '../../../analysis/origins';
+import { resultsOf } from '../../../analysis/values';
 import { wordsIn, wordsOf } from '../../../analysis/words';
-import { atomsIn, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import { atomsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, pairsOf, tagOf } from '../../../elixir/ir';
 
 export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
@@ -31,14 +32,16 @@ export function claimsIn(file: FileFacts): readonly Expr[] {
 }
 
 function isClaim(file: FileFacts, e: Expr): boolean {
-  if (claimedField(file, e)) return true;
+  if (claimedField(file, e) || storedLeader(file, e)) return true;
   if (e.kind === 'call') return isClaimingCall(file, e);
   if (e.kind !== 'tuple') return false;
   const [tag, second] = [tagOf(e) ?? '', e.items[1]];
   if (!second) return false;
   if (tag === 'next_state' || tag === 'noreply') return isRole(file, second.kind === 'tuple' ? (second.items[0] ?? second) : second);
   // `{:leader, node()}`, sent or stored.
-  return parentOf(file, e)?.kind === 'call' && /^(?:new_|i_am_(?:the_)?)?[a-z]+$/.test(tag) && namesLeader(tag) && isThisNode(file, second);
+  return (
+    parentOf(file, e)?.kind === 'call' && /^(?:new_|set_|i_am_(?:the_)?)?[a-z]+$/.test(tag) && namesLeader(tag) && isThisNode(file, second)
+  );
 }
 
 /** The field of a map in which a claim is recorded. */
@@ -49,6 +52,27 @@ export interface ClaimedField {
 
 export function claimedField(file: FileFacts, e: Expr): ClaimedField | undefined {
   return fieldsSetBy(file, e).find(({ key, value }) => takesRole(file, key, value));
+}
+
+/** `node()` of `Agent.update(__MODULE__, fn _ -> node() end)`: a store that holds the leader, as its name, the function or the module says. */
+export function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
+  if (e.kind !== 'call') return undefined;
+  const { key, value } = storeWriteOf(e) ?? {};
+  const def = value && isThisNode(file, value) ? functionClauseOf(file, e)?.def : undefined;
+  if (!key || !def) return undefined;
+  const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
+  const isForLeader = namesLeader(def.module.name) || wordsIn(def.name).some((word) => role.test(word));
+  return namesLeader([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
+}
+
+function storeWriteOf({ module, name, args }: Call): { readonly key: Expr | undefined; readonly value: Expr | undefined } | undefined {
+  const [first, second] = args;
+  if (module === 'Agent' && /^(?:update|cast)$/.test(name) && second?.kind === 'fn') {
+    return { key: first, value: second.clauses.flatMap(({ body }) => resultsOf(body))[0] };
+  }
+  if (module === ':ets' && name === 'insert' && second?.kind === 'tuple') return { key: second.items[0], value: second.items[1] };
+  const puts = /^(?::persistent_term\.put|Application\.put_env|Process\.put)$/.test(`${module}.${name}`);
+  return puts ? { key: args.at(-2), value: args.at(-1) } : undefined;
 }
 
 function fieldsSetBy(file: FileFacts, e: Expr): readonly ClaimedField[] {

@@ -15,8 +15,25 @@ export interface ClusterSize {
   readonly code: string;
   /** It reads a variable, so a helper has to get it as an argument. */
   readonly isLocal: boolean;
-  /** What a title has to add: that the setting does not exist yet. */
-  readonly note: string;
+  /** What a title has to ask for: to add the setting, or to confirm a guess. */
+  readonly request?: string;
+}
+
+/** A title with what the user has to do or check, in parentheses. */
+export function titleWith(title: string, ...requests: readonly (string | false | undefined)[]): string {
+  const all = requests.filter(Boolean).join('; ');
+  return all ? `${title} (${all})` : title;
+}
+
+/** A value that may be the size of the cluster, or the list of its nodes. */
+interface Candidate {
+  readonly name: string;
+  readonly code: string;
+}
+
+/** Any name but `cluster_size` may mean something else: `:members` of a team, `replica_count` of one key. */
+function sizeFrom({ name, code }: Candidate, isLocal: boolean): ClusterSize {
+  return name === 'cluster_size' ? { code, isLocal } : { code: tabStop(code), isLocal, request: `check that ${name} covers all nodes` };
 }
 
 const sizeName = /^(?:cluster_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
@@ -25,22 +42,22 @@ const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|vot
 /** The size that the function, the module or the project already has; otherwise a new setting. Never a guessed number. */
 export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize {
   const local = sizeInScope(file, near);
-  if (local) return { code: local, isLocal: true, note: '' };
+  if (local) return sizeFrom(local, true);
   const app = appAtomOf(file, project);
   const known = sizeInModule(file, near) ?? sizeInConfig(app, project);
-  if (known) return { code: known, isLocal: false, note: '' };
+  if (known) return sizeFrom(known, false);
   // The whole expression is the stop, so that a number can be typed over it. Stops do not nest.
   const code = app.startsWith(':')
     ? tabStop(`Application.fetch_env!(${app}, :cluster_size)`)
     : `Application.fetch_env!(${app}, :cluster_size)`;
-  return { code, isLocal: false, note: ' (set :cluster_size in config)' };
+  return { code, isLocal: false, request: 'set :cluster_size in config' };
 }
 
 const isFixed = (file: FileFacts, e: Expr): boolean =>
   !shrinkingSourceOf(file, e) && !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
 
 /** A parameter, or a field of one that the function reads anyway. */
-function sizeInScope(file: FileFacts, near: Expr): string | undefined {
+function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
   const clause = functionClauseOf(file, near);
   if (!clause || [...ancestorsOf(file, near)].includes(clause.clause.guard as Expr)) return undefined;
   const parameters = clause.clause.patterns.flatMap((pattern) => [...descendants(pattern)]);
@@ -51,14 +68,14 @@ function sizeInScope(file: FileFacts, near: Expr): string | undefined {
     callsTo(file, [`${clause.def.module.name}.${clause.def.name}`]).some(({ args }) => !args.every((arg) => isFixed(file, arg))) ||
     inModule.some((e) => e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === name && !isFixed(file, e.value));
   const parameter = names.find((name) => sizeName.test(name) && !isTainted(name));
-  if (parameter) return parameter;
+  if (parameter) return { name: parameter, code: parameter };
   const state = clause.def.callback ? names.find((name) => name === 'state' || name === 'data') : undefined;
   const keys = inModule.flatMap((e) => (e.kind === 'map' ? e.pairs : [])).flatMap(({ key }) => (key.kind === 'atom' ? key.value : []));
   const field = state && [...keys, ...(clause.def.module.struct?.keys() ?? [])].find((name) => sizeName.test(name) && !isTainted(name));
-  return field ? `${state}.${field}` : undefined;
+  return field ? { name: field, code: `${state}.${field}` } : undefined;
 }
 
-function sizeInModule(file: FileFacts, near: Expr): string | undefined {
+function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
   const module = moduleOf(file, near);
   if (!module) return undefined;
   const attributes = [...module.attributes].filter(([, [value]]) => value && value.range.end < near.range.start && isFixed(file, value));
@@ -81,15 +98,15 @@ function sizeInModule(file: FileFacts, near: Expr): string | undefined {
   ]);
 }
 
-function sizeInConfig(app: string, project: ProjectFacts | undefined): string | undefined {
+function sizeInConfig(app: string, project: ProjectFacts | undefined): Candidate | undefined {
   const entries = project?.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && (e.environment ?? 'prod') === 'prod') ?? [];
   return sizeAmong(entries.map(({ keys: [name = ''] }) => ({ name, code: `Application.fetch_env!(${app}, :${name})` })));
 }
 
-function sizeAmong(values: readonly { readonly name: string; readonly code: string }[]): string | undefined {
+function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
   const size = values.find(({ name }) => sizeName.test(name));
   const list = values.find(({ name }) => listName.test(name));
-  return size?.code ?? (list && `length(${list.code})`);
+  return size ?? (list && { name: list.name, code: `length(${list.code})` });
 }
 
 export const visibleNodes = '[node() | Node.list()]';
@@ -101,14 +118,27 @@ export interface QuorumCheck {
   readonly definition: string;
 }
 
-/** With `takesNodes` the caller says which nodes are there; otherwise they are the visible ones. */
-export function quorumCheck(file: FileFacts, near: Expr, { code, isLocal }: ClusterSize, takesNodes = false): QuorumCheck {
+/** How the check counts the nodes that are there. All but `visible` take `nodes` as an argument. */
+const counts = {
+  // For `length([node() | Node.list()])` the compiler warns that `node()` has no effect.
+  visible: 'length(Node.list()) + 1',
+  list: 'length(nodes)',
+  collection: 'Enum.count(nodes)',
+  visibleAmong: 'Enum.count(Node.list(), &(&1 in nodes)) + 1',
+};
+
+export function quorumCheck(
+  file: FileFacts,
+  near: Expr,
+  { code, isLocal }: ClusterSize,
+  count: keyof typeof counts = 'visible',
+): QuorumCheck {
+  const takesNodes = count !== 'visible';
   const name = freshName(file, near, 'quorum?');
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
   const isShort = isLocal || !code.includes('Application.');
-  // For `length([node() | Node.list()])` the compiler warns that `node()` has no effect.
-  const test = `${takesNodes ? 'length(nodes)' : 'length(Node.list()) + 1'} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
+  const test = `${counts[count]} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
   return {
     call: (nodes = visibleNodes, size = code) => `${name}(${list(nodes, size)})`,
     definition: elixir`

@@ -11,7 +11,7 @@ import { replaceCode, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { Range } from '../../../text/positions';
-import { clusterSizeAt } from './cluster-size';
+import { clusterSizeAt, titleWith } from './cluster-size';
 
 export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const counts = countsBehind(file, total, 4);
@@ -21,7 +21,7 @@ export function configuredTotalSuggestions(file: FileFacts, total: Expr, project
     [e, ...ancestorsOf(file, e)].some((part, i, all) => part.kind === 'clause' && part.guard !== undefined && part.guard === all[i - 1]);
   if (counts.length === 0 || counts.some(isInGuard)) return [];
   return suggest(
-    `Compute the quorum from the configured cluster size${sizes[0]?.note}`,
+    titleWith('Compute the quorum from the configured cluster size', sizes[0]?.request),
     ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), sizes[index]?.code ?? '')),
     ...withoutLeftovers(file, counts).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
   );

@@ -10,6 +10,7 @@ import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } fr
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { modulesThat, registries } from '../../../libraries/functions';
 import { isThisNode } from './claims';
+import { losesMembers } from './shrinking-members';
 
 const guarding =
   /^(?:quorum|majority|vote[sd]?|ballots?|fenc(?:e|ing)|witness|arbiter|leases?|locks?|mutex|raft|repo|redix|etcd|consul|zookeeper|khepri|horde|swarm|highlander|mnesia)$/;
@@ -37,10 +38,10 @@ export function checksQuorum(file: FileFacts, e: Expr): boolean {
 }
 
 /** Whether anything in the module guards. */
-export const hasGuard = onceFor((about: ModuleDef | FileFacts, file: FileFacts) => {
-  const exprs = exprsIn(file, about);
-  return isGuarded(exprs) || exprs.some((e) => checksQuorum(file, e) && !isInUnusedPredicate(file, e));
-});
+export const hasGuard = onceFor((about: ModuleDef | FileFacts, file: FileFacts) => hasGuardAmong(file, exprsIn(file, about)));
+
+export const hasGuardAmong = (file: FileFacts, exprs: readonly Expr[]): boolean =>
+  isGuarded(exprs) || exprs.some((e) => checksQuorum(file, e) && !isInUnusedPredicate(file, e));
 
 function isInUnusedPredicate(file: FileFacts, e: Expr): boolean {
   const def = functionClauseOf(file, e)?.def;
@@ -128,14 +129,17 @@ function picks(file: FileFacts, call: Call): boolean {
 const isMapped = (file: FileFacts, e: Expr): boolean =>
   ingredientsOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
 
-/** Certainly the visible nodes; or a part of what a parameter calls connected nodes. */
+/** Certainly the visible nodes, members that are removed when they are lost, or a part of what a parameter calls connected nodes. */
 function areVisible(file: FileFacts, e: Expr): boolean {
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
   const source = shrinkingSourceOf(file, e);
   if (source?.kind === 'call' && /^(?:Node|:erlang|:net_adm)$/.test(source.module ?? '') && !isMapped(file, e)) return true;
-  for (const part of descendants(e)) if (part.kind === 'variable' && part.name === 'connected_nodes') return true;
-  return false;
+  return areGiven(e) || losesMembers(file, e);
 }
+
+/** Whether the nodes are those that a caller says are connected. */
+export const areGiven = (nodes: Expr): boolean =>
+  [...descendants(nodes)].some((e) => e.kind === 'variable' && e.name === 'connected_nodes');
 
 /** The visible nodes of which a branch asks whether this node is the first: `case Enum.sort(nodes) do [^me | _] -> …`. */
 export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {

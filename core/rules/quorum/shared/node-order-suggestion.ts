@@ -1,26 +1,47 @@
 /** Suggestions for a leader that is picked from the visible nodes: there is none without a majority of the configured nodes. */
 
-import { type FileFacts, parentOf } from '../../../elixir/facts';
-import type { Case, Expr } from '../../../elixir/ir';
-import { insertAt } from '../../../lint/fix';
+import { namesTag } from '../../../analysis/patterns';
+import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Case, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/fix';
 import { addFunction, codeOf, elixir, freshName, replaceCode, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import { clusterSizeAt, quorumCheck } from './cluster-size';
+import { clusterSizeAt, quorumCheck, titleWith } from './cluster-size';
+import { areGiven, type Pick } from './election';
+import { losesMembers } from './shrinking-members';
+import { variableOf } from './takeover-fallback';
 
 type Project = ProjectFacts | undefined;
 
-function withQuorum(file: FileFacts, at: Expr, project: Project, title: string, edit: (check: string) => TextEdit | undefined) {
+interface Remedy {
+  readonly title: string;
+  /** What the user still has to do: for the title, and as a comment. */
+  readonly request?: string;
+  readonly comment?: string;
+  /** The members to count in place of the visible nodes. */
+  readonly members?: Expr | undefined;
+}
+
+function withQuorum(
+  file: FileFacts,
+  at: Expr,
+  project: Project,
+  remedy: Remedy,
+  edit: (check: string) => TextEdit | readonly TextEdit[] | undefined,
+) {
+  const { title, request, comment, members } = remedy;
   const size = clusterSizeAt(file, at, project);
-  const quorum = quorumCheck(file, at, size);
-  const helper = addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`);
-  return suggest(title + size.note, edit(quorum.call()), helper);
+  const quorum = quorumCheck(file, at, size, members ? 'collection' : 'visible');
+  const lines = ['# Only one side of a partition has a majority.', ...(comment ? [`# ${comment}`] : []), quorum.definition];
+  const edits = [edit(quorum.call(members && codeOf(file, members.range)))].flat();
+  return suggest(titleWith(title, size.request, request), ...edits, addFunction(file, at, lines.join('\n')));
 }
 
 /** For `node() == hd(nodes)`, and for a `case` that asks the same. */
 export function firstNodeSuggestions(file: FileFacts, e: Expr, project: Project): readonly Suggestion[] {
-  return withQuorum(file, e, project, 'Lead only while a majority is visible', (check) => {
+  return withQuorum(file, e, project, { title: 'Lead only while a majority is visible' }, (check) => {
     if (e.kind === 'case') return guardedCase(file, e, check);
     const parent = parentOf(file, e);
     if (e.kind !== 'binary' || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
@@ -41,15 +62,59 @@ function guardedCase(file: FileFacts, e: Case, check: string): TextEdit | undefi
 }
 
 /** For a function, variable or field that holds the leader. */
-export function namedLeaderSuggestions(file: FileFacts, value: Expr, project: Project): readonly Suggestion[] {
-  return withQuorum(file, value, project, 'Pick a leader only with a majority, else nil', (check) => conditional(file, value, check));
+export function namedLeaderSuggestions(file: FileFacts, value: Expr, { collection }: Pick, project: Project): readonly Suggestion[] {
+  // The caller owns the membership and may read `nil` as "keep the leader", so the check belongs there.
+  if (areGiven(collection)) return [];
+  const clause = functionClauseOf(file, value);
+  const head = reelectingHead(file, value);
+  if (head) {
+    const title = 'Elect on every :nodeup and :nodedown, only with a majority';
+    return withQuorum(file, value, project, { title }, (check) => [head, conditional(file, value, check)]);
+  }
+  const isInScope = functionClauseOf(file, collection) === clause && /^(?:field|variable)$/.test(collection.kind);
+  const isStored = parentOf(file, value)?.kind === 'pair' || clause?.def.name.startsWith('handle_');
+  const remedy = {
+    title: 'Pick a leader only with a majority, else nil',
+    members: isInScope && losesMembers(file, collection) ? collection : undefined,
+    ...(isStored && {
+      request: 'elect whenever a node joins or leaves',
+      comment: 'Elect whenever a node joins or leaves, or a cut-off leader stays and nil outlasts the partition.',
+    }),
+  };
+  return withQuorum(file, value, project, remedy, (check) => conditional(file, value, check));
+}
+
+/**
+ * Makes a clause for `:nodedown` take every `:nodeup` and `:nodedown`, so that a cut-off leader steps down and a healed cluster agrees again.
+ * Only where the clause does nothing but store the leader, and no other clause handles these messages.
+ */
+function reelectingHead(file: FileFacts, value: Expr): TextEdit | undefined {
+  const own = functionClauseOf(file, value);
+  if (own?.def.name !== 'handle_info' || own.clause.guard) return undefined;
+  const { patterns, body } = own.clause;
+  const [message, state] = patterns;
+  const [result, ...more] = body.kind === 'block' ? body.body : [body];
+  const update = result?.kind === 'tuple' && tagOf(result) === 'noreply' && result.items.length === 2 ? result.items[1] : undefined;
+  const onlyStores = more.length === 0 && update?.kind === 'map' && update.pairs.length === 1 && update.pairs[0]?.value === value;
+  const name = variableOf(state);
+  const readsOnlyState = [...descendants(body)].every((e) => e.kind !== 'variable' || e.name === name);
+  const handlers = own.def.clauses.filter(({ clause }) => clause.patterns.some((p) => namesTag(p, 'nodedown') || namesTag(p, 'nodeup')));
+  const getsBoth = callsTo(file, [':net_kernel.monitor_nodes/1'], own.def.module).length > 0;
+  if (!message || !state || !name || !onlyStores || !readsOnlyState || !getsBoth) return undefined;
+  if (handlers.length !== 1 || handlers[0] !== own || file.text[state.range.end] !== ')') return undefined;
+  const range = { start: message.range.start, end: state.range.end + 1 };
+  return replace(range, `{event, _node}, ${name}) when event in [:nodeup, :nodedown]`);
 }
 
 /** For the list of candidates. */
 export function candidatesSuggestions(file: FileFacts, nodes: Expr, project: Project): readonly Suggestion[] {
   if (statementOf(file, nodes) !== nodes && parentOf(file, nodes)?.kind !== 'match') return [];
-  return withQuorum(file, nodes, project, 'List candidates only with a majority, else []', (check) =>
-    conditional(file, nodes, check, '[]'),
+  return withQuorum(
+    file,
+    nodes,
+    project,
+    { title: 'List candidates only with a majority, else []', request: 'clear the leader on []' },
+    (check) => conditional(file, nodes, check, '[]'),
   );
 }
 

@@ -53,7 +53,9 @@ export function fallbackOf(
   const idle =
     branch &&
     resultsOf(branch).find((other) => other !== result && other.kind === 'atom' && /^(?:ok|noop|follower|standby)$/.test(other.value));
-  return lines(before, idle && textOf(file, idle.range));
+  const outcome = shapeOf(file, result);
+  const reportsWin = isReturned && outcome.kind === 'atom' && !/^(?:ok|nil|true|false)$/.test(outcome.value);
+  return lines(before, idle ? textOf(file, idle.range) : reportsWin ? tabStop(':no_quorum') : undefined);
 }
 
 /** The expression that gives a result its form, through variables and functions of the module. */

@@ -1,25 +1,26 @@
 /** Suggestions for a takeover: it needs a majority of the configured nodes, and of those only one may take over. */
 
-import { branchesAround, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values';
-import { wordsIn, wordsOf } from '../../../analysis/words';
+import { originsOf } from '../../../analysis/origins';
+import { branchesAround, callSitesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values';
+import { wordsOf } from '../../../analysis/words';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
-import { type Clause, descendants, type Expr } from '../../../elixir/ir';
+import { type Clause, children, descendants, type Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/fix';
 import { addFunction, codeOf, elixir, endOfLastLine, freshName, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { claimedField, claimsIn, isThisNode } from './claims';
-import { type ClusterSize, clusterSizeAt, quorumCheck, visibleNodes } from './cluster-size';
+import { claimedField, claimsIn, isThisNode, storedLeader } from './claims';
+import { type ClusterSize, clusterSizeAt, quorumCheck, titleWith, visibleNodes } from './cluster-size';
 import { stepDownOf } from './step-down-suggestion';
 import { fallbackOf } from './takeover-fallback';
-import { comparesWithSelf, type Takeover, timers, timersFor } from './takeovers';
+import { comparesWithSelf, isOrderedWithSelf, type Takeover, timers, timersFor } from './takeovers';
 
 export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: ProjectFacts | undefined): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
   if (!clause) return [];
   const size = clusterSizeAt(file, takeover.site, project);
-  const tieBreaks = ranksNodes(file, clause) ? [false] : isOnlyStandby(file, clause) ? [false, true] : [true, false];
+  const tieBreaks = ranksNodes(file, clause) ? [false] : [true, false];
   return tieBreaks.flatMap((breaksTie) => suggestionOf(file, clause, takeover, size, breaksTie) ?? []);
 }
 
@@ -33,12 +34,21 @@ function ranksNodes(file: FileFacts, { clause }: FunctionClause): boolean {
   });
 }
 
-/** A standby that knows of no other standby. */
-function isOnlyStandby(file: FileFacts, { def: { module } }: FunctionClause): boolean {
-  const isGroup = (e: Expr) =>
-    'name' in e && wordsIn(e.name).some((word) => /^(?:peers|nodes|members|followers|standbys|list)$/.test(word));
-  return /Standby|Backup|Secondary/.test(module.name) && !exprsIn(file, module).some(isGroup);
+/** The module's own list of candidates, `nodes` of `Enum.filter(nodes, &(&1 > node()))`. Other connected nodes have no vote. */
+function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr | undefined {
+  for (const e of exprsIn(file, clause)) {
+    const [list, test] = e.kind === 'call' && e.module === 'Enum' && e.range.end <= site.range.start ? e.args : [];
+    const [only] = test?.kind === 'fn' ? test.clauses : [];
+    if (!list || only?.body.kind !== 'binary' || !isOrderedWithSelf(file, only.body)) continue;
+    const holdsNames = only.patterns.every(({ kind }) => kind === 'variable') && children(only.body).every(({ kind }) => kind !== 'field');
+    if (holdsNames && !originsOf(file, list).some(({ kind }) => kind === 'nodes')) return list;
+  }
+  return undefined;
 }
+
+/** Whether a `handle_call/3` runs the election: its caller has always got a leader so far. */
+const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
+  [def, ...callSitesOf(file, def).map((call) => functionClauseOf(file, call)?.def)].some((caller) => caller?.name === 'handle_call');
 
 /** A timeout or a failed call can come a minute before the distribution drops the node from `Node.list/0`. */
 function precedesNodedown(file: FileFacts, own: FunctionClause, { reason }: Takeover): boolean {
@@ -63,8 +73,12 @@ function suggestionOf(
 ): Suggestion | undefined {
   const { site, claim } = takeover;
   const probes = precedesNodedown(file, clause, takeover);
-  const quorum = quorumCheck(file, site, size, breaksTie || probes);
-  const stepDown = !size.isLocal || size.code.startsWith('state.') ? stepDownOf(file, claim, quorum.call()) : undefined;
+  const needsDecision = breaksTie || probes;
+  const list = needsDecision ? undefined : rankedList(file, clause, site);
+  const voters = list && codeOf(file, list.range);
+  const quorum = quorumCheck(file, site, size, needsDecision ? 'list' : voters ? 'visibleAmong' : 'visible');
+  const readsOnlyState = (!size.isLocal || /\bstate\./.test(size.code)) && (!voters || /^(?:state\.|@)\w+$/.test(voters));
+  const stepDown = readsOnlyState ? stepDownOf(file, claim, quorum.call(voters)) : undefined;
   const recorded = breaksTie ? recordedLeader(file, clause, takeover) : undefined;
 
   const name = freshName(file, site, recorded ? 'elect_leader' : 'may_lead?');
@@ -80,8 +94,7 @@ function suggestionOf(
       ${nodes}
       ${recorded ? `if ${hasQuorum}, do: Enum.min(nodes)` : breaksTie ? `${hasQuorum} and node() == Enum.min(nodes)` : hasQuorum}
     end`;
-  const needsDecision = breaksTie || probes;
-  const call = needsDecision ? `${name}(${size.isLocal ? size.code : ''})` : quorum.call();
+  const call = needsDecision ? `${name}(${size.isLocal ? size.code : ''})` : quorum.call(voters);
   const comment = [
     `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`,
     ...(stepDown ? [] : ['# A leader must also step down when it loses the majority: check it on every :nodedown.']),
@@ -95,7 +108,12 @@ function suggestionOf(
   const helpers = addFunction(file, site, `${comment}\n${definitions.join('\n\n')}`);
   if (!gate || !helpers) return undefined;
   return {
-    title: `${breaksTie ? 'Require a majority and let only its lowest node lead' : 'Require a majority, without a tie-break'}${size.note}`,
+    title: titleWith(
+      breaksTie ? 'Require a majority and let only its lowest node lead' : 'Require a majority, without a tie-break',
+      size.request,
+      /Standby|Backup|Secondary/.test(clause.def.module.name) && (breaksTie ? 'run this on every node' : 'for a single standby'),
+      answersCaller(file, clause) && 'callers must wait for a leader, also at boot',
+    ),
     edits: [...withFirstStatements(file, gate, stepDown?.statements ?? new Map()), helpers],
   };
 }
@@ -135,7 +153,7 @@ function bodyAround(file: FileFacts, { clause }: FunctionClause, site: Expr): { 
 
 /** `node()` of `%{state | leader: node()}` where that is all the takeover does: then every node can record the same winner. */
 function recordedLeader(file: FileFacts, clause: FunctionClause, { site, claim }: Takeover): Expr | undefined {
-  const value = site === claim ? claimedField(file, claim)?.value : undefined;
+  const value = site === claim ? (claimedField(file, claim)?.value ?? storedLeader(file, claim)) : undefined;
   const { body } = bodyAround(file, clause, site);
   const others = [...descendants(body)].filter(
     (e) => e !== value && e !== claim && (e.kind === 'call' || (e.kind === 'pair' && e.value !== value)),

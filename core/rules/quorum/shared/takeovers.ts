@@ -144,7 +144,7 @@ function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): bo
     if (e.name === 'member?' && first && second) return !holds && isPeer(file, second, first);
     if (e.module === 'Node' && e.name === 'connect') return !holds;
     if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && areBetterNodes(file, first);
-    if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && comparesWithSelf(file, e)) return holds === (e.name === 'all?');
+    if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && ranksAgainstSelf(file, e)) return holds === (e.name === 'all?');
   }
   const words = [...wordsOf(e)];
   if (words.some((word) => role.test(word) || heartbeat.test(word))) {
@@ -196,6 +196,7 @@ function answersGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: rea
   }
   const tag = atomOrTagOf(pattern) ?? '';
   if (tag === 'true' || tag === 'false') return saysGone(file, subject, tag === 'true');
+  if (tag === 'nil' && subject.kind === 'call' && subject.name === 'find' && ranksAgainstSelf(file, subject)) return true;
   return absence.test(tag) && (tag === 'pang' || tag === 'badrpc' || isProbe(file, subject));
 }
 
@@ -206,14 +207,18 @@ const isProbe = (file: FileFacts, e: Expr): boolean =>
 /** The visible nodes, or those of a list that come before or after this one: of a bully, the nodes that may object. */
 function areBetterNodes(file: FileFacts, e: Expr): boolean {
   if (originsOf(file, e).some((o) => o.kind === 'nodes')) return true;
-  return comparesWithSelf(file, definitionOf(file, e, 1));
+  return ranksAgainstSelf(file, e);
 }
+
+/** The same as `comparesWithSelf`, also for a value that is computed from such a comparison: the higher nodes that answer a ping. */
+const ranksAgainstSelf = (file: FileFacts, e: Expr): boolean =>
+  comparesWithSelf(file, definitionOf(file, e, 1)) || ingredientsOf(file, e).some((part) => isOrderedWithSelf(file, part));
+
+export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && (isThisNode(file, e.left) || isThisNode(file, e.right));
 
 /** Whether names are compared by order with that of this node: `Enum.filter(nodes, &(&1 > node()))`. */
 export function comparesWithSelf(file: FileFacts, e: Expr): boolean {
-  for (const part of descendants(e)) {
-    if (part.kind === 'binary' && /^[<>]=?$/.test(part.operator) && (isThisNode(file, part.left) || isThisNode(file, part.right)))
-      return true;
-  }
+  for (const part of descendants(e)) if (isOrderedWithSelf(file, part)) return true;
   return false;
 }
