@@ -1,6 +1,6 @@
 /** Counts and lists of nodes: of those that are visible now, or written down. */
 
-import { type FileFacts, functionClauseOf } from '../elixir/facts';
+import { type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, children, type Expr } from '../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../libraries/functions';
 import { bindingOf } from './bindings';
@@ -37,7 +37,24 @@ export function visibleNodesBehind(file: FileFacts, list: Expr): Call | undefine
  * Undefined where configured members are part of it.
  */
 export function shrinkingSourceOf(file: FileFacts, total: Expr): Expr | undefined {
-  for (const e of reachedFrom([total], (at) => sizedBy(file, at))) {
+  const module = total.kind === 'field' ? moduleOf(file, total) : undefined;
+  if (total.kind !== 'field' || !module) return findShrinkingSource(file, total);
+  // Every read of a field has the same sources.
+  const known = shrinkingFieldsIn(module, file);
+  if (!known.has(total.name)) known.set(total.name, findShrinkingSource(file, total));
+  return known.get(total.name);
+}
+
+const shrinkingFieldsIn = onceFor((_module: ModuleDef, _file: FileFacts) => new Map<string, Expr | undefined>());
+
+function findShrinkingSource(file: FileFacts, total: Expr): Expr | undefined {
+  const fields = new Set<string>();
+  const next = (at: Expr): readonly Expr[] => {
+    if (at.kind === 'field' && fields.has(at.name)) return [];
+    if (at.kind === 'field') fields.add(at.name);
+    return sizedBy(file, at);
+  };
+  for (const e of reachedFrom([total], next)) {
     if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return e;
     const tests = e.kind === 'for' ? e.steps.filter((step) => step.kind !== 'arrow') : isSelection(e) ? e.args.slice(1) : [];
     const probe = exprsRunBy(file, tests).find(isLivenessTest);

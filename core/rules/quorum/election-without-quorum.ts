@@ -15,16 +15,14 @@ export default {
   rationale: `
     A node that is down and a node behind a cut cable look the same from here. If every node that misses the leader may take its place,
     a netsplit leaves two: the old one, which never noticed anything, and the new one on the other side. Both write, and one side's
-    work is lost or done twice. A slow garbage collection or a nodedown that comes too early has the same effect without any split.
+    work is lost or done twice. A long pause of the leader has the same effect.
 
     Only the side that has a majority may elect: at most one side can have it. Silent where a quorum, votes, a lock, a lease or a
     consensus library is in sight in the same module.
 
     Any kind of silence counts: a timeout, missed heartbeats, \`:pang\`, \`:nodedown\`, \`:DOWN\` or a failed remote call.
 
-    A \`:global\` name is unique only among connected nodes, so a leader that is whoever registers it after a \`:DOWN\` exists on both sides. There
-    the suggestion adds the majority to every test of the role. Where the role is matched in a pattern or is not kept in the state, add that check
-    before each piece of the leader's work.
+    Winning a \`:global\` name is no guard: each side registers its own.
 
     The first suggestion requires a majority of the configured nodes and lets only the lowest of them take over, since a majority alone lets
     every node of the larger side claim. Where the code already ranks nodes, the majority alone is enough. A leader must

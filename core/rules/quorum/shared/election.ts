@@ -131,10 +131,11 @@ const isMapped = (file: FileFacts, e: Expr): boolean =>
 
 /** Certainly the visible nodes, members that are removed when they are lost, or a part of what a parameter calls connected nodes. */
 function areVisible(file: FileFacts, e: Expr): boolean {
+  if (losesMembers(file, e)) return true;
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
   const source = shrinkingSourceOf(file, e);
   if (source?.kind === 'call' && /^(?:Node|:erlang|:net_adm)$/.test(source.module ?? '') && !isMapped(file, e)) return true;
-  return areGiven(e) || losesMembers(file, e);
+  return areGiven(e);
 }
 
 /** Whether the nodes are those that a caller says are connected. */

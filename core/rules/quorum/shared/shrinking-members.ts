@@ -1,9 +1,18 @@
 /** Member sets that a module keeps itself, and from which it removes a node that is lost. */
 
-import { callSitesOf, ingredientsOf } from '../../../analysis/values';
+import { callSitesOf, dependenciesOf } from '../../../analysis/values';
 import { handlesNodedown, isRemoval } from '../../../analysis/visible-nodes';
 import { wordsIn } from '../../../analysis/words';
-import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import {
+  ancestorsOf,
+  exprsIn,
+  type FileFacts,
+  type FunctionDef,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+} from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 
 /** Names of functions that take a member out: triggers. */
@@ -15,8 +24,10 @@ const nameOf = (e: Expr): string => (e.kind === 'field' || e.kind === 'variable'
 export function losesMembers(file: FileFacts, collection: Expr): boolean {
   const module = moduleOf(file, collection);
   const names = module && shrinkingSetsIn(module, file);
-  return !!names?.size && ingredientsOf(file, collection).some((e) => names.has(nameOf(e)));
+  return !!names?.size && [...dependenciesOf(file, collection)].some((e) => names.has(nameOf(e)));
 }
+
+const runsOnNodedown = onceFor((def: FunctionDef, file: FileFacts) => callSitesOf(file, def).some((call) => handlesNodedown(file, call)));
 
 const shrinkingSetsIn = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<string> => {
   const exprs = exprsIn(file, module);
@@ -25,8 +36,7 @@ const shrinkingSetsIn = onceFor((module: ModuleDef, file: FileFacts): ReadonlySe
   const followsLoss = (e: Expr): boolean => {
     const def = functionClauseOf(file, e)?.def;
     if (!def) return false;
-    if (isAboutNodes && departures.some((name) => def.name.endsWith(name))) return true;
-    return [e, ...callSitesOf(file, def)].some((at) => handlesNodedown(file, at));
+    return (isAboutNodes && departures.some((name) => def.name.endsWith(name))) || handlesNodedown(file, e) || runsOnNodedown(def, file);
   };
   const names = exprs.filter((e) => isRemoval(e) && followsLoss(e)).flatMap((removal) => namesOfSet(file, removal));
   return new Set(names.filter((name) => /(?:^|_)(?:members|nodes|peers)$/.test(name)));
