@@ -5,6 +5,7 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAlone, rowUpdates } from './shared/mnesia';
+import { helperUpdates } from './shared/mnesia-helper-updates';
 import { transactionSuggestions } from './shared/mnesia-transaction-suggestion';
 
 export default {
@@ -200,11 +201,54 @@ export default {
         end`,
       suggested: [],
     },
+    {
+      title: 'The read and the write are in helpers',
+      bad: `
+        defmodule Scores do
+          def award(id) do
+            id |> load() |> add_points(10) |> save()
+          # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+          end
+
+          defp load(id), do: hd(:mnesia.dirty_read(:scores, id))
+          defp add_points(row, n), do: put_elem(row, 2, elem(row, 2) + n)
+          defp save(row), do: :mnesia.dirty_write(row)
+        end`,
+      suggested: [
+        `
+        defmodule Scores do
+          def award(id) do
+            {:atomic, result} =
+              :mnesia.transaction(fn ->
+                id |> load() |> add_points(10) |> save()
+              end)
+
+            result
+          end
+
+          defp load(id), do: hd(:mnesia.read(:scores, id, :write))
+          defp add_points(row, n), do: put_elem(row, 2, elem(row, 2) + n)
+          defp save(row), do: :mnesia.write(row)
+        end`,
+      ],
+    },
+    {
+      title: 'A public helper must keep working outside of a transaction',
+      bad: `
+        defmodule Scores do
+          def double(row), do: put_elem(row, 2, elem(row, 2) * 2)
+          def load(id), do: hd(:mnesia.dirty_read(:scores, id))
+
+          def boost(id), do: :mnesia.dirty_write(double(load(id)))
+          #                  ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+      suggested: [],
+    },
   ],
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {
-    const updates = rowUpdates(file);
+    const updates = [...rowUpdates(file), ...helperUpdates(file)];
     for (const update of updates) {
       const { read, write, kind } = update;
       yield {

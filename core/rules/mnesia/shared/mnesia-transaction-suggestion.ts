@@ -1,7 +1,8 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
 import { bindingAt, usesOf } from '../../../analysis/bindings';
-import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { callSitesOf, everyCallSeen } from '../../../analysis/values';
+import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { clients, doesAny } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/fix';
@@ -11,8 +12,22 @@ import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { dirtyActivityAround, type RowUpdate, transactionAround } from './mnesia';
 
 export function transactionSuggestions(file: FileFacts, update: RowUpdate): readonly Suggestion[] {
-  const edits = transactionEdits(file, update);
+  const edits = update.helped ? editsWithHelpers(file, update, update.helped) : transactionEdits(file, update);
   return edits ? [{ title: 'Read and write in one transaction, with a write lock', edits }] : [];
+}
+
+/** Withheld where a helper has other callers, which would then run it outside of a transaction. */
+function editsWithHelpers(file: FileFacts, update: RowUpdate, helped: readonly Call[]): readonly TextEdit[] | undefined {
+  const inHelpers = helped.map((call) => {
+    const def = functionClauseOf(file, call)?.def;
+    if (!def || !everyCallSeen(file, def) || callSitesOf(file, def).length > 1) return undefined;
+    return lockingEdits(
+      def.clauses.map(({ clause }) => clause.body),
+      call,
+    );
+  });
+  const around = inHelpers.includes(undefined) ? undefined : transactionEdits(file, update);
+  return around && [...around, ...inHelpers.flatMap((edits) => edits ?? [])];
 }
 
 function transactionEdits(file: FileFacts, { read, write }: RowUpdate): readonly TextEdit[] | undefined {
@@ -61,7 +76,7 @@ function wrapInTransaction(file: FileFacts, statements: readonly Expr[], read: C
   const names = escapingVariables(file, statements, [range]);
   const returned = names.length > 1 ? `{${names.join(', ')}}` : names[0];
   const code = elixir`
-    {:atomic, ${result ?? returned ?? (last === write ? ':ok' : '_')}} =
+    {:atomic, ${result ?? returned ?? (last === write && write.module === ':mnesia' ? ':ok' : '_')}} =
       :mnesia.transaction(fn ->
         ${codeOf(file, range, edits) + (returned ? `\n${returned}` : '')}
       end)`;

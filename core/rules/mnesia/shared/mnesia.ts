@@ -58,6 +58,8 @@ export interface RowUpdate {
   readonly kind: 'dirty' | 'outside';
   readonly table: Expr | undefined;
   readonly sets: Columns | undefined;
+  /** Where `read` or `write` calls a helper: the operations of Mnesia in it. */
+  readonly helped?: readonly Call[];
 }
 
 interface RowRead {
@@ -101,7 +103,7 @@ export function isAlone(file: FileFacts, { write, sets, table }: RowUpdate, upda
   return !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
 
-function rowReads(file: FileFacts): readonly RowRead[] {
+export function rowReads(file: FileFacts): readonly RowRead[] {
   const byKey = callsTo(file, [
     ':mnesia.dirty_read/2',
     ':mnesia.read/2',
@@ -135,7 +137,7 @@ function changedValue(file: FileFacts, read: RowRead, write: Call, record: Expr)
 }
 
 /** A call that is given the row, or a part of it: `put_elem(row, 2, value)`, `account(row, balance: 0)`. With another key it is another row. */
-function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
+export function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
   if (value.kind !== 'call' || value.args[0] === undefined || !dependsOn(file, value.args[0], read)) return false;
   for (let at: Expr = value; at.kind === 'call' && at.name === 'put_elem' && at.args[0]; at = definitionOf(file, at.args[0])) {
     const [, index] = at.args;
@@ -152,7 +154,7 @@ function isKeyOf(file: FileFacts, key: Expr, read: Call): boolean {
   return last?.step === 'tuple' && last.index === 1 && dependsOn(file, binding.source.expr, read);
 }
 
-function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
+export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
   return sameValue(file, a, b) || sameValue(file, definitionOf(file, a), definitionOf(file, b));
 }
 
