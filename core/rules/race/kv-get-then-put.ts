@@ -25,8 +25,7 @@ export default {
   hasSuggestions: true,
   rationale: `
     Two processes, or two nodes, read the same value, both compute their change, both write: the later write wipes out the other one. Stock
-    is sold twice, a counter stays behind, a settings map loses the key that a colleague just added. The store does nothing wrong; it was
-    asked for two unrelated operations.
+    is sold twice, a counter stays behind, a settings map loses the key that a colleague just added.
 
     Reported where the written value is computed from the value read under the same key. The store may be an \`Agent\`, \`Cachex\`,
     \`ConCache\`, Nebulex, Redis, \`:persistent_term\`, \`:counters\`, \`:atomics\`, \`CubDB\` or registry metadata; a server that is sent

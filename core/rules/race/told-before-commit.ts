@@ -47,7 +47,7 @@ export default {
   rationale: `
     Until a transaction commits everybody else reads the old row. A cache that is cleared before is filled again by the next request, on this node or
     another, with what was to be forgotten, and keeps it until it expires or the row changes again. A subscriber that is told "row 7 has changed" reads row 7,
-    and shows the old one. It takes a request at the right moment, so it happens under load and never in a test.
+    and shows the old one. It happens under load, never in a test.
 
     Do both after the commit: take the result out of \`Repo.transaction/2\` first. A rollback then tells nobody either.
 

@@ -14,7 +14,7 @@ export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
   for (const [own, each] of groupBy(reads, ({ call }) => functionClauseOf(file, call))) {
     const returned = reachedFrom(own ? resultsOf(own.clause.body) : [], (e) => inputsOf(file, e));
     const read = each.find(({ call }) => returned.has(call));
-    if (own && read) for (const site of callSitesOf(file, own.def)) sites.set(site, { ...read, site });
+    if (own?.def.clauses.length === 1 && read) for (const site of callSitesOf(file, own.def)) sites.set(site, { ...read, site });
   }
   return callsTo(file, [':mnesia.dirty_write/1', ':mnesia.dirty_write/2']).flatMap((write) =>
     sitesOf(file, write).flatMap(({ site, record }): readonly RowUpdate[] => {
@@ -36,5 +36,7 @@ function sitesOf(file: FileFacts, write: Call): readonly { readonly site: Call; 
   const record = write.args.at(-1);
   const at = record && parameterOf(file, record);
   const def = functionClauseOf(file, write)?.def;
-  return def && at !== undefined ? callSitesOf(file, def).map((site) => ({ site, record: site.args[at] })) : [{ site: write, record }];
+  return def?.clauses.length === 1 && at !== undefined
+    ? callSitesOf(file, def).map((site) => ({ site, record: site.args[at] }))
+    : [{ site: write, record }];
 }
