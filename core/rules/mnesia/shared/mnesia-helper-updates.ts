@@ -4,7 +4,7 @@ import { boundTo } from '../../../analysis/bindings';
 import { protectionOf } from '../../../analysis/protection';
 import { parameterOf } from '../../../analysis/summary';
 import { callSitesOf, definitionOf, dependenciesOf, inputsOf, reachedFrom, resultsOf } from '../../../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf, groupBy } from '../../../elixir/facts';
+import { callsTo, type FileFacts, type FunctionDef, functionClauseOf, groupBy } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { isMadeFrom, type RowUpdate, rowReads, sameTerm } from './mnesia';
 
@@ -16,8 +16,9 @@ export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
     const read = each.find(({ call }) => returned.has(call));
     if (own?.def.clauses.length === 1 && read) for (const site of callSitesOf(file, own.def)) sites.set(site, { ...read, site });
   }
+  const helpers = new Set<FunctionDef>();
   return callsTo(file, [':mnesia.dirty_write/1', ':mnesia.dirty_write/2']).flatMap((write) =>
-    sitesOf(file, write).flatMap(({ site, record }): readonly RowUpdate[] => {
+    sitesOf(file, write, helpers).flatMap(({ site, record }): readonly RowUpdate[] => {
       const value = record?.kind === 'variable' ? boundTo(file, record) : record;
       const read = value && [...dependenciesOf(file, value)].flatMap((e) => sites.get(e) ?? [])[0];
       if (!read || (read.site === read.call && site === write) || !isMadeFrom(file, value, read.site)) return [];
@@ -31,12 +32,17 @@ export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
   );
 }
 
-/** The calls of a function that writes the row that it is given, or else the write itself. */
-function sitesOf(file: FileFacts, write: Call): readonly { readonly site: Call; readonly record: Expr | undefined }[] {
+/** The calls of a function that writes the row that it is given, for its first such write; or else the write itself. */
+function sitesOf(
+  file: FileFacts,
+  write: Call,
+  seen: Set<FunctionDef>,
+): readonly { readonly site: Call; readonly record: Expr | undefined }[] {
   const record = write.args.at(-1);
   const at = record && parameterOf(file, record);
   const def = functionClauseOf(file, write)?.def;
-  return def?.clauses.length === 1 && at !== undefined
-    ? callSitesOf(file, def).map((site) => ({ site, record: site.args[at] }))
-    : [{ site: write, record }];
+  if (def?.clauses.length !== 1 || at === undefined) return [{ site: write, record }];
+  if (seen.has(def)) return [];
+  seen.add(def);
+  return callSitesOf(file, def).map((site) => ({ site, record: site.args[at] }));
 }
