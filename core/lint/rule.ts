@@ -142,7 +142,7 @@ export interface Fix {
   readonly safety?: Safety;
 }
 
-/** An edit that a person chooses, and that `--fix` never applies. Write it with `rewrite.ts`; it is laid out before it is offered. */
+/** An edit that a person chooses, and that `--fix` never applies. Write it with `edits/`; it is laid out before it is offered. */
 export interface Suggestion {
   /** A menu entry. It names what the user has to supply, if anything: "Require a quorum (set the cluster size)". */
   readonly title: string;

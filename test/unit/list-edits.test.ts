@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { addItemAfter, removeItem } from '../../core/lint/list-edits';
-import { removeSetting } from '../../core/lint/manifest-edits';
+import { addItemAfter, removeItem } from '../../core/lint/edits/lists';
+import { removeSetting } from '../../core/lint/edits/manifests';
 import { applyEdits, type Range, type TextEdit } from '../../core/text/positions';
 
 /** The text after an edit of the range between « and ». */

@@ -1,5 +1,5 @@
 import { supervisor } from '../../libraries/libcluster';
-import { suggestionOf } from '../../lint/list-edits';
+import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { addChildren } from './shared/child-suggestion';
 

@@ -3,8 +3,8 @@ import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../a
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { type Strategy, strategies, topologyKeys } from '../../libraries/libcluster';
+import { suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
-import { suggestionOf } from '../../lint/list-edits';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';

@@ -1,7 +1,7 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { suggestionOf } from '../../lint/edits/lists';
+import { removeSetting } from '../../lint/edits/manifests';
 import { replace } from '../../lint/fix';
-import { suggestionOf } from '../../lint/list-edits';
-import { removeSetting } from '../../lint/manifest-edits';
 import type { Finding, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 import { environmentsAt, environmentsOfPath } from '../../project/environment';

@@ -7,9 +7,9 @@ import {
   partisanManagers,
   renamedPartisanKeys,
 } from '../../libraries/partisan';
+import { addItemAfter, addItems, removeItem, suggestionOf } from '../../lint/edits/lists';
+import { removeSetting } from '../../lint/edits/manifests';
 import { replace } from '../../lint/fix';
-import { addItemAfter, addItems, removeItem, suggestionOf } from '../../lint/list-edits';
-import { removeSetting } from '../../lint/manifest-edits';
 import type { Context, Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
 import { type ConfigEntry, isBefore, isUnreleased, type ProjectFacts, versionOf } from '../../project/project';

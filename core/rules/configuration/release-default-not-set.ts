@@ -1,5 +1,5 @@
+import { suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
-import { suggestionOf } from '../../lint/list-edits';
 import type { Rule } from '../../lint/rule';
 import type { Range, TextEdit } from '../../text/positions';
 

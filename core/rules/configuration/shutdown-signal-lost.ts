@@ -1,5 +1,5 @@
+import { editIn, suggestionOf } from '../../lint/edits/lists';
 import { insertAt } from '../../lint/fix';
-import { editIn, suggestionOf } from '../../lint/list-edits';
 import type { Rule } from '../../lint/rule';
 import type { Range, TextEdit } from '../../text/positions';
 

@@ -1,8 +1,8 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { textOf } from '../../analysis/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
+import { addConfigAfter, addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
-import { addConfigAfter, addSettingAfter, suggestionOf } from '../../lint/list-edits';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';

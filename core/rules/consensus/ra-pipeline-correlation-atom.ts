@@ -2,8 +2,8 @@ import { boundTo } from '../../analysis/bindings';
 import { definitionOf } from '../../analysis/values';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import { insertAt, replace } from '../../lint/fix';
-import { leavesUnusedVariable } from '../../lint/rewrite';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 

@@ -1,7 +1,8 @@
 import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { codeOf, replaceCode } from '../../lint/edits/code';
+import { statementOf } from '../../lint/edits/statements';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../lint/fix';
-import { codeOf, replaceCode, statementOf } from '../../lint/rewrite';
 import type { Fix, Rule, Suggestion } from '../../lint/rule';
 import { indentationAt, type TextEdit } from '../../text/positions';
 import { localReplica, type Neighbours, neighboursIn } from './shared/neighbours';

@@ -1,6 +1,6 @@
 import type { Alias } from '../../elixir/ir';
+import { addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
-import { addSettingAfter, suggestionOf } from '../../lint/list-edits';
 import type { Rule } from '../../lint/rule';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
 import { hasCrontab } from './shared/oban';

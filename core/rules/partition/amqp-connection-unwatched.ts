@@ -1,6 +1,8 @@
 import { atomsIn, callsTo, type FileFacts, isProcess, type ModuleDef, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { addCallbackClause, elixir, insertBefore, statementOf, suggest } from '../../lint/rewrite';
+import { elixir, suggest } from '../../lint/edits/code';
+import { addCallbackClause } from '../../lint/edits/definitions';
+import { insertBefore, statementOf } from '../../lint/edits/statements';
 import type { Rule, Suggestion } from '../../lint/rule';
 
 export default {

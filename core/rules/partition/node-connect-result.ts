@@ -1,8 +1,11 @@
 import { isTruthTest, isUnread } from '../../analysis/answers';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../lint/edits/code';
+import { requireLogger } from '../../lint/edits/definitions';
+import { freshName } from '../../lint/edits/names';
+import { statementOf } from '../../lint/edits/statements';
 import { insertAt, replace } from '../../lint/fix';
-import { codeOf, elixir, freshName, replaceCode, requireLogger, statementOf, suggest } from '../../lint/rewrite';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 
 const connects = ['Node.connect/1', ':net_kernel.connect_node/1'];

@@ -1,6 +1,6 @@
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Clause, children, descendants, type Expr, type Variable } from '../../elixir/ir';
-import { replaceCode, suggest } from '../../lint/rewrite';
+import { replaceCode, suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf } from './shared/node-events';
 import { removalOf } from './shared/nodedown-suggestion';

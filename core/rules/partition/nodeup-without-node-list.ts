@@ -14,8 +14,8 @@ import {
 } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
+import { suggest } from '../../lint/edits/code';
 import { replace } from '../../lint/fix';
-import { suggest } from '../../lint/rewrite';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './shared/node-events';
 import { removalOf } from './shared/nodedown-suggestion';

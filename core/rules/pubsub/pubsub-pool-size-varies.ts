@@ -3,8 +3,8 @@ import { constantOf, evaluate, optionsIn } from '../../analysis/evaluation/evalu
 import { ingredientsOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import { replace } from '../../lint/fix';
-import { leavesUnusedVariable } from '../../lint/rewrite';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';

@@ -5,8 +5,9 @@ import { visibleListBehind, visibleNodesBehind } from '../../analysis/visible-no
 import { callsTo, exprsAt, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
-import { withoutLeftovers } from '../../lint/leftovers';
-import { codeOf, configuredNodes, replaceCode, suggest } from '../../lint/rewrite';
+import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
+import { withoutLeftovers } from '../../lint/edits/leftovers';
+import { configuredNodes } from '../../lint/edits/settings';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';

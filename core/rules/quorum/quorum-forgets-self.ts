@@ -14,8 +14,8 @@ import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../..
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Binary, Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
+import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
 import { insertAt, replace } from '../../lint/fix';
-import { codeOf, replaceCode, suggest } from '../../lint/rewrite';
 import type { Fix, Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
 import { pipedIncrement } from './shared/majority-suggestion';

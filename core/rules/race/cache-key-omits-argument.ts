@@ -3,7 +3,7 @@ import { definitionOf, dependenciesOf } from '../../analysis/values';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, type Part } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import { codeOf, replaceCode, suggest } from '../../lint/rewrite';
+import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 
 /** Look for an entry, and make it with a function where there is none. */

@@ -6,7 +6,7 @@ import type { Step } from '../../analysis/summary';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { libraryFunctions } from '../../libraries/functions';
-import { codeOf, replaceCode, suggest } from '../../lint/rewrite';
+import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isRepo } from './shared/commits';

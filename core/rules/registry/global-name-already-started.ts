@@ -7,7 +7,7 @@ import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClause
 import { type Call, isAtom } from '../../elixir/ir';
 import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
 import { singletonWrapper } from '../../libraries/highlander';
-import { suggest } from '../../lint/rewrite';
+import { suggest } from '../../lint/edits/code';
 import type { Context, Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { runsAlone, runsSeveral } from '../../project/evidence';
@@ -47,7 +47,7 @@ export default {
     - \`{:error, {:already_started, pid}} -> {:ok, pid}\` hands the supervisor a process of another node. When this node shuts down, its supervisor stops
       that process too, on a node that is healthy.
 
-    It is reported before anything starts the process, unless code that may start it handles \`:already_started\`. Silent for
+    It is reported before anything starts the process, unless the starting code handles \`:already_started\`. Silent for
     children that \`Highlander\` or a similar wrapper starts on one node, for names that hold something of this node, and for \`:syn\` on demand.
 
     With \`:ignore\` the supervisor goes on without the process, and nobody on this node starts it when the other node goes away: let \`Highlander\`

@@ -1,7 +1,7 @@
 import { roleOf } from '../../analysis/role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { quorumStrategy } from '../../libraries/horde';
-import { suggest } from '../../lint/rewrite';
+import { suggest } from '../../lint/edits/code';
 import type { Related, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type Around, gatherAround, type StartSite, siteOf, startsIn, startsOf } from '../../project/sites';

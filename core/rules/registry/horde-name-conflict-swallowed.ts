@@ -4,7 +4,8 @@ import { exitTrapOf } from '../../analysis/processes';
 import { resultsOf } from '../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
-import { addCallbackClause, elixir, suggest } from '../../lint/rewrite';
+import { elixir, suggest } from '../../lint/edits/code';
+import { addCallbackClause } from '../../lint/edits/definitions';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
 

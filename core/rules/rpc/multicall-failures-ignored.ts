@@ -1,7 +1,7 @@
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, type Expr, type Fn, isAtom } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import { suggest } from '../../lint/rewrite';
+import { suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
 import { logBadNodes } from './shared/timeout-suggestion';

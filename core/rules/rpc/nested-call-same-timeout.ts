@@ -5,7 +5,7 @@ import { isInTask } from '../../analysis/processes';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { tagOf } from '../../elixir/ir';
-import { spliceArguments, suggest } from '../../lint/rewrite';
+import { spliceArguments, suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 

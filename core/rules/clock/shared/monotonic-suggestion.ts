@@ -15,8 +15,8 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { statementOf } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

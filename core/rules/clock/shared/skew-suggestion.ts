@@ -2,8 +2,10 @@
 
 import { functionWords } from '../../../analysis/words';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import { codeOf, freshName, replaceCode, statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { readingOf } from './clocks';

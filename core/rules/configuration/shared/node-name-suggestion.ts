@@ -3,8 +3,8 @@
 import { evaluate } from '../../../analysis/evaluation/evaluate';
 import { type Entry, keyOf, lookUp, textOf } from '../../../analysis/evaluation/value';
 import type { FileFacts } from '../../../elixir/facts';
+import { editIn, suggestionOf } from '../../../lint/edits/lists';
 import { insertAt, replace } from '../../../lint/fix';
-import { editIn, suggestionOf } from '../../../lint/list-edits';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

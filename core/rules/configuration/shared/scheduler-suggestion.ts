@@ -2,8 +2,8 @@
 
 import { descendants, type Expr, keywordValue } from '../../../elixir/ir';
 import { randomStrategy } from '../../../libraries/quantum';
+import { addDependency, addSettingAfter, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import { insertAt, replace } from '../../../lint/fix';
-import { addDependency, addSettingAfter, editIn, removeItem, suggestionOf } from '../../../lint/list-edits';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { isOnOneNode } from '../../../project/single';

@@ -13,8 +13,10 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { argumentCodeOf, codeOf, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { argumentCodeOf, codeOf, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 

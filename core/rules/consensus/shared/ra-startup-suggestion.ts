@@ -3,8 +3,12 @@
 import { definitionOf } from '../../../analysis/values';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { configuredNodes } from '../../../lint/edits/settings';
+import { insertBefore } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { addFunction, codeOf, configuredNodes, elixir, freshName, insertBefore, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

@@ -3,16 +3,10 @@
 import { resultsOf } from '../../../analysis/values';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
+import { addCaseClause, endsFunction, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  addCaseClause,
-  codeOf,
-  endsFunction,
-  leavesUnusedVariable,
-  replaceCode,
-  statementOf,
-  statementsAfter,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 
 /** An error tuple only where callers already get such tuples: elsewhere it would be dropped, or taken for the reply. */

@@ -5,8 +5,11 @@ import { definitionOf, sameValue } from '../../../analysis/values';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { removeStatement, statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import { addFunction, codeOf, freshName, removeStatement, replaceCode, statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 
 /** For `put(crdt, key, get(crdt, key) + amount)`. The other readers in the module get the sum. */

@@ -3,8 +3,10 @@
 import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { codeOf, freshName, replaceCode, statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 

@@ -2,7 +2,7 @@
 
 import type { FileFacts } from '../../../elixir/facts';
 import { isAtom, keywordValue } from '../../../elixir/ir';
-import { addConfigAfter, addSettingAfter, editIn, removeLines, suggestionOf } from '../../../lint/list-edits';
+import { addConfigAfter, addSettingAfter, editIn, removeLines, suggestionOf } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';

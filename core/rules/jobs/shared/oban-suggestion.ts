@@ -2,9 +2,9 @@
 
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { addItems, addSettingAfter, editIn, suggestionOf } from '../../../lint/edits/lists';
 import { appendArgument, insertAt, replace } from '../../../lint/fix';
-import { addItems, addSettingAfter, editIn, suggestionOf } from '../../../lint/list-edits';
-import { codeOf, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../../project/project';

@@ -3,8 +3,11 @@
 import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { argumentCodeOf, codeOf, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { addFunction, argumentCodeOf, codeOf, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { Range, TextEdit } from '../../../text/positions';

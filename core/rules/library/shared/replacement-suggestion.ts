@@ -2,8 +2,9 @@
 
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { libraries } from '../../../libraries/index';
+import { codeOf, replaceCode, spliceArguments } from '../../../lint/edits/code';
+import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { replace } from '../../../lint/fix';
-import { codeOf, leavesUnusedVariable, replaceCode, spliceArguments } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { meantFunction, type UnknownFunction } from './exports';

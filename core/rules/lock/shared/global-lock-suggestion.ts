@@ -3,20 +3,8 @@
 import { definitionOf } from '../../../analysis/values';
 import { type FileFacts, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
-import {
-  addCaseClause,
-  caseOn,
-  clauseOf,
-  codeOf,
-  elixir,
-  failureAt,
-  losesComment,
-  replaceCode,
-  restOfBlock,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { addCaseClause, caseOn, failureAt, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 

@@ -3,8 +3,10 @@
 import { callSitesOf } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { caseOn, restOfBlock, statementOf } from '../../../lint/edits/statements';
 import { appendItem, insertAt, replace } from '../../../lint/fix';
-import { caseOn, clauseOf, codeOf, elixir, freshName, replaceCode, restOfBlock, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { usesOfValue } from '../../../project/usage/remote';

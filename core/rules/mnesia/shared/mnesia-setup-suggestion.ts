@@ -3,8 +3,11 @@
 import { definitionOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { configuredNodes } from '../../../lint/edits/settings';
+import { insertBefore, statementOf } from '../../../lint/edits/statements';
 import { appendItem, replace } from '../../../lint/fix';
-import { codeOf, configuredNodes, freshName, insertBefore, replaceCode, statementOf } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

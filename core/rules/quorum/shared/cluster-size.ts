@@ -7,7 +7,9 @@ import { shrinkingSourceOf } from '../../../analysis/visible-nodes';
 import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { appAtomOf, codeOf, elixir, freshName } from '../../../lint/rewrite';
+import { codeOf, elixir } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { appAtomOf } from '../../../lint/edits/settings';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 

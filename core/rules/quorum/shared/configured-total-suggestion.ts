@@ -6,8 +6,8 @@ import { calledFunction, callSitesOf, definitionOf, everyCallSeen } from '../../
 import { shrinkingSourceOf } from '../../../analysis/visible-nodes';
 import { ancestorsOf, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
-import { withoutLeftovers } from '../../../lint/leftovers';
-import { replaceCode, suggest } from '../../../lint/rewrite';
+import { replaceCode, suggest } from '../../../lint/edits/code';
+import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { Range } from '../../../text/positions';

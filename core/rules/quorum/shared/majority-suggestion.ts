@@ -5,8 +5,8 @@ import { countsNodesWithoutSelf } from '../../../analysis/visible-nodes';
 import { wordsIn, wordsOf } from '../../../analysis/words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { children, type Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { replace } from '../../../lint/fix';
-import { codeOf, replaceCode, suggest } from '../../../lint/rewrite';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 

@@ -15,7 +15,8 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { addFunction, codeOf, replaceCode, suggest } from '../../../lint/rewrite';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { claimedField, claimsIn } from './claims';

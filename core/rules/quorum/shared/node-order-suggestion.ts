@@ -3,8 +3,11 @@
 import { namesTag } from '../../../analysis/patterns';
 import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Case, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { addFunction, codeOf, elixir, freshName, replaceCode, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';

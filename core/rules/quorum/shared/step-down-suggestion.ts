@@ -4,7 +4,8 @@ import { fieldWrites } from '../../../analysis/field-writes';
 import { namesTag } from '../../../analysis/patterns';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../../elixir/facts';
 import type { Clause, Expr } from '../../../elixir/ir';
-import { elixir, freshName } from '../../../lint/rewrite';
+import { elixir } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
 import { claimedField } from './claims';
 import { variableOf } from './takeover-fallback';
 

@@ -4,7 +4,7 @@ import { bindingOf } from '../../../analysis/bindings';
 import { callSitesOf, definitionsOf, exprsRunBy, resultsOf } from '../../../analysis/values';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, descendants, type Expr, tagOf } from '../../../elixir/ir';
-import { codeOf } from '../../../lint/rewrite';
+import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import { lossMessageOf, timersFor } from './takeovers';
 

@@ -5,8 +5,10 @@ import { branchesAround, callSitesOf, exprsRunBy, ingredientsOf, resultsOf } fro
 import { wordsOf } from '../../../analysis/words';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Clause, children, descendants, type Expr } from '../../../elixir/ir';
+import { codeOf, elixir, endOfLastLine, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
 import { insertAt, replace } from '../../../lint/fix';
-import { addFunction, codeOf, elixir, endOfLastLine, freshName, replaceCode } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';

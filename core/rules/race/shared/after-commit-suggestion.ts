@@ -6,18 +6,10 @@ import { findIn } from '../../../analysis/linking';
 import { dependenciesOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { removeStatement, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  codeOf,
-  elixir,
-  freshName,
-  losesComment,
-  removeStatement,
-  replaceCode,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { isRepo, writes } from './commits';

@@ -19,8 +19,10 @@ import {
 } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type TextEdit } from '../../../text/positions';

@@ -8,7 +8,9 @@ import { isInTask } from '../../../analysis/processes';
 import { calledFunction } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
-import { codeOf, elixir, freshName, replaceCode, statementOf, statementsAfter } from '../../../lint/rewrite';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 

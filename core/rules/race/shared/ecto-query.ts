@@ -2,7 +2,7 @@
 
 import { type FileFacts, moduleOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
-import { addDirective } from '../../../lint/rewrite';
+import { addDirective } from '../../../lint/edits/definitions';
 import type { TextEdit } from '../../../text/positions';
 
 /** The name to call, and the edits that make it available. A new `import … only:` would narrow an import that a `use` brings. */

@@ -4,19 +4,10 @@ import type { Code } from '../../../analysis/code';
 import { precedes, sameValue } from '../../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { endsFunction, removeStatement, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  codeOf,
-  elixir,
-  endsFunction,
-  freshName,
-  removeStatement,
-  replaceCode,
-  restOfBlock,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { usesOfValue } from '../../../project/usage/remote';
 import { contains } from '../../../text/positions';

@@ -5,7 +5,7 @@ import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores';
 import { dependenciesOf, dependsOn, inputsOf } from '../../../analysis/values';
 import type { FileFacts } from '../../../elixir/facts';
 import { descendants, type Expr, stringValue } from '../../../elixir/ir';
-import { codeOf, losesComment, replaceCode } from '../../../lint/rewrite';
+import { codeOf, losesComment, replaceCode } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import { usesOfValue } from '../../../project/usage/remote';
 import { contains } from '../../../text/positions';

@@ -3,7 +3,7 @@
 import type { Code } from '../../../analysis/code';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest } from '../../../lint/rewrite';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import { hasTableOption } from './stores';
 

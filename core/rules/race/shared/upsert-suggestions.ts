@@ -3,8 +3,10 @@
 import { calledFunction, resultsOf } from '../../../analysis/values';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import { codeOf, elixir, freshName, replaceCode, spliceArguments, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

@@ -3,18 +3,11 @@
 import { takesMessage } from '../../../analysis/messages';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { codeOf, elixir, spliceArguments, suggest } from '../../../lint/edits/code';
+import { addCallbackClause, addFunction, requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { insertBefore } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  addCallbackClause,
-  addFunction,
-  codeOf,
-  elixir,
-  freshName,
-  insertBefore,
-  requireLogger,
-  spliceArguments,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 

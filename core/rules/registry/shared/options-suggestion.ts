@@ -2,8 +2,8 @@
 
 import { definitionOf } from '../../../analysis/values';
 import { exprsAt, type FileFacts, parentOf } from '../../../elixir/facts';
+import { losesComment } from '../../../lint/edits/code';
 import { appendItem, replace } from '../../../lint/fix';
-import { losesComment } from '../../../lint/rewrite';
 import type { Start } from '../../../project/sites';
 import type { Range, TextEdit } from '../../../text/positions';
 

@@ -6,21 +6,11 @@ import { resultsOf } from '../../../analysis/values';
 import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
 import { singletonWrapper } from '../../../libraries/highlander';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import { appendItem, insertAt, replace } from '../../../lint/fix';
-import {
-  addCaseClause,
-  addFunction,
-  caseOn,
-  clauseOf,
-  codeOf,
-  elixir,
-  freshName,
-  losesComment,
-  removeStatement,
-  replaceCode,
-  restOfBlock,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { restartIn } from '../../../project/on-demand';
 import type { Place, TextEdit } from '../../../text/positions';

@@ -4,20 +4,9 @@ import { bindingOf } from '../../../analysis/bindings';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, tagOf } from '../../../elixir/ir';
 import { argumentOf } from '../../../libraries/functions';
+import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { addCaseClause, caseOn, endsFunction, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  addCaseClause,
-  caseOn,
-  clauseOf,
-  codeOf,
-  elixir,
-  endsFunction,
-  replaceCode,
-  restOfBlock,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 

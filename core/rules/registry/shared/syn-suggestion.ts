@@ -2,8 +2,10 @@
 
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import { codeOf, elixir, freshName, replaceCode, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 
 /** The variables of `{pid, meta, time}` for both processes. */

@@ -6,25 +6,11 @@ import { runnersOf } from '../../../analysis/linking';
 import { mayMatch } from '../../../analysis/patterns';
 import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Case, Expr, Match } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, endOfLastLine, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { addCaseClause, caseOn, endsFunction, failureAt, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import {
-  addCaseClause,
-  caseOn,
-  clauseOf,
-  codeOf,
-  elixir,
-  endOfLastLine,
-  endsFunction,
-  failureAt,
-  freshName,
-  losesComment,
-  replaceCode,
-  requireLogger,
-  restOfBlock,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

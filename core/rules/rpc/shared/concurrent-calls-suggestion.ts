@@ -5,19 +5,11 @@ import { bindingOf } from '../../../analysis/bindings';
 import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  clauseOf,
-  codeOf,
-  elixir,
-  freshName,
-  losesComment,
-  replaceCode,
-  requireLogger,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type Range } from '../../../text/positions';

@@ -6,21 +6,11 @@ import { runnersOf } from '../../../analysis/linking';
 import { resultsOf } from '../../../analysis/values';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, endOfLastLine, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction, requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import {
-  addFunction,
-  clauseOf,
-  codeOf,
-  elixir,
-  endOfLastLine,
-  freshName,
-  replaceCode,
-  requireLogger,
-  restOfBlock,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';

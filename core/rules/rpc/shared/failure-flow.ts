@@ -3,7 +3,7 @@
 import { isStatement } from '../../../analysis/answers';
 import { ancestorsOf, callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
-import { endsFunction, statementsAfter } from '../../../lint/rewrite';
+import { endsFunction, statementsAfter } from '../../../lint/edits/statements';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `:erpc` was added in OTP 23. */

@@ -4,21 +4,11 @@ import { bindingOf, usesOf } from '../../../analysis/bindings';
 import { calledFunction, definitionOf } from '../../../analysis/values';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn } from '../../../elixir/ir';
+import { argumentCodeOf, codeOf, elixir, endOfLastLine, losesComment, spliceArguments, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { removeStatement, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import {
-  addFunction,
-  argumentCodeOf,
-  codeOf,
-  elixir,
-  endOfLastLine,
-  freshName,
-  losesComment,
-  removeStatement,
-  spliceArguments,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';

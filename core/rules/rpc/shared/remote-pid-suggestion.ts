@@ -3,8 +3,11 @@
 import { definitionOf } from '../../../analysis/values';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
-import { addFunction, codeOf, elixir, freshName, replaceCode, statementOf, suggest } from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { lookupOf } from '../../../project/usage/cluster-names';

@@ -6,18 +6,11 @@ import { mayMatch, namesTag } from '../../../analysis/patterns';
 import { ancestorsOf, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Case, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { codeOf, endOfLastLine, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { addCaseClause, failureAt } from '../../../lint/edits/statements';
 import { appendArgument, insertAt, replace } from '../../../lint/fix';
-import {
-  addCaseClause,
-  codeOf,
-  endOfLastLine,
-  failureAt,
-  freshName,
-  replaceCode,
-  requireLogger,
-  spliceArguments,
-  suggest,
-} from '../../../lint/rewrite';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

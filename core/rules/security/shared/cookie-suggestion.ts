@@ -3,9 +3,9 @@
 import { evaluate } from '../../../analysis/evaluation/evaluate';
 import { exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { removeItem, removeLines, suggestionOf } from '../../../lint/edits/lists';
+import { removeSetting } from '../../../lint/edits/manifests';
 import { replace } from '../../../lint/fix';
-import { removeItem, removeLines, suggestionOf } from '../../../lint/list-edits';
-import { removeSetting } from '../../../lint/manifest-edits';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { kindOf } from '../../../project/manifests';

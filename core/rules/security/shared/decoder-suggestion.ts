@@ -3,8 +3,8 @@
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, isAtom } from '../../../elixir/ir';
 import { decoder } from '../../../libraries/phoenix';
+import { addDependency, addItems, suggestionOf } from '../../../lint/edits/lists';
 import { appendArgument, replace } from '../../../lint/fix';
-import { addDependency, addItems, suggestionOf } from '../../../lint/list-edits';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 

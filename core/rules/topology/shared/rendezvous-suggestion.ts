@@ -2,8 +2,9 @@
 
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { withoutLeftovers } from '../../../lint/leftovers';
-import { codeOf, freshName, replaceCode, suggest } from '../../../lint/rewrite';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 
 export function rendezvousSuggestions(file: FileFacts, pick: Call, list: Expr, key: Expr, lacksSelf: boolean): readonly Suggestion[] {

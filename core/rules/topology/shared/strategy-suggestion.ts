@@ -4,20 +4,10 @@ import { bindingOf } from '../../../analysis/bindings';
 import { definitionOf, resultsOf } from '../../../analysis/values';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
-import { withoutLeftovers } from '../../../lint/leftovers';
-import {
-  caseOn,
-  clauseOf,
-  codeOf,
-  endsFunction,
-  insertBefore,
-  replaceCode,
-  requireLogger,
-  restOfBlock,
-  statementOf,
-  statementsAfter,
-  suggest,
-} from '../../../lint/rewrite';
+import { clauseOf, codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { requireLogger } from '../../../lint/edits/definitions';
+import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { caseOn, endsFunction, insertBefore, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range } from '../../../text/positions';
 

@@ -1,8 +1,8 @@
 /** Edits of `vm.args`, shell scripts, Dockerfiles and deployment files, which are not laid out afterwards. */
 
-import type { Range, TextEdit } from '../text/positions';
-import { replace } from './fix';
-import { removeLines } from './list-edits';
+import type { Range, TextEdit } from '../../text/positions';
+import { replace } from '../fix';
+import { removeLines } from './lists';
 
 /** Removes a flag or an assignment: with its line if it is alone there, else with the space or line continuation next to it. */
 export function removeSetting(text: string, { start, end }: Range): TextEdit | undefined {

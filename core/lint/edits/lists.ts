@@ -1,9 +1,10 @@
 /** Edits of Elixir lists and settings that need only text and ranges, so they also work in another file than the finding's. */
 
-import type { ConfigEntry, ProjectFacts } from '../project/project';
-import { indentationAt, type Place, type Range, type TextEdit } from '../text/positions';
-import { insertAt, replace } from './fix';
-import type { SuggestedEdit, Suggestion } from './rule';
+import type { ConfigEntry, ProjectFacts } from '../../project/project';
+import { indentationAt, type Place, type Range, type TextEdit } from '../../text/positions';
+import { insertAt, replace } from '../fix';
+import type { SuggestedEdit, Suggestion } from '../rule';
+import { suggest } from './code';
 
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
 const startsLine = (text: string, offset: number): boolean => text.slice(lineStartAt(text, offset), offset).trim() === '';
@@ -92,6 +93,5 @@ export function addDependency(project: ProjectFacts, dependency: string, near?: 
 
 /** The suggestion, or none if one of its edits could not be made. `ownPath` is the file of the finding. */
 export function suggestionOf(title: string, edits: readonly (SuggestedEdit | undefined)[], ownPath?: string): readonly Suggestion[] {
-  if (edits.length === 0 || !edits.every((edit) => edit !== undefined)) return [];
-  return [{ title, edits: edits.map(({ path, ...edit }) => (path === undefined || path === ownPath ? edit : { ...edit, path })) }];
+  return suggest(title, ...edits.map((edit) => (edit?.path === ownPath && edit ? { range: edit.range, newText: edit.newText } : edit)));
 }

@@ -1,11 +1,11 @@
 /** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
 
-import { bindingOf, usesOf } from '../analysis/bindings';
-import { calledFunction, callSitesOf, everyCallSeen } from '../analysis/values';
-import { type FileFacts, parentOf } from '../elixir/facts';
-import { descendants, type Expr } from '../elixir/ir';
-import { contains, type Range, type TextEdit } from '../text/positions';
-import { insertAt, replace } from './fix';
+import { bindingOf, usesOf } from '../../analysis/bindings';
+import { calledFunction, callSitesOf, everyCallSeen } from '../../analysis/values';
+import { type FileFacts, parentOf } from '../../elixir/facts';
+import { descendants, type Expr } from '../../elixir/ir';
+import { contains, type Range, type TextEdit } from '../../text/positions';
+import { insertAt, replace } from '../fix';
 
 /**
  * Edits that remove the assignments and private functions which only `replaced` used, and prefix such pattern variables with `_`. `kept` is the
@@ -49,4 +49,12 @@ function withPreamble({ text }: FileFacts, range: Range): Range {
     line = text.lastIndexOf('\n', start - 1);
   }
   return { start, end: text.slice(0, range.end).trimEnd().length };
+}
+
+/** Whether removing `e` leaves a variable without a use, which the compiler warns of. */
+export function leavesUnusedVariable(file: FileFacts, e: Expr): boolean {
+  return [...descendants(e)].some((part) => {
+    const binding = part.kind === 'variable' ? bindingOf(file, part) : undefined;
+    return binding && !contains(e.range, binding.at.range) && usesOf(file, binding).every(({ range }) => contains(e.range, range));
+  });
 }

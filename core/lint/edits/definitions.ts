@@ -1,0 +1,96 @@
+/** Adds functions, clauses and directives to a module. */
+
+import { mayMatch, type Shape } from '../../analysis/patterns';
+import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, type ModuleDef, textOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { indentationAt, type TextEdit } from '../../text/positions';
+import { insertAt } from '../fix';
+import { indented, insertAfter } from './code';
+
+/** Adds a function after the last one of the module around `near`; undefined outside of a function. */
+export function addFunction(file: FileFacts, near: Expr, code: string): TextEdit | undefined {
+  const own = functionClauseOf(file, near);
+  if (!own) return undefined;
+  const column = indentationAt(file.text, own.clause.range.start);
+  // A function inside `if Mix.env() == :test do` is not always compiled.
+  const siblings = own.def.module.functions
+    .flatMap(({ clauses }) => clauses.map(({ clause }) => clause.range))
+    .filter(({ start }) => indentationAt(file.text, start) === column);
+  const last = siblings.reduce((a, b) => (b.end > a.end ? b : a), own.clause.range);
+  return insertAfter(file, last, `\n${code}`);
+}
+
+/** Adds a clause after the last one of a function. */
+export function addFunctionClause(file: FileFacts, def: FunctionDef, code: string): TextEdit | undefined {
+  const last = def.clauses.at(-1);
+  return last && insertAfter(file, last.clause.range, last.oneLine && !code.includes('\n') ? code : `\n${code}`);
+}
+
+/** The edit that lets the module use `Logger` macros; none if it can already, or outside of a module. */
+export const requireLogger = (file: FileFacts, module: ModuleDef | undefined): readonly TextEdit[] =>
+  addDirective(file, module, 'require Logger');
+
+/** The edit that adds a `require` or an `import` to the top of a module; none if it is there, or outside of a module. */
+export function addDirective(file: FileFacts, module: ModuleDef | undefined, directive: string): readonly TextEdit[] {
+  if (!module) return [];
+  const firstFunction = Math.min(module.range.end, ...module.functions.map(({ nameRange }) => nameRange.start));
+  const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
+  if (head.split('\n').some((line) => line.replace(/#.*/, '').trim() === directive)) return [];
+  // Functions without a `defmodule`, as in documentation.
+  if (!/^def(?:module|impl)\b/.test(head))
+    return [insertAt(module.range.start, `${directive}\n\n${indentationAt(file.text, module.range.start)}`)];
+  const indentation = `${indentationAt(file.text, module.range.start)}  `;
+  // Directives and the documentation, each with the lines that continue it.
+  const opening = new RegExp(
+    String.raw`^${indentation}(use|import|require|alias|@moduledoc) .*(?:\r?\n(?:${indentation}[ }\])].*|"+))*`,
+    'gm',
+  );
+  const last = [...head.matchAll(opening)].at(-1);
+  const end = module.range.start + (last ? last.index + last[0].length : head.search(/\r?\n|$/));
+  const at = file.text[end - 1] === '\r' ? end - 1 : end;
+  return [
+    insertAt(
+      at,
+      last ? `${directive.startsWith(`${last[1]} `) ? '' : '\n'}\n${indentation}${directive}` : `\n${indentation}${directive}\n`,
+    ),
+  ];
+}
+
+/**
+ * Adds a clause for a message to a callback of a `GenServer`, before the first clause that would match it. A new `handle_info/2` replaces the
+ * default, which logs unexpected messages, so it gets a clause that does the same.
+ */
+export function addCallbackClause(
+  file: FileFacts,
+  module: ModuleDef,
+  name: 'handle_call' | 'handle_cast' | 'handle_info',
+  message: Shape,
+  code: string,
+): readonly TextEdit[] {
+  const def = findFunction(module, name, name === 'handle_call' ? 3 : 2);
+  const taker = def?.clauses.find(({ clause }) => mayMatch(clause.patterns[0], message));
+  const previous = def && (taker ? def.clauses[def.clauses.indexOf(taker) - 1] : def.clauses.at(-1));
+  if (previous) return [insertAfter(file, previous.clause.range, previous.oneLine && !code.includes('\n') ? code : `\n${code}`)];
+  if (taker) {
+    // `@impl` stays above the first clause, and a comment with the clause that it describes.
+    const { start } = taker.clause.range;
+    let at = start;
+    for (const { range } of file.comments.filter((comment) => comment.range.end <= start).reverse()) {
+      if (file.text.slice(range.end, at).trim() !== '' || !file.text.slice(0, range.start).endsWith(`\n${indentationAt(file.text, start)}`))
+        break;
+      at = range.start;
+    }
+    const gap = taker.oneLine && !code.includes('\n') ? '\n' : '\n\n';
+    const indentation = indentationAt(file.text, start);
+    return [insertAt(at, indented(code, indentation) + gap + indentation)];
+  }
+  const callbacks = module.functions.filter(({ callback }) => callback !== undefined);
+  const last = (callbacks.length > 0 ? callbacks : module.functions).at(-1)?.clauses.at(-1);
+  if (!last) return [];
+  const impl = /^[ \t]*(@impl (?:true|GenServer))\b/m.exec(textOf(file, module.range))?.[1];
+  const added = impl ? `\n${impl}\n${code}` : `\n${code}`;
+  if (name !== 'handle_info') return [insertAfter(file, last.clause.range, added)];
+  const others =
+    'def handle_info(message, state) do\n  Logger.warning("Unexpected message: #{inspect(message)}")\n  {:noreply, state}\nend';
+  return [...requireLogger(file, module), insertAfter(file, last.clause.range, `${added}\n\n${others}`)];
+}

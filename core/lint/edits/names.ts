@@ -1,0 +1,20 @@
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, type Part } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+
+const functionNamesIn = onceFor((scope: ModuleDef | FileFacts, file: FileFacts) => {
+  const called = exprsIn(file, scope).flatMap((e) => (e.kind === 'call' && e.local ? [e.name] : []));
+  return new Set([...called, ...('functions' in scope ? scope.functions.map(({ name }) => name) : [])]);
+});
+
+const variableNamesIn = onceFor(
+  (scope: Part | FileFacts, file: FileFacts) => new Set(exprsIn(file, scope).flatMap((e) => (e.kind === 'variable' ? [e.name] : []))),
+);
+
+/** A name that no function of the module around `near` has or calls, and no variable of its function: `quorum?`, else `quorum2?`. */
+export function freshName(file: FileFacts, near: Expr, wanted: string): string {
+  const [module, clause] = [moduleOf(file, near), functionClauseOf(file, near)];
+  const taken = [functionNamesIn(module ?? file, file), variableNamesIn(clause ?? file, file)];
+  let name = wanted;
+  for (let count = 2; taken.some((names) => names.has(name)); count++) name = wanted.replace(/[?!]?$/, (mark) => `${count}${mark}`);
+  return name;
+}
