@@ -70,13 +70,21 @@ export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances
 }
 
 function mayRunInCluster({ cluster, project, file }: Circumstances): boolean {
-  return cluster ?? (!project || evidenceOf(project) !== 'none' || (!runsAlone(project) && usesDistribution(file)));
+  return cluster ?? (!project || evidenceOf(project) !== 'none' || isOwnSign(file, project));
 }
 
-const usesDistribution = onceFor((file: FileFacts): boolean =>
-  file.exprs.some((e) =>
-    e.kind === 'call'
-      ? (distributionModules.has(e.module ?? '') && !isLocalLock(file, e)) || (e.module === ':erlang' && e.name === 'nodes')
-      : e.kind === 'tuple' && e.items.length === 2 && tagOf(e) === 'global',
+/** A `{:global, name}` also works on one node, so it counts only until deployment files show how the project runs. */
+function isOwnSign(file: FileFacts, project: ProjectFacts): boolean {
+  return (!runsAlone(project) && callsDistribution(file)) || (project.replicas.length === 0 && hasGlobalName(file));
+}
+
+const callsDistribution = onceFor((file: FileFacts): boolean =>
+  file.exprs.some(
+    (e) =>
+      e.kind === 'call' && (distributionModules.has(e.module ?? '') ? !isLocalLock(file, e) : e.module === ':erlang' && e.name === 'nodes'),
   ),
+);
+
+const hasGlobalName = onceFor((file: FileFacts): boolean =>
+  file.exprs.some((e) => e.kind === 'tuple' && e.items.length === 2 && tagOf(e) === 'global'),
 );

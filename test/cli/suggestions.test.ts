@@ -56,6 +56,11 @@ const circumstances: readonly (readonly [string, Record<string, string>, string]
   ),
   ['the configuration denies one', { 'lib/prices.ex': withCall('Node.list()'), '.netsplit.json': '{ "cluster": false }' }, 'info'],
   ['one instance is deployed', { 'lib/prices.ex': withCall('Node.list()'), 'k8s/a.yaml': oneReplica }, 'info'],
+  [
+    'unconnected replicas have a global name',
+    { 'lib/prices.ex': withCall('{:global, :a}'), 'k8s/a.yaml': oneReplica.replace('s: 1', 's: 3') },
+    'info',
+  ],
   ['one instance is deployed, but a cluster declared', { 'k8s/a.yaml': oneReplica, '.netsplit.json': '{ "cluster": true }' }, 'error'],
 ];
 

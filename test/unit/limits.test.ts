@@ -81,7 +81,7 @@ test('code that is nested too deeply costs no other file its findings, and the r
     );
     const textOf = (path: string) => facts.find((file) => file.path === path)?.text;
     assert.notEqual(reviewProject({ project, name: 'shop', findings: [], textOf }).parts, undefined);
-    return results.at(-1)?.findings;
+    return results.at(-1)?.findings.map((finding) => ({ ...finding, suggestions: finding.suggestions?.() }));
   };
   const alone = findingsOf([other]);
   assert.notEqual(alone?.length, 0);

@@ -2,6 +2,7 @@ import { clockReads } from '../../analysis/known-functions';
 import { dependenciesOf } from '../../analysis/values';
 import { wordsOf } from '../../analysis/words';
 import type { FileFacts } from '../../elixir/facts';
+import { functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
@@ -39,7 +40,7 @@ export default {
     set the deadline together with those that check it: a monotonic reading compared with a wall-clock deadline never expires. Where the deadline
     is set in another file, it reads a new field, such as \`expiry_monotonic\`, and raises until that field is set.
 
-    A lease that several nodes read has to stay in wall-clock time, and is reported as information. The suggestions there add a margin for clock
+    A lease that several nodes read has to stay in wall-clock time, and is reported as information, like one whose deadline other modules pass in. The suggestions there add a margin for clock
     skew, which helps only while the clocks stay within it. A shared lease that has such a margin is not reported.`,
   references: [
     'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html',
@@ -175,6 +176,17 @@ export default {
           def valid?(lease), do: System.monotonic_time(:millisecond) < lease.expires_at - lease.margin
         end`,
     },
+    {
+      title: 'Another module passes in the deadline',
+      severity: 'info',
+      path: 'lib/shop/lease.ex',
+      project: { 'lib/shop/sweeper.ex': 'defmodule Shop.Sweeper do\n  def held?(row), do: Shop.Lease.valid?(row.expires_at)\nend' },
+      bad: `
+        defmodule Shop.Lease do
+          def valid?(expires_at), do: System.system_time(:second) < expires_at
+          #                           ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+    },
   ],
   triggers: {
     calls: clockReads.wall,
@@ -194,10 +206,12 @@ export default {
     for (const check of checks.sort((a, b) => a.expr.range.start - b.expr.range.start)) {
       const { expr } = check;
       const about = recordedTimeOf(file, check);
-      if (!needsWallClock(file, check, project)) {
+      const isLocal = !needsWallClock(file, check, project);
+      if (isLocal && !isSetByCallers(file, check, project)) {
         yield { range: expr.range, about, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
       } else if (![...wordsOf(...dependenciesOf(file, expr))].some((word) => word === 'skew' || word === 'drift')) {
-        yield { range: expr.range, about, severity: 'info', message: sharedMessage, suggestions: () => skewSuggestions(file, check) };
+        const suggestions = () => [...skewSuggestions(file, check), ...(isLocal ? monotonicSuggestions(file, check, project) : [])];
+        yield { range: expr.range, about, severity: 'info', message: isLocal ? givenMessage : sharedMessage, suggestions };
       }
     }
   },
@@ -207,6 +221,16 @@ const localMessage =
   'Lease checked against the wall clock: after a clock step it outlives its term, and two nodes can hold it. Use `System.monotonic_time/1`.';
 const sharedMessage =
   'Shared lease checked against the local wall clock: with clock skew two nodes can hold it. Allow a margin for skew, and use a fencing token.';
+
+const givenMessage =
+  'Lease checked against the wall clock: a clock step changes its term. Use monotonic time if it stays on this node, else a margin for skew.';
+
+/** Whether other files pass in a deadline that this module never sets. It may then come from a database or from another node. */
+function isSetByCallers(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
+  const def = functionClauseOf(file, expr)?.def;
+  if (!def || !project || trace.readings.size > 0) return false;
+  return project.code.callsTo(`${def.module.name}.${def.name}`).some(({ path }) => path !== file.path);
+}
 
 /** Whether the deadline is stored, shared or comes from outside. */
 function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {

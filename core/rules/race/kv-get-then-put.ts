@@ -2,12 +2,14 @@ import { agentUpdates } from '../../analysis/agent-updates';
 import { codeAround } from '../../analysis/code';
 import { runnersOf } from '../../analysis/linking';
 import { isNamed, namedUpdates } from '../../analysis/named-updates';
+import { allOrigins, originsOf } from '../../analysis/origins';
 import { isOneOff, mayBeCallback } from '../../analysis/processes';
 import { writeVerbs } from '../../analysis/store-operations';
 import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores';
 import { precedes } from '../../analysis/values';
 import { namesLock } from '../../analysis/words';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import { stringValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -217,6 +219,16 @@ export default {
           end
         end`,
     },
+    {
+      title: 'An array that the caller owns',
+      severity: 'info',
+      bad: `
+        def mark(%{bits: bits}, index, mask) do
+          word = :atomics.get(bits, index)
+          :atomics.put(bits, index, Bitwise.bor(word, mask))
+        # ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+        end`,
+    },
   ],
   triggers: {
     calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwriting],
@@ -246,12 +258,24 @@ export default {
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
-        ...((isOneOff(file, write.call) || mayHaveOneWriter(code, file, write.call)) && { severity: 'info' }),
+        ...((isOneOff(file, write.call) || isGivenArray(file, write.call) || mayHaveOneWriter(code, file, write.call)) && {
+          severity: 'info',
+        }),
         ...unlessOneWriter(file, write.call, project),
       };
     }
   },
 } satisfies Rule;
+
+/** An `:atomics` or `:counters` array inside a struct that the caller passes in is often private to one process, as a mutable array. */
+function isGivenArray(file: FileFacts, { module, args: [array] }: Call): boolean {
+  const isArray = module === ':atomics' || module === ':counters';
+  return (
+    isArray &&
+    array !== undefined &&
+    allOrigins(originsOf(file, array), (origin) => origin.kind === 'field' || (origin.kind === 'parameter' && origin.path.length > 0))
+  );
+}
 
 /** `Lock.acquire(key)` or Redis's `WATCH` or `SET … NX` before the read, or `Mutex.under(…)` around it. */
 function takesOwnLock(file: FileFacts, { read }: LostUpdate): boolean {

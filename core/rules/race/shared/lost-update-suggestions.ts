@@ -86,7 +86,10 @@ const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }
 function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
   const { read, write } = update;
   const { call } = write;
-  const isCast = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length }).has('cast');
+  const backing = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
+  const isCast = backing.has('cast');
+  // A function that writes a table and also casts does not show which of the two is the write.
+  if (isCast && backing.has('table')) return undefined;
   // A lock orders neither a stale read nor a write that may still be on its way.
   if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
   if (findIn(asynchronous, code, file, call)) return undefined;
