@@ -1,14 +1,42 @@
 /** `Agent.get`, then an `Agent.update` that overwrites the state, or one key of it, with what was computed in between. */
 
-import { callsTo, type FileFacts } from '../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf } from '../elixir/facts';
 import { type Call, type Clause, type Expr, isAtom, type Variable } from '../elixir/ir';
 import { bindingOf } from './bindings';
 import { allOrigins, originsOf } from './origins';
 import { changesValue, isGuarded, type LostUpdate, sameOrAbsent } from './stores';
-import { dependenciesOf, sameValue } from './values';
+import { parameterOf } from './summary';
+import { callSitesOf, clausesCalledBy, dependenciesOf, sameValue } from './values';
 
 export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
-  return callsTo(file, ['Agent.update', 'Agent.cast']).flatMap((call) => {
+  const writes = callsTo(file, ['Agent.update', 'Agent.cast']);
+  return [...directUpdates(file, writes), ...writes.flatMap((write) => updatesThroughClients(file, write))];
+}
+
+/** The same through the module's own functions, whatever their names: `save(room, [user | members(room)])`. */
+function updatesThroughClients(file: FileFacts, inner: Call): readonly LostUpdate[] {
+  const [store, fun] = inner.args;
+  const [writer, clause] = [functionClauseOf(file, inner), onlyClauseOf(fun)];
+  const [overwrite, other] = clause && writer?.clause.body === inner ? overwrittenBy(file, clause) : [];
+  if (!store || !writer || !overwrite || other || parameterOf(file, store) !== undefined) return [];
+  if (parameterOf(file, overwrite.value) === undefined) return [];
+  const argumentFor = (call: Call, e: Expr): Expr => call.args[parameterOf(file, e) ?? -1] ?? e;
+  return callSitesOf(file, writer.def).flatMap((call) => {
+    const [key, value] = [overwrite.key && argumentFor(call, overwrite.key), argumentFor(call, overwrite.value)];
+    const read = [...dependenciesOf(file, value)].find((e): e is Call => {
+      const [reader, second] = clausesCalledBy(file, e);
+      const get = reader?.body;
+      if (e.kind !== 'call' || second || get?.kind !== 'call' || `${get.module}.${get.name}` !== 'Agent.get') return false;
+      const isSameKey = key ? e.args.length === 1 && sameOrAbsent(file, e.args[0], key) : e.args.length === 0;
+      return isSameKey && sameOrAbsent(file, get.args[0], store) && changesValue(file, value, e);
+    });
+    const update = read && { read: { call: read, store, key }, write: { call, store, key, value } };
+    return update && !isGuarded(file, update) ? update : [];
+  });
+}
+
+function directUpdates(file: FileFacts, writes: readonly Call[]): readonly LostUpdate[] {
+  return writes.flatMap((call) => {
     const [store, fun] = call.args;
     const clause = onlyClauseOf(fun);
     if (!store || isStartedHere(file, store)) return [];

@@ -286,6 +286,18 @@ test('a lost update through private helpers', () => {
   }
 });
 
+test('a lost update through the client functions of an Agent, whatever their names', () => {
+  const clients =
+    '\n\n  def members(room), do: Agent.get(Rooms, &Map.get(&1, room, []))\n  defp keep(room, users), do: Agent.update(Rooms, &Map.put(&1, room, users))\nend\n';
+  const withBody = (body: string) => moduleWith(body).replace(/\nend\n$/, clients);
+  const text = withBody('keep(key, [amount | members(key)])');
+  const [finding, other] = findingsIn(text).filter(isLostUpdate);
+  assert.ok(finding && !other);
+  const [locked] = resultsOfSuggestions(finding, {}, text);
+  assert.deepEqual(findingsIn(locked?.files?.['lib/example.ex'] ?? text), []);
+  assert.deepEqual(findingsIn(withBody('keep(key, [1 | members(amount)])')), []);
+});
+
 for (const [name, { body, other }] of Object.entries(noStores)) {
   test(`no lost update: ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));
 }

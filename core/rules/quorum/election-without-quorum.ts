@@ -371,6 +371,17 @@ export default {
           end
         end`,
     },
+    {
+      title: 'A timer tries to register the name of the leader',
+      bad: `
+        defmodule Shop.Reports do
+          def handle_info(:claim, :follower) do
+            won = :global.register_name(:report_leader, self())
+            #     ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+            {:noreply, if(won == :yes, do: :leader, else: :follower)}
+          end
+        end`,
+    },
   ],
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'elect', 'standby', 'failover'],

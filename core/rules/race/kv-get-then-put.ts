@@ -243,7 +243,7 @@ export default {
       .flatMap((api) => lostUpdates(file, api))
       .filter(({ read, write }) => changesValue(file, write.value, read.call))
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
-    const updates = [...known, ...agentUpdates(file), ...namedUpdates(code, file)].filter((update) => !takesOwnLock(file, update));
+    const updates = [...known, ...namedUpdates(code, file), ...agentUpdates(file)].filter((update) => !takesOwnLock(file, update));
     for (const update of updates) {
       if (isHarmless(file, update, updates)) continue;
       const { read, write } = update;

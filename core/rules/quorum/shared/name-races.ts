@@ -1,7 +1,6 @@
 /** Leadership that goes to whoever registers a `:global` name first, and the suggestion for it. */
 
 import { patternIds } from '../../../analysis/field-writes';
-import { namesTag } from '../../../analysis/patterns';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values';
 import { wordsOf } from '../../../analysis/words';
 import {
@@ -30,15 +29,13 @@ export interface NameRace {
   readonly claim: Expr | undefined;
 }
 
-/** Of each module without a guard, the registration that is repeated when the holder goes down, if the module calls the holder its leader. */
+/** Of each module without a guard, the registration that is repeated on a timer or when the holder goes down, if the module calls the holder its leader. */
 export function nameRacesIn(file: FileFacts): readonly NameRace[] {
   return file.modules.flatMap((module) => {
     const registrations = callsTo(file, [':global.register_name'], module);
     if (registrations.length === 0) return [];
-    const onLoss = (findFunction(module, 'handle_info', 2)?.clauses ?? []).flatMap(({ clause }) =>
-      clause.patterns.some((pattern) => namesTag(pattern, 'DOWN') || namesTag(pattern, 'nodedown')) ? clause.body : [],
-    );
-    const repeated = new Set(exprsRunBy(file, onLoss));
+    const onMessage = (findFunction(module, 'handle_info', 2)?.clauses ?? []).map(({ clause }) => clause.body);
+    const repeated = new Set(exprsRunBy(file, onMessage));
     const registration = registrations.find((call) => repeated.has(call));
     const clause = registration && functionClauseOf(file, registration);
     const others = exprsIn(file, module).filter((e) => !(e.kind === 'call' && e.module === ':global' && e.name.endsWith('_name')));
