@@ -260,3 +260,11 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
   const name = value.kind === 'atom' ? value.value : /^:["']/.test(written) ? written.slice(2, -1) : '';
   return name.includes('@') ? name : undefined;
 }
+
+/** For each child spec of libcluster's supervisor in a file, whether it is listed without a condition, so that every deployment starts it. */
+export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
+  file.exprs.flatMap((e) => {
+    const [module] = e.kind === 'tuple' ? e.items : [];
+    if (module?.kind !== 'alias' || module.name !== 'Cluster.Supervisor') return [];
+    return parentOf(file, e)?.kind === 'list' && ![...ancestorsOf(file, e)].some(({ kind }) => /^(?:if|case|cond)$/.test(kind));
+  });

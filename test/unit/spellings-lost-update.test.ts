@@ -298,6 +298,14 @@ test('a lost update through the client functions of an Agent, whatever their nam
   assert.deepEqual(findingsIn(withBody('keep(key, [1 | members(amount)])')), []);
 });
 
+test('a migration is offered no lock that only it would take', () => {
+  const [finding] = findingsIn('defmodule Shop.Migration do\n  def run(key), do: Storage.put(key, Storage.get(key) + 1)\nend\n');
+  assert.deepEqual(
+    finding?.suggestions?.().map(({ title }) => /compare-and-set/.test(title)),
+    [true],
+  );
+});
+
 for (const [name, { body, other }] of Object.entries(noStores)) {
   test(`no lost update: ${name}`, () => assert.deepEqual(findingsIn(moduleWith(body), other).filter(isLostUpdate), []));
 }

@@ -3,6 +3,7 @@ import { addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 import { type ConfigEntry, compareVersions, type ProjectFacts, versionOf } from '../../project/project';
+import { discoveryStartsIn } from '../../project/topologies';
 import { hasCrontab } from './shared/oban';
 
 const mix =
@@ -28,7 +29,7 @@ export default {
 
     Seen in a cluster of two nodes that inserted each periodic job twice for 19 days, until one of them restarted.
 
-    The suggestion is withheld where nothing shows that the nodes are connected. If only some deployments form a cluster, set the notifier for
+    The suggestion is withheld where nothing shows that the nodes are connected, or libcluster is started on a condition. If only some deployments form a cluster, set the notifier for
     those in \`config/runtime.exs\`: nodes that are not connected get no notifications from it.`,
   references: [
     'https://github.com/oban-bg/oban/issues/1488',
@@ -69,6 +70,23 @@ export default {
             queues: [default: 10],
             plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}]`,
       ],
+    },
+    {
+      title: 'Only some deployments form a cluster',
+      path: 'config/config.exs',
+      severity: 'info',
+      project: {
+        'mix.exs': mix,
+        'config/runtime.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\n',
+        'lib/shop/application.ex':
+          'defmodule Shop.Application do\n  def discovery(topologies), do: if(Shop.clustered?(), do: [{Cluster.Supervisor, [topologies]}], else: [])\nend',
+      },
+      bad: `
+        import Config
+
+        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]
+        #                         ^^^^^^^^^`,
+      suggested: [],
     },
     {
       title: 'A later version, in an umbrella: queues that are paused on one node only',
@@ -159,11 +177,16 @@ export default {
           ? '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: two nodes can lead and insert each cron job twice. Set `notifier: Oban.Notifiers.PG`.'
           : '`prepare: :unnamed` suggests a pooler, which breaks LISTEN/NOTIFY: other nodes miss cancelled jobs and paused queues. Set `notifier: Oban.Notifiers.PG`.',
         related: [{ message: 'This repository is set up for a pooler.', path: pooled.path, range: pooled.range }],
-        suggestions: () => (project.signs.length > 0 ? suggestionOf(title, edits, file.path) : []),
+        suggestions: () => (alwaysConnects(project) ? suggestionOf(title, edits, file.path) : []),
       };
     }
   },
 } satisfies Rule;
+
+function alwaysConnects({ signs, code }: ProjectFacts): boolean {
+  const starts = code.gather([/Cluster/], discoveryStartsIn);
+  return signs.length > 0 && (starts.length === 0 || starts.includes(true));
+}
 
 const inProduction = ({ environment }: ConfigEntry): boolean => environment === undefined || environment === 'prod';
 

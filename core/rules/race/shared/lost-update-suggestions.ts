@@ -3,7 +3,7 @@
 import type { Code } from '../../../analysis/code';
 import { findIn, searchFor, spotOf } from '../../../analysis/linking';
 import { isNamed, type NamedUpdate } from '../../../analysis/named-updates';
-import { isRunByMany } from '../../../analysis/processes';
+import { isOneOff, isRunByMany } from '../../../analysis/processes';
 import { backingOf, isExternal } from '../../../analysis/store-backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores';
 import { definitionOf } from '../../../analysis/values';
@@ -93,6 +93,8 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   // A lock orders neither a stale read nor a write that may still be on its way.
   if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
   if (findIn(asynchronous, code, file, call)) return undefined;
+  // A migration races with the application's writers, which would not take its lock.
+  if (isOneOff(file, call)) return undefined;
   const isFunction = isNamed(update) && update.writing.via === 'function';
   const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
   const owner = isFunction && !call.local ? prefixOf(file, call).slice(0, -1) : '__MODULE__';
