@@ -42,6 +42,10 @@ export function qualityPage() {
     const own = information.filter((one) => one.round === round);
     return `| ${round} | ${own.length} | ${shares(own)} |`;
   });
+  const classic = table('classic-bugs.tsv');
+  const count = (rows, verdict) => rows.filter((one) => one.verdict === verdict).length;
+  const edits = table('edits.tsv');
+  const [samples, inPublic] = [true, false].map((isSample) => edits.filter(({ repository }) => (repository === 'first-try') === isSample));
   const half = (name) => incidents.filter((one) => one.half === name);
   return `# What strangers say of the findings
 
@@ -63,12 +67,25 @@ Since round 14 the readers also judge what the default profile shows as informat
 | ---: | ---: | ---: | ---: | ---: |
 ${informed.join('\n')}
 
+## The four classic bugs
+
+The rounds above do not cover the warnings for elections, quorums, leases and lost updates in all their spellings, or in code that nothing calls. Those were
+measured at 06273ee on 141 public repositories: every error or warning that e4dcad4 did not give there, model-labelled once by a model that had no
+part in the rules (\`test/corpus/classic-bugs.tsv\`). Of ${classic.length}, ${count(classic, 'right')} are right, ${count(classic, 'minor')} minor and ${count(classic, 'wrong')} wrong. The wrong kinds are now \`info\`, which has not been
+measured on other repositories. Most of the minor ones are lost updates whose writers rarely meet.
+
+## Fixes and suggestions
+
+A model that had no part in the rules read the first edit of each finding at e680e34, with its callers (\`test/corpus/edits.tsv\`, model-labelled). It would merge
+${count(samples, 'merge')} of ${samples.length} in small samples of one bug each, and ${count(inPublic, 'merge')} of ${inPublic.length} drawn at random from public repositories, at most two per rule. The refused ones are no
+longer offered. \`npm test -- elixir/four-bugs\` runs the four classic bugs on real nodes, before and after their edits.
+
 ## What may be a warning
 
 In the round in which a rule was first judged, 21 of 130 findings were right (rounds 2 to 11). So a warning has to be earned:
 
 1. An error or a warning needs something in the project that shows the harm: a call that fails whenever it runs, a second instance in the deployment, a
-   cache that does not expire, a job that does not come again.
+   cache that does not expire, a job that does not come again. The four classic bugs need no more than their own code.
 2. A rule, or a branch of one, that was right less than half of the time is information wherever it cannot show that.
 3. One that was never right and stands for no reported incident is removed, unless it is about a basic mistake of clusters, such as a split brain or a wrong quorum.
 

@@ -265,6 +265,6 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
 export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
   file.exprs.flatMap((e) => {
     const [module] = e.kind === 'tuple' ? e.items : [];
-    if (module?.kind !== 'alias' || module.name !== 'Cluster.Supervisor') return [];
+    if (module?.kind !== 'alias' || module.name !== libcluster.supervisor) return [];
     return parentOf(file, e)?.kind === 'list' && ![...ancestorsOf(file, e)].some(({ kind }) => /^(?:if|case|cond)$/.test(kind));
   });

@@ -184,7 +184,7 @@ export default {
 } satisfies Rule;
 
 function alwaysConnects({ signs, code }: ProjectFacts): boolean {
-  const starts = code.gather([/Cluster/], discoveryStartsIn);
+  const starts = code.gather([/Supervisor/], discoveryStartsIn);
   return signs.length > 0 && (starts.length === 0 || starts.includes(true));
 }
 
