@@ -2,11 +2,9 @@
 
 import type { FileFacts } from '../elixir/facts';
 import type { Call, Expr, List } from '../elixir/ir';
+import { defaultWidth } from '../elixir/layout/layout';
 import { applyEdits, indentationAt, lineEnding, type Range, type TextEdit } from '../text/positions';
 import type { Fix } from './rule';
-
-/** The longest line that `mix format` writes. */
-const lineLength = 98;
 
 export const replace = (range: Range, newText: string): TextEdit => ({ range, newText });
 export const insertAt = (offset: number, newText: string): TextEdit => ({ range: { start: offset, end: offset }, newText });
@@ -67,7 +65,7 @@ export function makesLineTooLong(text: string, edits: readonly TextEdit[]): bool
   const next = text.indexOf('\n', Math.max(...edits.map(({ range }) => range.end)));
   const touched = text.slice(start, next < 0 ? undefined : next);
   const moved = edits.map(({ range, newText }) => ({ range: { start: range.start - start, end: range.end - start }, newText }));
-  return longestLine(applyEdits(touched, moved)) > Math.max(lineLength, longestLine(touched));
+  return longestLine(applyEdits(touched, moved)) > Math.max(defaultWidth, longestLine(touched));
 }
 
 function longestLine(text: string): number {
