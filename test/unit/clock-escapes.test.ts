@@ -62,15 +62,15 @@ const history = (body: string) => `
   def since(seconds), do: :ets.select(:samples, [{{:"$1", :"$2"}, [{:>, :"$1", ${now} - seconds}], [${body}]}])`;
 
 const cases: readonly (readonly [title: string, severities: readonly string[], module: string, code: string, caller?: string])[] = [
-  ['passed to another module', [], 'Peers', reporting('Crypto.sign(x, seen)')],
-  ['passed to apply', [], 'Peers', reporting('apply(x, :keep, [seen])')],
-  ['passed to a function value', [], 'Peers', reporting('x.(seen)')],
-  ['passed to a dynamic module', [], 'Peers', reporting('x.keep(seen)')],
-  ['sent to another process', [], 'Peers', reporting('send(x, {:seen, seen})')],
+  ['passed to another module', ['info'], 'Peers', reporting('Crypto.sign(x, seen)')],
+  ['passed to apply', ['info'], 'Peers', reporting('apply(x, :keep, [seen])')],
+  ['passed to a function value', ['info'], 'Peers', reporting('x.(seen)')],
+  ['passed to a dynamic module', ['info'], 'Peers', reporting('x.keep(seen)')],
+  ['sent to another process', ['info'], 'Peers', reporting('send(x, {:seen, seen})')],
   ['only logged', ['warning'], 'Peers', reporting('Logger.debug(inspect(seen))')],
   ['only the keys are passed on', ['warning'], 'Peers', reporting('Ring.keep(Map.keys(seen))')],
-  ['in a reply that another module asks for', [], 'Peers', getter, 'Peers.all()'],
-  ['in a reply that another module asks for directly', [], 'Peers', getter, 'GenServer.call(Peers, :all)'],
+  ['in a reply that another module asks for', ['info'], 'Peers', getter, 'Peers.all()'],
+  ['in a reply that another module asks for directly', ['info'], 'Peers', getter, 'GenServer.call(Peers, :all)'],
   ['in a reply that nothing asks for', ['warning'], 'Peers', getter, 'Peers.beat(x)'],
   ['returned to another module', [], 'Pause', pause, 'Pause.status()'],
   ['only set by another module', ['info'], 'Pause', pause, 'Pause.pause(x)'],
@@ -94,6 +94,12 @@ const cases: readonly (readonly [title: string, severities: readonly string[], m
 for (const [title, severities, name, code, caller] of cases) {
   test(`a recorded time: ${title}`, () => assert.deepEqual(check(name, code, caller).severities, severities));
 }
+
+test('a time that leaves its module gets no edit', () => {
+  const escaping = cases.filter(([title]) => /^(?:passed to|sent to|in a reply that another)/.test(title));
+  assert.equal(escaping.length, 7);
+  for (const [title, , name, code, caller] of escaping) assert.deepEqual(check(name, code, caller).results, [], title);
+});
 
 test('a date that a public function returns stays a date', () => {
   const [result = ''] = check('Pause', pause).results;

@@ -19,8 +19,9 @@ export default {
     a warning in a failure detector: events refresh the time, and its expiry removes, stops or marks something down. An age, a throttle and a
     duration that is only logged are information.
 
-    Not reported is a time that leaves the module, because other code may need the date: one that is sent, persisted, passed to another module or
-    to a dynamic call, or returned from the module's storage to another module. Nor are certificates, tokens, replay windows, queries that return
+    A time that leaves the module is information and gets no edit, because other code may need the date: one that is passed to another
+    module or to a dynamic call, or returned from the module's storage to another module. Not reported are times that are persisted or sent to another
+    node, certificates, tokens, replay windows, queries that return
     dated rows, names that a schema of the project declares and, outside of processes, fields that other modules set, too.
 
     The suggestion changes the readings that record the time together with those that check it. Where the date is also shown or returned, it
@@ -154,18 +155,20 @@ export default {
 
   *check(file, { project }) {
     for (const check of localChecksIn(file, project)) {
-      const { expr, trace, isLiveness } = check;
+      const { expr, trace, isLiveness, isEscaping } = check;
       if (!check.isDifference || trace.shifts.size > 0) continue;
       yield {
         range: expr.range,
         message: isLiveness
           ? 'Liveness measured with the wall clock: a clock step triggers the timeout at once, or delays it. Use `System.monotonic_time/1`.'
-          : 'Elapsed time measured with the wall clock: a clock step makes it negative or far too long. Use `System.monotonic_time/1`.',
+          : `Elapsed time measured with the wall clock: a clock step makes it negative or far too long. ${isEscaping ? keepDate : 'Use `System.monotonic_time/1`.'}`,
         ...(isLiveness && { severity: 'warning' }),
         about: recordedTimeOf(file, check),
         related: recordedAt(check),
-        suggestions: () => monotonicSuggestions(file, check, project),
+        suggestions: () => (isEscaping ? [] : monotonicSuggestions(file, check, project)),
       };
     }
   },
 } satisfies Rule;
+
+const keepDate = 'Keep this date, and add a monotonic reading for the interval.';

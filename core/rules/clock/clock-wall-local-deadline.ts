@@ -116,7 +116,7 @@ export default {
 
   *check(file, { project }) {
     for (const check of localChecksIn(file, project)) {
-      if ((check.isDifference && check.trace.shifts.size === 0) || outsideWords(file, check.time)) continue;
+      if (check.isEscaping || (check.isDifference && check.trace.shifts.size === 0) || outsideWords(file, check.time)) continue;
       const { isLiveness } = check;
       yield {
         range: check.expr.range,

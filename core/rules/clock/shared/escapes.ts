@@ -1,6 +1,7 @@
 /** The wall-clock readings that leave their module. Code that is not seen may store them, send them or take them for dates, so they stay wall-clock time. */
 
 import { patternIds } from '../../../analysis/field-writes';
+import { nounOfWrite } from '../../../analysis/store-operations';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
 import {
   callsTo,
@@ -46,6 +47,17 @@ export const passedOutReadings = onceFor((file: FileFacts): ReadonlySet<Call> =>
   const passed = file.exprs.flatMap((e) => (patterns.has(e.id) ? [] : passedOutBy(file, e)));
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...passed]);
 });
+
+const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
+  const written = file.exprs.flatMap((e) =>
+    e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? passedOutBy(file, e) : [],
+  );
+  return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);
+});
+
+/** Whether the time is sent to another node or written to a store. Only the wall clock means anything there. */
+export const isShared = (file: FileFacts, { readings }: Trace): boolean =>
+  [...readings].some((reading) => sharedReadings(file).has(reading));
 
 /** The readings in the result of a clause; of a callback, in its reply. */
 export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {

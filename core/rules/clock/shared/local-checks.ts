@@ -5,7 +5,7 @@ import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isReading, isWallElapsed } from './clocks';
 import { everything, type Part } from './containers';
-import { escapes, readingsReturnedBy } from './escapes';
+import { escapes, isShared, readingsReturnedBy } from './escapes';
 import { decidesLease, isCredential } from './lease-words';
 import { decidesLiveness } from './liveness';
 import { livesInThisRun } from './persisted-fields';
@@ -15,6 +15,8 @@ import { isRecorded, traceAll, traceOf } from './time-flow';
 
 export interface LocalCheck extends TimeCheck {
   readonly isLiveness: boolean;
+  /** Other code gets the time too, and may need it as a date. */
+  readonly isEscaping: boolean;
 }
 
 /**
@@ -28,10 +30,11 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
     const check = escapes(file, found.expr, found.trace, project) ? ofOwnRecord(file, found) : found;
     const { expr, time, trace } = check;
     const module = moduleOf(file, expr);
-    if (escapes(file, expr, trace, project) || (module && isHybridClock(module, file)) || isHistoryQuery(file, check)) return [];
+    if (isShared(file, trace) || (module && isHybridClock(module, file)) || isHistoryQuery(file, check)) return [];
     if (!trace.isStored && ((trace.shifts.size === 0 && check.isDifference) || hasOneReading(file, check))) return [];
     if (![...trace.fields.keys()].every((name) => livesInThisRun(file, time, name, project))) return [];
-    return [{ ...check, isLiveness: decidesLiveness(file, check) }];
+    const isEscaping = escapes(file, expr, trace, project);
+    return [{ ...check, isEscaping, isLiveness: !isEscaping && decidesLiveness(file, check) }];
   });
   const rank = ({ expr, isLiveness }: LocalCheck): number => (isLiveness ? 0 : purposeOf(file, expr) === 'shown' ? 2 : 1);
   return checks.sort((a, b) => rank(a) - rank(b) || a.expr.range.start - b.expr.range.start);
