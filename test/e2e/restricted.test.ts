@@ -11,7 +11,6 @@ import { workbenchOf } from './workbench';
 
 test('in Restricted Mode code is underlined and mended', async (t) => {
   const scratch = scratchFolder();
-  t.after(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 }));
   const folder = path.join(scratch, 'inventory');
   cpSync('examples/inventory', folder, { recursive: true });
   const profile = createProfile(scratch, {
@@ -25,6 +24,8 @@ test('in Restricted Mode code is underlined and mended', async (t) => {
   t.after(() => server.stop());
   const browser = await startBrowser();
   t.after(() => browser.close());
+  // Hooks run in order, and the server writes here until it has stopped.
+  t.after(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 }));
   const context = await browser.newContext({ viewport: { width: 1280, height: 760 } });
   context.setDefaultTimeout(60_000);
   const page = await context.newPage();
