@@ -6,11 +6,12 @@ import { type Isolation, isolateDatabases } from '../database/isolation';
 import { LabError } from '../error';
 import type { Environment } from './child';
 import { diskError } from './explain';
-import { LabNode, patchCache } from './node';
+import { LabNode } from './node';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project } from './project';
 import { event, type NoArgument, request } from './protocol';
 import { Run } from './run';
 import { findToolchain } from './toolchain';
+import { patchCache } from './user-build';
 import type { Vm } from './vm';
 
 export interface LabOptions {

@@ -7,6 +7,7 @@ import { configurationError, nodeNamesError, startError } from './explain';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
+import { patchCache } from './user-build';
 import { AgentError, TimeoutError, type Vm } from './vm';
 import { WorkingCopy } from './working-copy';
 
@@ -89,10 +90,6 @@ export function prepareVm(run: Run, project: Project, label: string, flags: read
   const loadInto = (vm: Vm) =>
     vm.call(load, sources).catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.message) : error));
   return { copy, command, loadInto };
-}
-
-export function patchCache(project: Project): string {
-  return path.join(project.build, 'netsplit');
 }
 
 export class LabNode {

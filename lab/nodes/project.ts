@@ -1,5 +1,5 @@
 /** Finds the Mix project and compiles it into a build directory of the lab's own. */
-import { constants, cpSync, existsSync, mkdirSync, readFileSync, realpathSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import type { Command, Environment } from './child';
@@ -8,6 +8,7 @@ import { missingVariable } from './explain';
 import { event } from './protocol';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
+import { followUserBuild } from './user-build';
 
 export interface Application {
   readonly name: string;
@@ -83,7 +84,7 @@ export async function buildProject(run: Run, root: string, mixEnv: string, toolc
   const onWait = () => run.progress('Waiting for another run that is compiling this project');
   return withLock(path.join(home, 'lock'), run.signal, onWait, async () => {
     writeFileSync(path.join(home, 'project'), root);
-    if (!existsSync(location.build)) copyUserBuild(run.env, location);
+    followUserBuild(run.env, location);
     run.progress(`Compiling the project (MIX_ENV=${mixEnv})`);
     const mix = run.startVm('mix compile', mixCommand(run, location, ['netsplit.build']));
     let description: Description | undefined;
@@ -93,16 +94,6 @@ export async function buildProject(run: Run, root: string, mixEnv: string, toolc
     if (!description) throw compileError(mix.output(), mixEnv);
     return { ...location, ...description };
   });
-}
-
-/** Starts from what the user has compiled, so that even the first run need not compile the dependencies. Mix recompiles what is stale. */
-function copyUserBuild(env: Environment, { root, mixEnv, build }: Location): void {
-  const source = path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv));
-  if (!existsSync(source)) return;
-  const staging = `${build}.partial`;
-  remove(staging);
-  cpSync(realpathSync(source), staging, { recursive: true, preserveTimestamps: true, mode: constants.COPYFILE_FICLONE });
-  renameSync(staging, build);
 }
 
 /** Removes the builds of projects that no longer exist. */

@@ -1,7 +1,7 @@
 /** Real nodes of an umbrella, on the oldest supported Elixir and on a recent one. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { event, request } from '../../lab/nodes/protocol';
@@ -148,3 +148,32 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
 
 test('an umbrella', (t) => runUmbrella(t, process.env.PATH));
 test('an umbrella on a recent Elixir', { skip: skipRecent }, (t) => runUmbrella(t, recentPath));
+
+test("the lab's build starts again when the user deletes or rebuilds theirs, and only then", async () => {
+  // Mix cannot see that this module is stale.
+  const root = writeProject({
+    'mix.exs': mixExs('shop'),
+    'lib/shop.ex': 'defmodule Shop do @flavour System.get_env("FLAVOUR"); def flavour, do: @flavour end',
+  });
+  const mix = (FLAVOUR: string, ...args: string[]) =>
+    execFileSync('mix', args, { cwd: root, env: { ...labEnv, FLAVOUR, MIX_ENV: 'test' } });
+  const built = async (FLAVOUR: string) => {
+    const lab = await openTestLab(root, { env: { FLAVOUR } });
+    try {
+      const [node] = await lab.boot(1);
+      return await node!.eval('Shop.flavour()');
+    } finally {
+      await lab.close();
+    }
+  };
+  mix('tea', 'compile');
+  assert.equal(await built('mate'), '"tea"');
+  writeProject({ 'lib/shop.ex': `${readFileSync(path.join(root, 'lib/shop.ex'), 'utf8')}\n# edited` }, root);
+  assert.equal(await built('mate'), '"mate"');
+  assert.equal(await built('cocoa'), '"mate"', 'it is kept while the user compiles nothing');
+  mix('coffee', 'compile', '--force');
+  assert.equal(await built('cocoa'), '"coffee"');
+  rmSync(path.join(root, '_build'), { recursive: true });
+  assert.equal(await built('cocoa'), '"cocoa"');
+  assert.equal(await built('tea'), '"cocoa"');
+});
