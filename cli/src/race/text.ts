@@ -104,7 +104,7 @@ export function coverage({ results, notes, unexercised = [] }: RaceReport, shown
           'Not covered: other arguments and starting states, three calls at once, crashes and partitions, the inside of dependencies without --pause-in, and effects such as mail.',
         ]
       : []),
-    ...capped(tally(results.flatMap((result) => result.notes)).map(([note]) => note)),
+    ...scenarioNotes(results),
     ...(accepted.length > 0
       ? [`Accepted in ${count(accepted.length, 'scenario')}: ${kinds.join(', ')}. Show them with --accept none.`]
       : []),
@@ -120,6 +120,20 @@ export function coverage({ results, notes, unexercised = [] }: RaceReport, shown
       unexercised.map(({ name, path, line }) => `  ${name}  ${shown(path)}:${line}`),
       30,
     ),
+  ];
+}
+
+const maskedPrefix = 'Not compared, because they differ from run to run: ';
+
+/** Each note once. Scenarios mask different values, and these are joined into one list. */
+function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
+  const distinct = (texts: readonly string[]) => tally(texts).map(([text]) => text);
+  const notes = results.flatMap((result) => result.notes);
+  const masked = distinct(notes.flatMap((note) => (note.startsWith(maskedPrefix) ? note.slice(maskedPrefix.length, -1).split(', ') : [])));
+  const more = masked.length > mostListed ? ` and ${masked.length - mostListed} more, which --format json lists` : '';
+  return [
+    ...capped(distinct(notes.filter((note) => !note.startsWith(maskedPrefix)))),
+    ...(masked.length > 0 ? [`${maskedPrefix}${masked.slice(0, mostListed).join(', ')}${more}.`] : []),
   ];
 }
 

@@ -1,0 +1,41 @@
+/** The progress and the summary of `netsplit race`. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { shownProgress } from '../../cli/src/race/progress';
+import { coverage } from '../../cli/src/race/text';
+
+const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
+const summaryOf = (...scenarios: string[][]) =>
+  coverage(
+    { root: '/', notes: [], results: scenarios.map((notes) => ({ status: 'failed', accepted: [], notes }) as never) },
+    (file) => file,
+  );
+
+test('values that are not compared are named once, the most frequent first', () => {
+  const details = 'In some schedules the answers differ in their details.';
+  assert.deepEqual(summaryOf([masked('a[1].hash', 'users.hash'), details], [masked('b[1].hash', 'users.hash')], [details]), [
+    details,
+    masked('users.hash', 'a[1].hash', 'b[1].hash'),
+  ]);
+  const many = summaryOf(...Array.from({ length: 12 }, (_, index) => [masked(`t${index}.token`)]));
+  assert.match(many.join('\n'), /^Not compared.* t9\.token and 2 more, which --format json lists\.$/);
+});
+
+test('progress has an estimate: on a terminal in one line, in a log now and then, and not with --no-progress', (t) => {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  const shown = (isTTY: boolean, isQuiet = false) => {
+    const lines: string[] = [];
+    const write = (text: string) => lines.push(text);
+    const progress = shownProgress({ stderr: { isTTY, write }, env: {}, note: write } as never, isQuiet);
+    for (const [finished, remainingMs] of [300_000, 20_000].entries()) {
+      now += 10_000;
+      progress.event({ type: 'progress', finished, total: 9, schedules: 4, remainingMs });
+    }
+    return lines;
+  };
+  const [first, second] = ['Scenario 1 of 9, 4 runs, about 5 min left', 'Scenario 2 of 9, 4 runs, about 20 s left'];
+  assert.deepEqual(shown(true), [`\r\x1b[K${first}`, `\r\x1b[K${second}`]);
+  assert.deepEqual(shown(false), [second]);
+  assert.deepEqual(shown(true, true), []);
+});
