@@ -4,7 +4,9 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { labEnv, temporaryDirectory } from '../support/lab';
+import { ignoreFilter, ignoreFilterAdvice } from '../../cli/src/race/ignore-filter';
+import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
+import { recentPath, skipRecent } from '../support/recent-elixir';
 
 test('a new user sees a race, applies the fix and sees it pass', () => {
   const [, section = ''] = /^## See a race.*\n([\s\S]*?)^#+ /m.exec(readFileSync('README.md', 'utf8')) ?? [];
@@ -33,4 +35,20 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   assert.match(readFileSync(path.join(cwd, 'examples/polls/lib/polls/tally.ex'), 'utf8'), /:ets\.update_counter\(/);
   assert.match(pass, /^No findings/);
   assert.equal(passed.slice(0, pass.length), pass);
+});
+
+test('the line that --save and the manual give stops the warning of a recent mix test', { skip: skipRecent }, () => {
+  const cwd = writeProject({ 'test/netsplit/polls.drill.exs': '' });
+  cpSync('examples/polls', cwd, { recursive: true });
+  const warnings = () => {
+    const { status, stdout, stderr } = spawnSync('mix', ['test'], { cwd, env: { ...labEnv, PATH: recentPath }, encoding: 'utf8' });
+    assert.equal(status, 0, stdout + stderr);
+    return stdout + stderr;
+  };
+  assert.doesNotMatch(warnings(), /warning/);
+  assert.equal(ignoreFilterAdvice(cwd), undefined);
+
+  writeProject({ 'mix.exs': readFileSync('examples/polls/mix.exs', 'utf8').replace(ignoreFilter, '') }, cwd);
+  assert.match(warnings(), /warning: .*test_ignore_filters[\s\S]*polls\.race\.exs/);
+  for (const text of [ignoreFilterAdvice(cwd), readFileSync('docs/lab.md', 'utf8')]) assert.ok(text?.includes(ignoreFilter));
 });

@@ -14,6 +14,7 @@ import type { ExitStatus, Host } from '../host';
 import { withLab } from '../lab';
 import { relativePath } from '../paths';
 import { findingsOfRace, isRaceFinding, type RaceFinding, shownFrom } from '../race/findings';
+import { ignoreFilterAdvice } from '../race/ignore-filter';
 import { jsonRace } from '../race/json';
 import { flags, plannerOf, raceFormats, readRaceOptions } from '../race/options';
 import { type Progress, shownProgress, streamedProgress, writeEvent } from '../race/progress';
@@ -163,6 +164,7 @@ function save(report: Report, root: string, host: Host): void {
       ? pairsOf(finding).map((failure) => ({ at, ...failure }))
       : [],
   );
+  let hasSaved = false;
   for (const { at, raceFile, place } of unsaved) {
     if (!raceFile) {
       host.note(`${at}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`);
@@ -173,9 +175,13 @@ function save(report: Report, root: string, host: Host): void {
       let n = 1;
       while (existsSync(numbered(n)) && readFileSync(numbered(n), 'utf8') !== raceFile.text) n++;
       mkdirSync(path.dirname(placeOf(numbered(n), root)), { recursive: true });
-      if (writeFile(numbered(n), raceFile.text, 'nothing', root)) host.note(`saved ${relativePath(host.cwd, numbered(n))}.`);
+      if (!writeFile(numbered(n), raceFile.text, 'nothing', root)) continue;
+      host.note(`saved ${relativePath(host.cwd, numbered(n))}.`);
+      hasSaved = true;
     } catch (error) {
       throw new Failure(`the race file cannot be written to \`${relativePath(host.cwd, numbered(1))}\`: ${reasonOf(error)}.`);
     }
   }
+  const advice = hasSaved && ignoreFilterAdvice(root);
+  if (advice) host.note(advice);
 }
