@@ -1,12 +1,14 @@
 /** `netsplit race --from-tests` on an umbrella with a real PostgreSQL: from `mix test` to a race, its race file, and a pass. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { mixExs, writeProject } from '../support/lab';
-import { ectoFiles, migration, psql, scratchDatabases } from '../support/lab-database';
+import { labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
+import { ectoDependency, ectoFiles, migration, psql, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { netsplit } from '../support/race';
+import { recentPath, skipRecent } from '../support/recent-elixir';
 
 const postgres = await startPostgres();
 after(() => postgres.stop());
@@ -139,9 +141,117 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
   assert.equal(again.status, 0, again.stderr);
   assert.match(again.report.coverage.join('\n'), /Recorded 2 writing calls in 1 test\./);
 
+  const calls = ['--setup', 'item = Shop.add("tea")', '--call', 'Shop.order_once(item)'];
+  const called = await race(path.join(root, 'apps/shop'), ...calls);
+  assert.deepEqual([called.status, called.report?.findings[0]?.path], [1, 'lib/shop.ex'], called.stderr);
+
+  writeProject({ 'apps/web/test/netsplit/web.race.exs': 'race "in a child" do\na Shop.add("tea")\nend' }, root);
+  const everywhere = await race(root);
+  assert.deepEqual(everywhere.report?.scenarios.map(({ path: at }: Record<string, string>) => at).sort(), [
+    'apps/web/test/netsplit/web.race.exs',
+    'test/netsplit/shop_order_once.race.exs',
+    file,
+  ]);
+
   assert.equal(psql(postgres, 'shop_test', "SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"), '0');
   assert.deepEqual(scratchDatabases(postgres), []);
 });
+
+const carts = {
+  ...ectoFiles,
+  'mix.exs': mixExs('shop', {
+    project: `${ectoDependency}, prune_code_paths: false, elixirc_paths: ["lib", "test/support"]`,
+    application: 'mod: {Carts, []}',
+  }),
+  'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
+  'priv/repo/migrations/1_tables.exs': migration('Tables', 'CREATE TABLE carts (id serial PRIMARY KEY, owner text)'),
+  'lib/carts.ex': `defmodule Shop.Repo do use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres end
+    defmodule Carts do
+      def start(_, _), do: Shop.Repo.start_link()
+      def get(owner), do: List.first(Shop.Repo.query!("SELECT id FROM carts WHERE owner = $1", [owner]).rows)
+      def fetch(owner), do: if(cart = get(owner), do: {:ok, cart}, else: {:error, :not_found})
+      def create(owner), do: Shop.Repo.query!("INSERT INTO carts (owner) VALUES ($1)", [owner]).num_rows
+      ${['open', 'add', 'import'].map((name) => `def ${name}(owner), do: create(owner)`).join('\n')}
+      ${['from_support', 'from_web', 'from_context'].map((name) => `def ${name}(owner), do: create(owner.())`).join('\n')}
+      def guest(name), do: fn -> name end
+    end`,
+  // The nodes rewrite these modules, because they use ETS or an Agent.
+  'lib/router.ex': `defmodule Plug.Conn do defstruct [:owner] end
+    defmodule Router do
+      def __routes__, do: :ets.tab2list(:routes)
+      def call(conn, :get_or_create), do: Carts.get(conn.owner) || Carts.create(conn.owner)
+      def call(conn, :always), do: {if(Carts.get(conn.owner), do: :again, else: :first), Carts.add(conn.owner)}
+      def call(conn, :closure), do: Carts.from_web(fn -> conn.owner end)
+    end
+    defmodule CartPlug do
+      def call(conn) do
+        found = Carts.fetch(conn.owner)
+        case found do
+          {:ok, cart} -> cart
+          {:error, :not_found} -> open(conn)
+        end
+      end
+      defp open(conn), do: Carts.open(conn.owner)
+    end`,
+  'test/support/fixtures.ex': `defmodule Fixtures do
+      def count(agent), do: Agent.get(agent, & &1)
+      def owner(name), do: fn -> name end
+    end`,
+  'test/test_helper.exs': 'ExUnit.start()',
+  'test/carts_test.exs': `defmodule CartsTest do
+      use ExUnit.Case
+      test "a router", do: Router.call(%Plug.Conn{owner: "ann"}, :get_or_create)
+      test "a plug", do: CartPlug.call(%Plug.Conn{owner: "bob"})
+      test "a write that does not depend on the read", do: Router.call(%Plug.Conn{owner: "cy"}, :always)
+      test "the test's own check", do: Carts.get("di") || Carts.import("di")
+      test "a closure of a fixture", do: Carts.from_support(Fixtures.owner("ed"))
+      test "a closure of the web layer", do: Router.call(%Plug.Conn{owner: "flo"}, :closure)
+      test "a closure of a context", do: Carts.from_context(Carts.guest("gil"))
+    end`,
+};
+
+/** Debian's driver, for an Erlang that does not have it. */
+function driverPath(): string {
+  const ebin = execFileSync('elixir', ['-e', 'IO.write(Path.dirname(:code.which(:pgsql)))'], { env: labEnv, encoding: 'utf8' });
+  const libraries = temporaryDirectory();
+  symlinkSync(path.dirname(ebin), path.join(libraries, 'p1_pgsql'));
+  return libraries;
+}
+
+for (const [name, PATH, skip] of [
+  ['', process.env.PATH, false],
+  [', on a recent Elixir', recentPath, skipRecent],
+] as const)
+  test(`a get-or-create in a plug is raced as a whole, and closures are replayed${name}`, { skip }, async () => {
+    const cwd = writeProject(carts);
+    const env = { ...postgres.env, PATH, ERL_LIBS: driverPath() };
+    const run = async (...args: string[]) => {
+      const { stdout, stderr } = await netsplit(cwd, ['race', '--format', 'json', ...args], { env });
+      assert.notEqual(stdout, '', stderr);
+      const { scenarios, coverage } = JSON.parse(stdout);
+      return {
+        coverage,
+        verdicts: scenarios.map(({ name, status, reason }: Record<string, string>) => `${name}: ${reason ?? status}`).sort(),
+      };
+    };
+    const { verdicts, coverage } = await run('--from-tests', '--save');
+    assert.deepEqual(verdicts, [
+      'Carts.add/1 with itself: passed',
+      'Carts.create/1 after Carts.get/1 with itself: failed',
+      'Carts.from_support/1 with itself: passed',
+      'Carts.from_web/1 with itself: passed',
+      'Carts.import/1 with itself: passed',
+      'Carts.open/1 after Carts.fetch/1 with itself: failed',
+    ]);
+    assert.match(coverage.join('\n'), /Not raced \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1\./);
+    if (name !== '') return;
+
+    assert.deepEqual((await run()).verdicts, ['Carts.create/1 with itself: failed', 'Carts.open/1 with itself: failed']);
+    const limited = await run('--from-tests', '--max-steps', '2');
+    assert.match(limited.coverage.join('\n'), /Skipped \(6\): the calls take more than 2 steps/);
+    writeProject({ 'priv/repo/migrations/2_unique.exs': migration('Unique', 'CREATE UNIQUE INDEX ON carts (owner)') }, cwd);
+    assert.deepEqual((await run()).verdicts, ['Carts.create/1 with itself: passed', 'Carts.open/1 with itself: passed']);
+  });
 
 test('what cannot be recorded gets a message', async () => {
   const plain = writeProject({ 'mix.exs': mixExs('plain'), 'a.race.exs': '' });

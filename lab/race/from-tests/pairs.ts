@@ -38,6 +38,9 @@ interface Access {
 
 export const nameOf = (call: CallEvent): string => `${call.module}.${call.function}/${call.arity}`;
 
+export const titleOf = (call: CallEvent): string =>
+  call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : nameOf(call);
+
 function accessOf(sql: string): Access {
   const tables = [...sql.matchAll(/\b(?:FROM|JOIN|INTO|UPDATE) ([\w".]+)/gi)].map(([, name = '']) =>
     name.replaceAll('"', '').toLowerCase(),
@@ -79,7 +82,7 @@ export async function selectPairs(
   const isSmallest = (key: string, a: CallEvent) => a.size < (best.get(key)?.a.size ?? Number.POSITIVE_INFINITY);
 
   const addSelf = (call: CallEvent) => {
-    const key = `self ${nameOf(call)} ${shapeOf(call)}`;
+    const key = `self ${titleOf(call)} ${shapeOf(call)}`;
     const reason = skipReason(call);
     if (reason) skipped.set(key, { reason, name: nameOf(call) });
     else if (isSmallest(key, call)) best.set(key, { key, kind: 'self', a: call, b: call });

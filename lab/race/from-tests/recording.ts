@@ -4,7 +4,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Place } from '../scenario';
 
-export type SkipReason = 'process-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
+export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
 
 /** An outermost call of the application that changed rows or returned an error. */
 export interface CallEvent {
@@ -27,6 +27,13 @@ export interface CallEvent {
   readonly skipped?: SkipReason;
   readonly arguments: string;
   readonly argumentsText?: string | null;
+  /** In a get-or-create of a plug or the like: the call before this one, and the result that led to the write. They are replayed together. */
+  readonly check?: {
+    readonly name: string;
+    readonly arity: number;
+    readonly argumentsText?: string | null;
+    readonly result: string;
+  } | null;
   /** The integers and UUIDs among the arguments. */
   readonly identifiers: readonly string[];
   /** The rows before the call: a file for each scratch database. */

@@ -1,7 +1,7 @@
 /** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
 import path from 'node:path';
 import type { Place, Plan, RecordedCall, RecordedState, Scenario } from '../scenario';
-import { maxStatements, nameOf, type Pair, type Selection } from './pairs';
+import { maxStatements, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent, PublicFunction, SkipReason } from './recording';
 
 export interface Context {
@@ -19,6 +19,7 @@ const limits = { steps: 300, schedules: 200, scenarioMs: 60_000 };
 
 const skipReasons: Readonly<Record<SkipReason, string>> = {
   'process-argument': 'an argument holds a pid, a port or a reference',
+  'closure-argument': 'an argument is an anonymous function from a module that is itself recorded',
   'too-many-rows': 'the test has too many rows',
   'too-many-statements': `the call runs more than ${maxStatements} statements`,
   'unreadable-state': 'the rows could not be read before the first write',
@@ -29,7 +30,8 @@ export function planOf(selection: Selection, { root, functions, unrecorded, stat
   const places = new Map(functions.map((found) => [`${found.name}/${found.arity}`, relative(found)]));
 
   const callOf = (call: CallEvent): RecordedCall => {
-    const { module, function: name, arity, argumentsText } = call;
+    const { module, function: name, arity } = call;
+    const text = sourceOf(call);
     const place = places.get(nameOf(call));
     return {
       kind: 'recorded',
@@ -37,14 +39,14 @@ export function planOf(selection: Selection, { root, functions, unrecorded, stat
       function: name,
       arity,
       argumentsFile: fileOf(call.arguments),
-      ...(typeof argumentsText === 'string' && { text: `${module}.${name}(${argumentsText})` }),
+      ...(text !== undefined && { text }),
       ...(place && { place }),
     };
   };
 
   const scenarioOf = ({ key, kind, a, b }: Pair): Scenario => ({
     id: key,
-    name: `${nameOf(a)} with ${kind === 'self' ? 'itself' : nameOf(b)}`,
+    name: `${titleOf(a)} with ${kind === 'self' ? 'itself' : titleOf(b)}`,
     ...(b.place && { place: relative(b.place) }),
     setup: stateOf(a),
     a: callOf(a),
@@ -61,6 +63,15 @@ export function planOf(selection: Selection, { root, functions, unrecorded, stat
     .sort((x, y) => (x.path === y.path ? x.line - y.line : x.path < y.path ? -1 : 1));
 
   return { scenarios: selection.pairs.map(scenarioOf), unexercised, notes: notesOf(selection, unrecorded) };
+}
+
+function sourceOf({ module, function: name, argumentsText, check }: CallEvent): string | undefined {
+  if (typeof argumentsText !== 'string') return undefined;
+  const text = `${module}.${name}(${argumentsText})`;
+  if (!check) return text;
+  return typeof check.argumentsText === 'string'
+    ? `with(${check.result} <- ${check.name}(${check.argumentsText}), do: ${text})`
+    : undefined;
 }
 
 function notesOf({ tests, failedTests, writingCalls, skipped }: Selection, unrecorded: readonly string[]): readonly string[] {

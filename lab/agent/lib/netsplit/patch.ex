@@ -37,6 +37,9 @@ defmodule Netsplit.Patch do
     :ok
   end
 
+  @spec wrapped?(module) :: boolean
+  def wrapped?(module), do: Map.has_key?(wrapped(), module)
+
   defp wrapped, do: :persistent_term.get(__MODULE__, %{})
 
   defp compile(module, beam, functions, hook) do

@@ -2,7 +2,7 @@ defmodule Netsplit.Record do
   @moduledoc "Records the calls that a project's tests make, in the VM of `mix test`."
 
   alias Netsplit.Patch
-  alias Netsplit.Record.{Calls, Log, Modules, State}
+  alias Netsplit.Record.{Calls, Check, Log, Modules, State}
 
   @doc "Runs before the application starts. Returns the modules that cannot be recorded."
   @spec start(%{directory: Path.t(), scratches: [map], maxSnapshotBytes: pos_integer}) :: [
@@ -19,6 +19,7 @@ defmodule Netsplit.Record do
     others = Enum.reject(Modules.own(), &(&1.module in repos))
     reaching = Modules.reaching(others, [Ecto.Adapters.SQL, Oban | repos])
     :persistent_term.put(__MODULE__, {repos, reaching})
+    Check.init(Enum.map(reaching, & &1.module))
 
     Patch.wrap(DBConnection.Holder, [handle: 4], {Calls, :statement})
 

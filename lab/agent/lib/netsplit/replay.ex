@@ -6,17 +6,36 @@ defmodule Netsplit.Replay do
     defstruct [:repo, :schema, :key, options: [], kept: []]
   end
 
+  defmodule Checked do
+    @moduledoc "The arguments of a write that its caller makes only if `check` returns `empty`."
+    defstruct [:check, :empty, :arguments]
+  end
+
   # What they hold was derived from their struct as it was.
   @opaque_structs [Ecto.Changeset, Ecto.Multi, Ecto.Query, MapSet]
 
   @doc "A call whose row has been deleted is refused, as its caller's lookup would be."
-  @spec call(module, atom, list) :: term
+  @spec call(module, atom, list | struct) :: term
+  def call(module, name, %Checked{check: {m, f, xs}, empty: empty, arguments: arguments}) do
+    with ^empty <- call(m, f, xs), do: call(module, name, arguments)
+  end
+
   def call(module, name, arguments) do
+    load_closures(arguments)
     map_structs(arguments, &load/1)
   catch
     {__MODULE__, :not_found} -> {:error, :not_found}
   else
     loaded -> apply(module, name, loaded)
+  end
+
+  # A closure runs only in the version of its module that made it, and the node has rewritten that.
+  # Its name is [] while that version is not loaded.
+  defp load_closures(term) do
+    for fun <- Netsplit.Record.Arguments.closures(term),
+        Function.info(fun, :name) == {:name, []} do
+      Netsplit.Race.Instrument.keep_original(Function.info(fun)[:module])
+    end
   end
 
   defp load(%Row{} = row) do
@@ -42,6 +61,8 @@ defmodule Netsplit.Replay do
   @doc "Sets a test's application environment on this node, and undoes that of the previous test."
   @spec put_environment([{atom, keyword}]) :: :ok
   def put_environment(changes) do
+    load_closures(changes)
+
     for {application, key, previous} <- :persistent_term.get(__MODULE__, []) do
       case previous do
         {:ok, value} -> Application.put_env(application, key, value)

@@ -39,6 +39,18 @@ defmodule Netsplit.Race.Instrument do
     end)
   end
 
+  @doc "Makes the original of a rewritten module its old code, so that closures made from it can run."
+  @spec keep_original(module) :: term
+  def keep_original(module) do
+    with {_, _} <- Pause.get({:source, module}, nil),
+         {_, beam, path} = original <- :code.get_object_code(module) do
+      repos = Pause.get(:repos, [])
+      :code.purge(module)
+      {:module, _} = :code.load_binary(module, path, beam)
+      install(original, repos, &Rewrite.module(&1, repos))
+    end
+  end
+
   defp exports?({_, beam, _}, function) do
     {:ok, {_, [exports: exports]}} = :beam_lib.chunks(beam, [:exports])
     function in exports

@@ -95,6 +95,7 @@ defmodule Netsplit.Race.Program do
        when is_atom(module) or elem(module, 0) == :__aliases__,
        do: "#{Macro.to_string(module)}.#{function}/#{length(arguments)}"
 
+  defp name({:with, _, [_check, [do: write]]}), do: name(write)
   defp name(_code), do: nil
 
   @spec load(%{code: String.t(), file: String.t() | nil}) :: nil

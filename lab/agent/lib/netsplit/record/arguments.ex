@@ -41,6 +41,12 @@ defmodule Netsplit.Record.Arguments do
 
   defp opaque?(term), do: is_port(term) or is_reference(term)
 
+  @doc "The anonymous functions in a term, and those that they have captured."
+  @spec closures(term) :: [function]
+  def closures(term) do
+    for fun <- leaves(term, []), is_function(fun), Function.info(fun)[:type] == :local, do: fun
+  end
+
   @doc "The integers and UUIDs among the arguments, any of which may identify a row."
   @spec identifiers(term) :: [String.t()]
   def identifiers(args), do: args |> leaves([]) |> Enum.flat_map(&identifier/1) |> Enum.uniq()
@@ -57,7 +63,7 @@ defmodule Netsplit.Record.Arguments do
   defp leaves(%{} = map, acc), do: leaves(Map.to_list(map), acc)
   defp leaves([head | tail], acc), do: leaves(tail, leaves(head, acc))
   defp leaves(tuple, acc) when is_tuple(tuple), do: leaves(Tuple.to_list(tuple), acc)
-  defp leaves(fun, acc) when is_function(fun), do: leaves(elem(Function.info(fun, :env), 1), acc)
+  defp leaves(f, acc) when is_function(f), do: leaves(elem(Function.info(f, :env), 1), [f | acc])
   defp leaves(leaf, acc), do: [leaf | acc]
 
   @doc "The items of a list as Elixir source, or nil if one of them cannot be written down."

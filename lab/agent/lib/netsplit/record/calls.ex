@@ -7,7 +7,8 @@ defmodule Netsplit.Record.Calls do
   of its calls could not happen.
   """
 
-  alias Netsplit.Record.{Arguments, Log, Modules, State}
+  alias Netsplit.Record.{Arguments, Check, Log, Modules, State}
+  alias Netsplit.Replay.Checked
 
   @key :netsplit_recorded_call
   @connections [Plug.Conn, Phoenix.LiveView.Socket, Phoenix.Socket, Absinthe.Resolution]
@@ -60,13 +61,25 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp outermost(test, function, args, body) do
-    call = %{test: test, function: function, args: args, stack: [function], state: nil}
+    call = %{
+      test: test,
+      function: function,
+      args: args,
+      stack: [function],
+      state: nil,
+      check: nil
+    }
+
     Process.put(@key, Map.merge(call, %{repo: nil, statements: [], count: 0, writers: []}))
 
     try do
       apply(body, args)
     else
-      result -> tap(result, &finish(Process.get(@key), refusal(&1)))
+      result ->
+        call = Process.get(@key)
+        finish(call, refusal(result))
+        Check.note(call, result)
+        result
     after
       Process.delete(@key)
     end
@@ -90,7 +103,9 @@ defmodule Netsplit.Record.Calls do
 
   defp save(%{state: nil} = call) do
     Process.put(@key, :suspended)
-    %{call | state: State.save(call.repo), args: Arguments.detach(call.args, call.repo)}
+    detach = &%{&1 | args: Arguments.detach(&1.args, call.repo)}
+    check = Check.before(call.function)
+    %{detach.(call) | state: State.save(call.repo), check: check && detach.(check)}
   end
 
   defp save(call), do: call
@@ -128,6 +143,7 @@ defmodule Netsplit.Record.Calls do
   defp finish(%{writers: writers, repo: repo} = call, refusal)
        when writers != [] or (refusal != nil and repo != nil) do
     %{function: {module, name}, args: args} = call = save(call)
+    check = call.check || %{statements: [], count: 0}
 
     entry = %{
       test: inspect(call.test),
@@ -136,12 +152,12 @@ defmodule Netsplit.Record.Calls do
       function: Atom.to_string(name),
       arity: length(args),
       refusal: refusal,
-      statements: Enum.reverse(call.statements),
-      statementCount: call.count,
+      statements: Enum.reverse(call.statements ++ check.statements),
+      statementCount: call.count + check.count,
       writers: for({m, f} <- call.writers, do: "#{inspect(m)}.#{f}")
     }
 
-    Log.call(module, entry |> Map.merge(arguments(args)) |> Map.merge(call.state))
+    Log.call(module, entry |> Map.merge(arguments(args, call.check)) |> Map.merge(call.state))
   end
 
   defp finish(_call, _refusal), do: :ok
@@ -155,15 +171,38 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  defp arguments(args) do
-    if Arguments.portable?(args) do
-      %{
-        arguments: Log.store(:erlang.term_to_binary(args)),
-        identifiers: Arguments.identifiers(args),
-        argumentsText: Arguments.source(args)
-      }
-    else
-      %{skipped: "process-argument"}
+  defp arguments(args, check) do
+    all = [args, check[:args]]
+
+    cond do
+      not Arguments.portable?(all) ->
+        %{skipped: "process-argument"}
+
+      # The nodes do not have the version of the module that is wrapped for recording.
+      Enum.any?(Arguments.closures(all), &Netsplit.Patch.wrapped?(module_of(&1))) ->
+        %{skipped: "closure-argument"}
+
+      true ->
+        %{
+          arguments: Log.store(:erlang.term_to_binary(checked(args, check))),
+          identifiers: Arguments.identifiers(all),
+          argumentsText: Arguments.source(args),
+          check: check && describe(check)
+        }
     end
+  end
+
+  defp checked(args, nil), do: args
+
+  defp checked(args, %{function: {module, name}} = check),
+    do: %Checked{check: {module, name, check.args}, empty: check.result, arguments: args}
+
+  defp describe(%{function: {module, name}, args: args, result: result}) do
+    %{
+      name: "#{inspect(module)}.#{name}",
+      arity: length(args),
+      argumentsText: Arguments.source(args),
+      result: inspect(result)
+    }
   end
 end

@@ -53,6 +53,15 @@ defmodule Netsplit.Record.Log do
     end
   end
 
+  @doc "Computes a value once for each key."
+  @spec once(term, function) :: term
+  def once(key, compute) do
+    case :ets.lookup(__MODULE__, {:once, key}) do
+      [{_, value}] -> value
+      [] -> tap(compute.(), &:ets.insert(__MODULE__, {{:once, key}, &1}))
+    end
+  end
+
   @doc "Writes a file to `data/` and returns its name."
   @spec store(iodata) :: String.t()
   def store(content) do

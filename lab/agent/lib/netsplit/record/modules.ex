@@ -72,12 +72,12 @@ defmodule Netsplit.Record.Modules do
   @spec functions(t, [module]) :: [map]
   def functions(%{module: module, path: path, exports: public}, repos) do
     forms = forms(module)
-    calls = for {:function, _, f, n, body} <- forms, into: %{}, do: {{f, n}, calls(body, [])}
+    calls = calls_by_function(forms)
     private = Map.drop(calls, public)
 
     for {:function, anno, f, n, _} <- forms, {f, n} in public, plain?(f) do
       line = max(:erl_anno.line(anno), 1)
-      writes? = reaches_write?(calls[{f, n}], private, repos)
+      writes? = reaches?(calls[{f, n}], private, &write?(&1, &2, repos))
       %{name: "#{inspect(module)}.#{f}", arity: n, path: path, line: line, writes: writes?}
     end
   end
@@ -88,14 +88,45 @@ defmodule Netsplit.Record.Modules do
     not String.starts_with?(Atom.to_string(name), ["_", "MACRO-", "module_info", "child_spec"])
   end
 
-  defp reaches_write?([], _private, _repos), do: false
+  @doc "Whether `module` branches on the result of `check`, and calls `write` in a branch."
+  @spec branches?(module, {module, atom}, {module, atom}) :: boolean
+  def branches?(module, check, write) do
+    forms = forms(module)
 
-  defp reaches_write?([{:remote, m, f} | rest], private, repos),
-    do: write?(m, f, repos) or reaches_write?(rest, private, repos)
+    locals =
+      Map.new(calls_by_function(forms), fn {{f, n}, calls} ->
+        {{f, n}, [{:remote, module, f} | calls]}
+      end)
 
-  defp reaches_write?([{:local, f, n} | rest], private, repos) do
-    {more, private} = Map.pop(private, {f, n}, [])
-    reaches_write?(more ++ rest, private, repos)
+    calls? = fn form, target -> reaches?(calls(form, []), locals, &({&1, &2} == target)) end
+
+    Enum.any?(for({:function, _, _, _, clauses} <- forms, c <- clauses, do: parts(c)), fn parts ->
+      results = for {:match, _, {:var, _, name}, value} <- parts, calls?.(value, check), do: name
+
+      Enum.any?(
+        for {:case, _, subject, branches} <- parts do
+          read = for {:var, _, name} <- parts(subject), name in results, do: name
+          (read != [] or calls?.(subject, check)) and calls?.(branches, write)
+        end
+      )
+    end)
+  end
+
+  defp parts(form) when is_tuple(form), do: [form | parts(Tuple.to_list(form))]
+  defp parts(forms) when is_list(forms), do: Enum.flat_map(forms, &parts/1)
+  defp parts(_leaf), do: []
+
+  defp calls_by_function(forms),
+    do: for({:function, _, f, n, body} <- forms, into: %{}, do: {{f, n}, calls(body, [])})
+
+  defp reaches?([], _locals, _target?), do: false
+
+  defp reaches?([{:remote, m, f} | rest], locals, target?),
+    do: target?.(m, f) or reaches?(rest, locals, target?)
+
+  defp reaches?([{:local, f, n} | rest], locals, target?) do
+    {more, locals} = Map.pop(locals, {f, n}, [])
+    reaches?(more ++ rest, locals, target?)
   end
 
   defp calls({:remote, _, {:atom, _, m}, {:atom, _, f}}, acc), do: [{:remote, m, f} | acc]

@@ -1,0 +1,46 @@
+defmodule Netsplit.Record.Check do
+  @moduledoc """
+  Joins the two halves of a get-or-create in code that cannot be replayed, such as a plug: a call
+  that found nothing, and the write that its caller makes in a branch on that result.
+  """
+
+  alias Netsplit.Record.{Arguments, Log, Modules}
+
+  @key :netsplit_recorded_check
+
+  @doc "`callers` are the modules of the application that can reach a Repo."
+  @spec init([module]) :: :ok
+  def init(callers), do: :persistent_term.put(__MODULE__, MapSet.new(callers))
+
+  @doc "Notes the result of an outermost call, until the next write of this process."
+  @spec note(map, term) :: term
+  def note(%{writers: [], count: count} = call, result) when count > 0 do
+    caller = if empty?(result) and Arguments.portable?(call.args), do: caller()
+
+    cond do
+      caller -> Process.put(@key, Map.merge(call, %{caller: caller, result: result}))
+      Process.get(@key)[:function] == call.function -> Process.delete(@key)
+      true -> nil
+    end
+  end
+
+  def note(%{writers: []}, _result), do: nil
+  def note(_write, _result), do: Process.delete(@key)
+
+  defp empty?({:error, reason}), do: is_atom(reason)
+  defp empty?(result), do: result in [nil, false, [], :error]
+
+  defp caller do
+    {_, stack} = Process.info(self(), :current_stacktrace)
+    stack |> Enum.map(&elem(&1, 0)) |> Enum.find(&(&1 in :persistent_term.get(__MODULE__)))
+  end
+
+  @doc "The noted call, if its caller's code makes a call of `write` depend on it."
+  @spec before({module, atom}) :: map | nil
+  def before(write) do
+    with %{caller: caller, function: function} = check <- Process.get(@key) do
+      branches? = fn -> Modules.branches?(caller, function, write) end
+      if Log.once({caller, function, write}, branches?), do: check
+    end
+  end
+end
