@@ -50,7 +50,7 @@ export const parts: readonly PartKind[] = [
       premise: 'Did not find a call of `set_neighbours`. Without one, a replica does not sync.',
     },
     found: [
-      { child: 'DeltaCrdt', name: 'replica in {module}' },
+      { child: 'DeltaCrdt', name: 'replica in {module}', isSetup: true },
       { calls: ['DeltaCrdt.put', 'DeltaCrdt.mutate', 'DeltaCrdt.set_neighbours'], name: 'replica used in {module}', isFallback: true },
     ],
   },

@@ -69,7 +69,7 @@ const supervisors: PartKind = {
   id: 'horde-supervisor',
   heading: 'Horde supervisors',
   rules: /^horde-(?!name|quorum)/,
-  found: [{ child: 'Horde.DynamicSupervisor' }],
+  found: [{ child: 'Horde.DynamicSupervisor', isSetup: true }],
   variants: [{ ...withQuorum, when: { given: 'distribution_strategy', is: quorumStrategy } }],
 };
 
@@ -94,7 +94,7 @@ export const parts: readonly PartKind[] = [
     heading: 'Horde registries',
     partition: { ...horde.partition, majority: 'Registers names on its side.', minority: 'Registers the same names on its side.' },
     rules: /^horde-name/,
-    found: [{ child: 'Horde.Registry' }, { registry: 'Horde.Registry' }],
+    found: [{ child: 'Horde.Registry', isSetup: true }, { registry: 'Horde.Registry' }],
   },
 ];
 

@@ -28,6 +28,7 @@ export const localAdapters = ['Nebulex.Adapters.Local'];
 
 const withAdapter = (...names: string[]): Trace => ({
   use: 'Nebulex.Cache',
+  isSetup: true,
   when: names.map((name) => ({ given: 'adapter', is: `Nebulex.Adapters.${name}` })),
 });
 

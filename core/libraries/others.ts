@@ -15,3 +15,6 @@ export const ambiguous = /^(?:HashRing|Cluster)(?:\.|$)/;
 /** Names of packages that may elect, lock or replicate. Unless a file describes one, the review says that it does not cover it. */
 export const coordinating =
   /(?:^|_|^lib)(?:locks?|leader|election|raft|paxos|crdts?|cluster|singleton|ring|zookeeper|distributed)(?:_|$)|^(?:squabble|amnesia|flame|commanded|riak_core\w*|fun_with_flags|erlzk|lasp|honeydew)$/;
+
+/** Of those, the ones that work on the nodes that are already connected. */
+export const neverConnecting = /(?:^|_|^lib)(?:locks?|crdts?|ring|e?redis|redix)(?:_|$)|^(?:fun_with_flags|commanded|amnesia|erlzk)$/;

@@ -31,7 +31,13 @@ export interface PartKind extends Pick<Library, 'partition' | 'needs'> {
   readonly onlyInCluster?: true;
 
   /** Where no part meets `unless`, the files do not prove `heading`: this one replaces it, and `premise` says what was seen. */
-  readonly unproven?: { readonly unless: When; readonly heading: string; readonly premise: string };
+  readonly unproven?: {
+    readonly unless: When;
+    readonly heading: string;
+    readonly premise: string;
+    /** What was seen behaves so, and has no consistency model. */
+    readonly instead?: Pick<PartKind, 'glance' | 'partition'>;
+  };
 
   readonly found?: readonly Trace[];
   /** Kinds that the same parts are of under a condition. The first that fits counts. */
@@ -67,6 +73,8 @@ export interface Trace {
   readonly likeTheOthers?: true;
   /** It counts only where the traces before it find nothing. */
   readonly isFallback?: true;
+  /** It only sets up a registry, supervisor or store, which holds nothing until other code uses it. */
+  readonly isSetup?: true;
 }
 
 /** Of several conditions one must hold. */

@@ -92,7 +92,10 @@ export const parts: readonly PartKind[] = [
     heading: 'Phoenix Presence and trackers',
     glance: ['Lists its own side', 'Lists its own side', 'Merges both sides'],
     rules: /^tracker-/,
-    found: [{ use: 'Phoenix.Presence' }, { use: 'Phoenix.Tracker' }],
+    found: [
+      { use: 'Phoenix.Presence', isSetup: true },
+      { use: 'Phoenix.Tracker', isSetup: true },
+    ],
   },
   servers,
 ];

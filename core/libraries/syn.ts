@@ -54,9 +54,22 @@ export const parts: readonly PartKind[] = [
     id: 'syn',
     heading: '`:syn` names and groups',
     rules: /^syn-/,
+    unproven: {
+      unless: [{ calls: ':syn.register' }, { mentions: 'via' }, { mentions: 'register' }],
+      heading: '`:syn` scopes and groups',
+      premise: 'Did not find a registered name.',
+      instead: {
+        glance: ['Sees its own side', 'Sees its own side', 'Merges both sides'],
+        partition: {
+          majority: 'Groups have the members on this side.',
+          minority: 'The same.',
+          heal: 'The nodes exchange their members again.',
+        },
+      },
+    },
     found: [
       { registry: ':syn' },
-      { calls: [':syn.add_node_to_scopes'], name: 'scopes {0}' },
+      { calls: [':syn.add_node_to_scopes'], name: 'scopes {0}', isSetup: true },
       { calls: [':syn.join/3', ':syn.join/4'], name: 'groups in scope {0}' },
     ],
     cases: [{ when: { defines: 'resolve_registry_conflict/4' }, heal: [resolved, 'The resolver decides'] }],

@@ -20,6 +20,19 @@ export function readLock(text: string): ReadonlyMap<string, string | undefined> 
   return versions;
 }
 
+/** By locked package, those that it requires, without optional ones. Undefined for a Git package: the lock does not list them. */
+export function readRequirements(text: string): ReadonlyMap<string, readonly string[] | undefined> {
+  const code = text.replace(/^[ \t]*#.*/gm, '');
+  const entries = [...code.matchAll(/(?:"([^"\n]{1,200})"|\b(\w{1,200}))(?::|\s*=>)\s*\{\s*:(hex|git)\s*,/g)];
+  return new Map(
+    entries.map(({ 0: head, 1: quoted, 2: bare = '', 3: kind, index }, at) => {
+      const body = code.slice(index + head.length, entries[at + 1]?.index);
+      const required = [...body.matchAll(/\{:(\w{1,200}),([^{}]{0,500})\}/g)].filter(([, , rest]) => !rest?.includes('optional: true'));
+      return [quoted ?? bare, kind === 'hex' ? required.map(([, name = '']) => name) : undefined];
+    }),
+  );
+}
+
 /** Compares dotted versions number by number: negative, zero or positive. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [a, b].map((v) => v.split(/[.+-]/).map((part) => Number.parseInt(part, 10) || 0)) as [number[], number[]];

@@ -19,6 +19,7 @@ import { remotenessOf } from './usage/remote-targets';
 /** One place of a part: a name, a table, a machine, a scheduler. */
 export interface Part extends Site {
   readonly kind: PartKind;
+  readonly trace: Trace;
   /** As a developer would call it, with code between back ticks. */
   readonly name: string;
 }
@@ -35,7 +36,7 @@ export function findParts(kind: PartKind, around: Around): readonly Part[] {
       const variant = agreed && others.length === 0 ? agreed : kind.variants?.find(({ when }) => holds(when, site, around));
       const usual = trace.child || trace.registry ? '{name}' : '{module}';
       const name = [trace.name ?? usual].flat().flatMap((template) => filled(template, site) ?? [])[0];
-      parts.push({ ...site, kind: variant ?? kind, name: name ?? code(site.within) });
+      parts.push({ ...site, kind: variant ?? kind, trace, name: name ?? code(site.within) });
     }
   }
   return parts;

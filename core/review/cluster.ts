@@ -37,7 +37,9 @@ export function clusterOf(
   const signs = found.filter(({ what }, at) => found.findIndex((sign) => sign.what === what) === at);
   const published = isDeployed(project) ? undefined : project.package;
   const isCluster = declared ?? (signs.length > 0 && !runsAlone(project));
-  const notMeshed = project.release.find(({ name, value }) => name === '-hidden' || (name.endsWith('connect_all') && value === 'false'));
+  const notMeshed = settingsOf(project).find(
+    ({ name, value }) => name === '-hidden' || (name.endsWith('connect_all') && value === 'false'),
+  );
   const [regions] = project.code.gather([regionVariable], regionsIn);
   return {
     evidence: isCluster ? 'signs' : published ? 'package' : 'none',
@@ -52,7 +54,7 @@ export function clusterOf(
     discovery,
     topologies: readings.flatMap(topologiesOf),
     connects: signs.flatMap(({ what, path, line }) => (connecting.test(what) ? { path, line } : [])),
-    distribution: project.release
+    distribution: settingsOf(project)
       .filter(({ name }) => distributionSettings.test(name))
       .map(({ name, value, ...place }) => ({ ...spotOf(place), name, ...(!/cookie/i.test(name) && value !== '' && { value }) })),
     ...(notMeshed && { notMeshed: { ...spotOf(notMeshed), name: `${notMeshed.name} ${notMeshed.value}`.trim() } }),
@@ -67,6 +69,9 @@ export function clusterOf(
     ...sizesOf(own, declared === true),
   };
 }
+
+/** `remote.vm.args` is for the shell that attaches to a node, not for the node. */
+const settingsOf = ({ release }: ProjectFacts) => release.filter(({ path }) => !path.includes('remote.vm.args'));
 
 /** With a release or an image of its own it is an application, whatever `package:` says. */
 const isDeployed = ({ code, deploymentFiles }: ProjectFacts): boolean =>
@@ -95,7 +100,9 @@ function sizesOf({ project, spotOf }: Reading, isDeclared: boolean): Pick<Review
 function tickOf({ project, spotOf }: Reading): Pick<ReviewedCluster, 'tickSeconds' | 'setsTick'> {
   const set = settingOf(project.config, 'kernel', ['net_ticktime']);
   const settings = [
-    ...project.release.flatMap((each) => (each.name === '-kernel net_ticktime' ? { at: spotOf(each), seconds: Number(each.value) } : [])),
+    ...settingsOf(project).flatMap((each) =>
+      each.name === '-kernel net_ticktime' ? { at: spotOf(each), seconds: Number(each.value) } : [],
+    ),
     ...(set ? [{ at: spotOf(set), seconds: set.value.kind === 'integer' ? set.value.value : Number.NaN }] : []),
     ...formationOf(project).deployments.flatMap(({ tickTime }) =>
       tickTime.kind === 'known' ? { at: { path: tickTime.place.path, line: tickTime.place.line }, seconds: tickTime.value } : [],
@@ -104,9 +111,11 @@ function tickOf({ project, spotOf }: Reading): Pick<ReviewedCluster, 'tickSecond
   ];
   const [first] = settings;
   if (!first) return {};
+  const { deployments } = formationOf(project);
+  const isPartial = ['known', 'default'].every((kind) => deployments.some(({ tickTime }) => tickTime.kind === kind));
   return {
     setsTick: first.at,
-    ...(first.seconds > 0 && settings.every(({ seconds }) => seconds === first.seconds) && { tickSeconds: first.seconds }),
+    ...(!isPartial && first.seconds > 0 && settings.every(({ seconds }) => seconds === first.seconds) && { tickSeconds: first.seconds }),
   };
 }
 

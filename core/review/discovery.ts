@@ -7,8 +7,10 @@ import { isOwnDnsCluster } from '../project/formation/discovery-sites';
 import { formationOf } from '../project/formation/formation';
 import { isBefore } from '../project/project';
 import { code } from '../text/markdown';
-import { type Reading, runningDependencies } from './reading';
+import { continued } from './prose';
+import { type Reading, runningDependencies, runsInProduction } from './reading';
 import type { Spot } from './review';
+import { unusedCode, unusedTexts } from './unused';
 
 export interface FoundDiscovery extends Spot {
   readonly library: string;
@@ -32,19 +34,26 @@ export function discoveryOf(readings: readonly Reading[]): readonly FoundDiscove
 
 function startOf(readings: readonly Reading[], module: string) {
   const reading = readings.find(({ project }) => project.code.names(module));
-  const child = reading?.project.children.get(module)?.[0];
-  return reading && { dependency: reading.dependency, at: child && reading.spotOf(child) };
+  if (!reading) return undefined;
+  const children = reading.project.children.get(module) ?? [];
+  const child = children.find((each) => !unusedCode(each, reading)) ?? children[0];
+  const isStartedByCall = reading.project.code.mayCall(`${module}.start_link`);
+  const unused = child && !isStartedByCall ? unusedCode(child, reading) : undefined;
+  const idle = unused && `The start of ${code(module)} does not count: ${continued(unusedTexts[unused])}.`;
+  return { dependency: reading.dependency, at: child && reading.spotOf(child), idle };
 }
 
 function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
   const topologies = readings.flatMap(({ project, spotOf }) => project.topologies.map((each) => ({ ...each, at: spotOf(each) })));
   const start = startOf(readings, supervisor);
   const at = start?.at ?? topologies[0]?.at ?? runningDependencies(readings).find(({ name }) => name === application)?.at;
-  if (!at) return [];
+  const declared = readings.flatMap(({ project }) => project.dependencies.get(application) ?? []);
+  if (!at || (declared.length > 0 && !declared.some(({ only }) => runsInProduction(only)))) return [];
   const found = (state: FoundDiscovery['state'], ...notes: readonly (string | false | undefined)[]): readonly FoundDiscovery[] => {
     const note = notes.filter(Boolean).join(' ');
     return [{ ...at, library: application, state, ...(start?.dependency && { dependency: start.dependency }), ...(note && { note }) }];
   };
+  if (start?.idle) return found('not started', start.idle);
   // Before version 3 it starts itself.
   if (!start && !readings.some(({ project }) => isBefore(project, application, '3')))
     return found('not started', `No code that starts ${code(supervisor)} was found.`);
@@ -77,6 +86,7 @@ function dnsClusterIn(readings: readonly Reading[], declared: Spot): readonly Fo
   const modelled = readings.flatMap(({ project }) => formationOf(project).deployments.flatMap(({ discovery }) => discovery));
   const isOn = modelled.some((each) => each.library === library && each.enabled.kind !== 'unknown' && each.enabled.value);
   const found = { ...(start.at ?? declared), library, ...(start.dependency && { dependency: start.dependency }) };
+  if (start.idle) return [{ ...found, state: 'not started', note: start.idle }];
   if (isOn) return [{ ...found, state: 'started' }];
   return [{ ...found, state: 'conditional', note: `${code(module)} connects nodes only if it is given a query at run time.` }];
 }

@@ -7,6 +7,7 @@ import { type Answer, countedFindings, type Point, placeOf, pointOf } from './po
 import { continued, counted, enumerated, signText } from './prose';
 import type { Review, ReviewedCluster, ReviewedPart, ReviewFinding } from './review';
 import { scopeAnswer } from './scope';
+import { unusedTexts } from './unused';
 
 export interface ReviewDocument {
   readonly title: string;
@@ -108,7 +109,7 @@ function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distr
   ];
   const discovery: readonly Point[] = [
     ...topologies.map(({ name, strategy, environment, ...at }) => ({
-      text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'strategy set at run time' : code(strategy)}${environment ? `, only in ${code(environment)}` : ''}`,
+      text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'did not find its strategy' : code(strategy)}${environment ? (environment === 'prod' ? ', only in `prod`' : ', not in production') : ''}`,
       at: [at],
     })),
     ...(connects.length > 0 ? [{ text: 'The code connects to or pings nodes itself.', at: connects }] : []),
@@ -137,13 +138,16 @@ function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distr
   ];
 }
 
-function detailsOf({ items, partition, needs, alternatives }: ReviewedPart): Blocks {
+function detailsOf({ items, partition, needs, alternatives, unused: isUnused }: ReviewedPart): Blocks {
   return [
     ...listed(
       'Found:',
-      items.map(({ name, places, note }) => ({ text: note === undefined ? name : `${name}. ${note}`, at: places })),
+      items.map(({ name, places, note, unused }) => ({
+        text: [name, unused && unusedTexts[unused], note].filter(Boolean).join('. '),
+        at: places,
+      })),
     ),
-    ...listed('In a partition, unless the project’s own code changes it:', [
+    ...listed(isUnused ? 'In a partition, if it is used:' : 'In a partition, unless the project’s own code changes it:', [
       { text: `Majority side: ${partition.majority}` },
       { text: `Minority side: ${partition.minority}` },
       { text: `Afterwards: ${partition.heal}` },

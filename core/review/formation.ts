@@ -77,10 +77,21 @@ export function topologiesOf({ project, spotOf: spotAt }: Reading): ReviewedClus
 
 /** The number of nodes of the largest deployment. */
 export function replicasOf(project: ProjectFacts): ReviewedCluster['scale'] {
-  const known = formationOf(project).deployments.flatMap(({ replicas }) => {
+  const known = formationOf(project).deployments.flatMap(({ replicas, platform }) => {
     if (replicas.kind !== 'known') return [];
     const { min, max } = replicas.value;
-    return { ...spotOf(replicas.place), least: min, most: max ?? min, isOpen: max === undefined };
+    return {
+      ...spotOf(replicas.place),
+      least: min,
+      most: max ?? min,
+      isOpen: max === undefined,
+      isCompose: platform.kind === 'known' && platform.value === 'compose',
+    };
   });
-  return known.filter(({ most }) => most > 1).sort((a, b) => b.most - a.most)[0];
+  const [largest] = known.filter(({ most }) => most > 1).sort((a, b) => b.most - a.most);
+  if (!largest) return undefined;
+  const { isCompose, ...scale } = largest;
+  const hasOthers = known.some((other) => !other.isCompose && (other.path !== scale.path || other.line !== scale.line));
+  const where = isCompose ? 'in Docker Compose' : hasOthers ? 'in the largest deployment' : undefined;
+  return { ...scale, ...(where && { where }) };
 }

@@ -12,6 +12,7 @@ import { continued } from './prose';
 import type { Reading } from './reading';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding, Spot } from './review';
 import { sidesOf } from './sides';
+import { isOnlyStarted, type Unused, unusedCode, unusedTexts } from './unused';
 
 /** In the order in which a review shows them. */
 export const reviewKinds: readonly PartKind[] = [...partKinds, ...customKinds].sort(
@@ -27,12 +28,17 @@ interface Component {
   readonly isCaveat?: true | undefined;
   /** The place does not prove the heading of its kind. */
   readonly isUnproven?: boolean | undefined;
+  readonly isSetup?: true | undefined;
+  readonly unused?: Unused | undefined;
   /** Another end of the partition than that of its kind. */
   readonly heal?: readonly [full: string, brief: string] | undefined;
 }
 
-/** `stopped` names the searches that ran out of steps. */
-export function componentsOf(readings: readonly Reading[]): {
+/** `stopped` names the searches that ran out of steps. `mayUse`: whether code that was not read may use the components of a kind. */
+export function componentsOf(
+  readings: readonly Reading[],
+  mayUse: (kind: PartKind) => boolean,
+): {
   readonly components: readonly Component[];
   readonly guards: ReviewFacts['guards'];
   readonly stopped: readonly string[];
@@ -44,15 +50,20 @@ export function componentsOf(readings: readonly Reading[]): {
     const parts = declaredKinds.flatMap((kind) => findParts(kind, { project }));
     const found = sightingsOf(project.code);
     for (const search of found.stopped) stopped.add(search);
-    for (const guard of found.guards) guards.push({ kind: guard.kind, ...spotOf(guard) });
+    for (const guard of found.guards) if (!unusedCode(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });
     const synced = new Set(found.sightings.flatMap(({ kind, name }) => (kind === syncedCopy ? name : [])));
     const byPath = groupBy(parts, ({ path }) => path);
     const isListed = (kind: PartKind, { path, range }: Place): boolean =>
       byPath.get(path)?.some((part) => part.kind.id === kind.id && contains(range, part.range)) ?? false;
+    const unusedOf = (part: Part): Unused | undefined =>
+      unusedCode(part, reading, part.trace.use ?? part.trace.child) ??
+      (!mayUse(part.kind) && isOnlyStarted(part, reading, readings) ? 'only started' : undefined);
     return [
-      ...parts.filter(({ kind, name }) => kind.purpose !== 'cache' || !synced.has(name)).map((part) => componentOf(part, reading)),
+      ...parts
+        .filter(({ kind, name }) => kind.purpose !== 'cache' || !synced.has(name))
+        .map((part) => ({ ...componentOf(part, reading), unused: unusedOf(part) })),
       ...found.sightings.flatMap(({ kind, name, note, ...place }) =>
-        isListed(kind, place) ? [] : { kind, name, note, at: spotOf(place) },
+        isListed(kind, place) ? [] : { kind, name, note, at: spotOf(place), unused: unusedCode(place, reading) },
       ),
     ];
   });
@@ -68,6 +79,7 @@ function componentOf(part: Part, { project, spotOf }: Reading): Component {
     at: spotOf(part),
     note: filled(own?.note ?? '', part) || undefined,
     isCaveat: own?.isCaveat,
+    isSetup: part.trace.isSetup,
     isUnproven: part.kind.unproven && !holds(part.kind.unproven.unless, part, { project }),
     heal: own?.heal && [own.heal[0].replace('{definer}', definer), own.heal[1]],
   };
@@ -90,15 +102,21 @@ export function componentSignsOf(components: readonly Component[]): ReviewedClus
 }
 
 export function partOf(kind: PartKind, components: readonly Component[], findings: readonly ReviewFinding[]): ReviewedPart {
-  const unproven = components.length > 0 && components.every(({ isUnproven }) => isUnproven) ? kind.unproven : undefined;
+  const used = components.filter(({ unused }) => !unused);
+  const unused = used.length === 0 ? components[0]?.unused : undefined;
+  const telling = unused ? components : used;
+  const isSeen = telling.some(({ isSetup }) => !isSetup || !kind.unproven?.instead);
+  const unproven = isSeen && telling.every(({ isUnproven }) => isUnproven) ? kind.unproven : undefined;
+  const consistency = unused || unproven?.instead ? undefined : kind.consistency;
   return {
     kind: kind.id,
     heading: unproven?.heading ?? kind.heading,
     ...(unproven && { premise: unproven.premise }),
     items: itemsOf(components),
-    ...inPartition(kind, components),
-    sides: sidesOf(kind),
-    ...(kind.consistency && { consistency: kind.consistency }),
+    ...(unproven?.instead ?? inPartition(kind, telling)),
+    ...(unused && { unused, glance: [unusedTexts[unused], unusedTexts[unused], 'No effect unless it is used'] }),
+    sides: unused ? ['not concerned', 'not concerned'] : sidesOf({ id: kind.id, ...(consistency && { consistency }) }),
+    ...(consistency && { consistency }),
     needs: kind.needs,
     alternatives: kind.alternatives?.map(({ name }) => name) ?? [],
     findings: bySeverity(findings),
@@ -110,8 +128,10 @@ function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
   const sorted = [...components].sort(({ at: a }, { at: b }) => (a.path === b.path ? a.line - b.line : a.path < b.path ? -1 : 1));
   return [...groupBy(sorted, ({ name }) => name)].map(([name, all]) => {
     const { note, isCaveat } = all.find((each) => each.note) ?? {};
-    const places = [...new Map(all.map(({ at }) => [`${at.path} ${at.line}`, at])).values()];
-    return { name, places, ...(note && { note }), ...(isCaveat && { isCaveat }) };
+    const usedFirst = [...all].sort((a, b) => Number(a.unused !== undefined) - Number(b.unused !== undefined));
+    const places = [...new Map(usedFirst.map(({ at }) => [`${at.path} ${at.line}`, at])).values()];
+    const unused = usedFirst[0]?.unused;
+    return { name, places, ...(note && { note }), ...(isCaveat && { isCaveat }), ...(unused && { unused }) };
   });
 }
 

@@ -1,5 +1,6 @@
 /** A review of a project's cluster: what it is, which parts are spread over nodes, what happens to each in a partition, and what to do. Plain data. */
 
+import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';
 import type { AtAGlance, Consistency, PartKind } from '../libraries/part';
 import type { Rule, Severity } from '../lint/rule';
@@ -7,6 +8,7 @@ import { type Evidence, runsSeveral } from '../project/evidence';
 import type { Environment, ProjectFacts } from '../project/project';
 import type { Range } from '../text/positions';
 import { answersOf } from './answers';
+import { splitBrainRules } from './answers/split-brain';
 import { clusterOf } from './cluster';
 import type { GuardKind } from './custom/guards';
 import type { FoundDiscovery } from './discovery';
@@ -16,6 +18,8 @@ import { type Answer, bySeverity } from './points';
 import { type Reading, spotsIn } from './reading';
 import { type Scope, scopeOf } from './scope';
 import type { Sides } from './sides';
+import { type Unused, unusedCode } from './unused';
+import { wrappersOf } from './wrapped';
 
 /** A place as people see it; the line counts from 1. `path` is relative to the project's root. */
 export interface Spot {
@@ -65,6 +69,8 @@ export interface ReviewFinding extends Spot {
   readonly message: string;
   /** Its severity in a cluster, where it is lowered because no file proves one. */
   readonly inCluster?: Severity;
+  /** Why its code or component does not count for the risk. */
+  readonly unused?: Unused;
 }
 
 export interface ReviewedPart {
@@ -73,7 +79,15 @@ export interface ReviewedPart {
   readonly kind: string;
   readonly heading: string;
   /** None where only findings tell of it. */
-  readonly items: readonly { readonly name: string; readonly places: readonly Spot[]; readonly note?: string; readonly isCaveat?: true }[];
+  readonly items: readonly {
+    readonly name: string;
+    readonly places: readonly Spot[];
+    readonly note?: string;
+    readonly isCaveat?: true;
+    readonly unused?: Unused;
+  }[];
+  /** Set where all items are unused. The part then has no `consistency`. */
+  readonly unused?: Unused;
   readonly partition: PartKind['partition'];
   readonly glance: AtAGlance;
   readonly sides: Sides;
@@ -113,7 +127,12 @@ export interface ReviewedCluster {
   /** Where the code reads the region that it runs in. */
   readonly regions?: Spot;
   /** The number of nodes of the largest deployment or list of members. `isOpen`: the files give only a lower bound. */
-  readonly scale?: Spot & { readonly least: number; readonly most: number; readonly isOpen: boolean };
+  readonly scale?: Spot & {
+    readonly least: number;
+    readonly most: number;
+    readonly isOpen: boolean /** Which deployment it is, where it may not be all of production: `in Docker Compose`. */;
+    readonly where?: string;
+  };
   readonly replicas: readonly (Spot & { readonly count: number; readonly kind: string; readonly name?: string })[];
   readonly size?: Spot & {
     readonly nodes: number;
@@ -174,7 +193,18 @@ export function reviewProject(input: ReviewInput): Review {
       found ? [{ project: found.project, dependency, spotOf: spotsIn(found.project.textOf, found.folder) }] : [],
     ),
   ];
-  const { components: all, guards, stopped } = componentsOf(readings);
+  const wrappers = wrappersOf(readings);
+  const wrappedKinds = wrappers.flatMap(({ requires }) => requires.flatMap((each) => packageOf(each)?.file.parts ?? []));
+  const {
+    components: all,
+    guards,
+    stopped,
+  } = componentsOf(
+    readings,
+    ({ id }) =>
+      pathDependencies.some(({ found }) => !found) ||
+      wrappedKinds.some((kind) => [kind, ...(kind.variants ?? [])].some((each) => each.id === id)),
+  );
   const elections = findings
     .filter(({ rule }) => rule.id.startsWith('election-'))
     .map((finding) => ({ ...own.spotOf(finding), what: 'a leader election' }));
@@ -205,6 +235,7 @@ export function reviewProject(input: ReviewInput): Review {
         isRead: found !== undefined,
       })),
       stopped,
+      wrappers,
     }),
     ...(unchecked.length > 0 && { unchecked }),
   };
@@ -225,7 +256,15 @@ function sectionOf(rule: string, present: ReadonlySet<string>): string {
   return partKinds.find(({ id }) => present.has(id) && id.split('-')[0] === kind.split('-')[0])?.id ?? 'other';
 }
 
-function reviewed(finding: ProjectFinding, { spotOf }: Reading): ReviewFinding {
+function reviewed(finding: ProjectFinding, reading: Reading): ReviewFinding {
   const { rule, severity, message, loweredFrom } = finding;
-  return { ...spotOf(finding), rule: rule.id, severity, message, ...(loweredFrom && { inCluster: loweredFrom }) };
+  const unused = splitBrainRules.includes(rule.id) ? unusedCode(finding, reading) : undefined;
+  return {
+    ...reading.spotOf(finding),
+    rule: rule.id,
+    severity,
+    message,
+    ...(loweredFrom && { inCluster: loweredFrom }),
+    ...(unused && { unused }),
+  };
 }

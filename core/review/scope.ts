@@ -1,12 +1,14 @@
 /** What a review looked for, and what it could not see. */
 
+import { groupBy } from '../elixir/facts';
 import { packageOf } from '../libraries/functions';
 import { coordinating } from '../libraries/others';
 import { code } from '../text/markdown';
-import { type Answer, placeOf } from './points';
+import { type Answer, type Point, placeOf } from './points';
 import { enumerated } from './prose';
 import { type Reading, runningDependencies } from './reading';
 import type { ReviewFacts, Spot } from './review';
+import { mayHoldState, type Wrapper } from './wrapped';
 
 type Named = Spot & { readonly name: string };
 
@@ -15,6 +17,8 @@ export interface Scope {
   readonly uncovered: readonly Named[];
   /** Libraries that are described, but whose use the code does not show in a known way. */
   readonly unrecognised: readonly Named[];
+  /** Dependencies that bring a distributed library with them. */
+  readonly wrappers: readonly Wrapper[];
   /** Clients of services that may hold shared state. */
   readonly services: readonly Named[];
   readonly pathDependencies: readonly (Named & { readonly isRead: boolean })[];
@@ -26,7 +30,7 @@ export interface Scope {
 export function scopeOf(
   readings: readonly Reading[],
   present: ReadonlySet<string>,
-  known: Pick<Scope, 'pathDependencies' | 'stopped'>,
+  known: Pick<Scope, 'pathDependencies' | 'stopped' | 'wrappers'>,
 ): Scope {
   const local = new Set(known.pathDependencies.map(({ name }) => name));
   const all = runningDependencies(readings).filter(({ name }) => !local.has(name));
@@ -52,13 +56,34 @@ const namesOf = (all: readonly Named[]): string => enumerated(all.map(({ name })
 
 /** A sentence on what may change an answer; empty where nothing is known to. */
 export function gapOf({ scope, unchecked }: ReviewFacts): string {
+  const wrapped = scope.wrappers
+    .filter(mayHoldState)
+    .map(
+      ({ name, requires, isPresumed }) =>
+        `${enumerated(requires.map(code))} (through ${isPresumed ? 'a Git dependency, if still used' : code(name)})`,
+    );
   const unread = [...scope.uncovered, ...scope.pathDependencies.filter(({ isRead }) => !isRead)];
-  if (unread.length > 0) return `Unknown for ${namesOf(unread)}, which this review does not cover.`;
-  if (scope.unrecognised.length > 0) return `Unknown for ${namesOf(scope.unrecognised)}, whose use was not recognised.`;
+  const gaps = [
+    ...new Set(wrapped),
+    ...(unread.length > 0 ? [`${namesOf(unread)}, which this review does not cover`] : []),
+    ...(scope.unrecognised.length > 0 ? [`${namesOf(scope.unrecognised)}, whose use was not recognised`] : []),
+  ];
+  if (gaps.length > 0) return `Unknown for ${gaps.join('; for ')}.`;
   return unchecked || scope.stopped.length > 0 ? 'Unknown for the code that was not fully checked.' : '';
 }
 
-export function scopeAnswer({ uncovered, unrecognised, services, pathDependencies, stopped }: Scope): Answer {
+export function wrapperPoints(wrappers: readonly Wrapper[]): readonly Point[] {
+  const groups = groupBy(wrappers, ({ requires, isPresumed }) => `${isPresumed} ${requires}`);
+  return [...groups.values()].map((all) => {
+    const libraries = enumerated(all[0]?.requires.map(code) ?? []);
+    const text = all[0]?.isPresumed
+      ? `\`mix.lock\` has ${libraries}, which may be left over or come from Git dependencies that were not read: ${namesOf(all)}.`
+      : `\`mix.lock\` shows ${libraries} behind ${namesOf(all)}, whose code was not read.`;
+    return { text, at: all.map(placeOf) };
+  });
+}
+
+export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathDependencies, stopped }: Scope): Answer {
   const about = (all: readonly Named[], text: (names: string) => string) =>
     all.length > 0 ? [{ text: text(namesOf(all)), at: all.map(placeOf) }] : [];
   const [read, unread] = [pathDependencies.filter(({ isRead }) => isRead), pathDependencies.filter(({ isRead }) => !isRead)];
@@ -74,6 +99,7 @@ export function scopeAnswer({ uncovered, unrecognised, services, pathDependencie
         text: 'Not seen: the code of Hex and Git dependencies, most code in macros, run-time settings, and other applications in the cluster.',
       },
       ...about(uncovered, (names) => `Not covered: ${names}.`),
+      ...wrapperPoints(wrappers),
       ...about(unrecognised, (names) => `Dependencies whose use was not recognised: ${names}.`),
       ...about(services, (names) => `Not rated: data and messages behind ${names}.`),
       ...about(read, (names) => `Path dependencies searched for discovery and components, but not checked by the rules: ${names}.`),

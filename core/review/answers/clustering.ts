@@ -2,6 +2,7 @@
 
 import { fullMeshLimit, meshConnections } from '../../libraries/erlang';
 import { packageOf } from '../../libraries/functions';
+import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
 import { code } from '../../text/markdown';
 import { type Answer, type Point, placeOf } from '../points';
@@ -10,8 +11,12 @@ import type { ReviewedCluster, ReviewFacts } from '../review';
 
 export function clustering({ cluster, scope }: ReviewFacts): Answer {
   const [summary, points] = cluster.evidence === 'signs' ? clustered(cluster) : notClustered(cluster);
-  const unread = [...scope.uncovered, ...scope.pathDependencies.filter(({ isRead }) => !isRead)];
-  const isOpen = unread.length > 0 && cluster.discovery.length === 0 && cluster.declared !== false;
+  const unread = [
+    ...scope.uncovered.filter(({ name }) => !neverConnecting.test(name)),
+    ...scope.wrappers.filter(({ name, isPresumed }) => !isPresumed && !scope.uncovered.some((each) => each.name === name)),
+    ...scope.pathDependencies.filter(({ isRead }) => !isRead),
+  ];
+  const isOpen = unread.length > 0 && cluster.discovery.every(({ state }) => state === 'not started') && cluster.declared !== false;
   const text = `Not read, and may connect nodes: ${enumerated(unread.map(({ name }) => code(name)))}.`;
   return {
     id: 'clustering-strategy',
@@ -28,7 +33,7 @@ function notClustered({ evidence, declared, signs, replicas }: ReviewedCluster):
   const declare = 'If it runs as a cluster, set `"cluster": true` in `.netsplit.json`.';
   if (signs.length > 0)
     return [
-      `Not reviewed as a cluster: the deployment files ask for one instance. ${declare}`,
+      `Not reviewed as a cluster: the deployment files ask for one instance${replicas.length > 1 ? ' of each workload' : ''}. ${declare}`,
       [
         { text: 'One instance.', at: replicas.map(placeOf) },
         { text: `Signs of a cluster: ${enumerated(signs.map(({ what }) => signText(what)))}.`, at: signs.map(placeOf) },
@@ -43,7 +48,7 @@ function notClustered({ evidence, declared, signs, replicas }: ReviewedCluster):
   ];
 }
 
-const transportOf = ({ libraries }: ReviewedCluster): string | undefined =>
+export const transportOf = ({ libraries }: ReviewedCluster): string | undefined =>
   libraries.flatMap(({ name }) => packageOf(name)?.transport ?? [])[0];
 
 /** Every generated Phoenix application has `dns_cluster`, and a `:global` name also works on one node. */
@@ -52,7 +57,7 @@ const isPossible = ({ signs: [only, other], discovery }: ReviewedCluster): boole
 
 function clustered(cluster: ReviewedCluster): Told {
   const { package: itself, topologies, discovery, connects, notMeshed } = cluster;
-  const mesh = `Distributed Erlang, ${notMeshed ? 'with automatic meshing turned off' : 'by default a full mesh'}`;
+  const mesh = `Distributed Erlang, ${notMeshed ? 'with a setting that turns automatic meshing off' : 'by default a full mesh'}`;
   const transport = transportOf(cluster);
   const kind = itself ? 'A package with code for clustered applications' : transport ? `Has ${transport} as a dependency` : mesh;
   const found = [
@@ -65,7 +70,7 @@ function clustered(cluster: ReviewedCluster): Told {
   const finders =
     found.length > 0
       ? `Node discovery: ${enumerated(found)}.`
-      : `No ${discovery.length > 0 ? 'running discovery' : 'known discovery library'} was found, so ${connects.length > 0 ? 'the code or its operator connects the nodes' : 'how the nodes connect is unknown'}.`;
+      : `No ${discovery.length > 0 ? 'running discovery' : 'known discovery library'} was found${connects.length > 0 ? '' : ', so how the nodes connect is unknown'}.`;
   const deployed = topologies.filter(({ environment }) => environment !== 'dev' && environment !== 'test');
   return [
     `${isPossible(cluster) ? `Possibly a cluster: the only sign is ${signText(cluster.signs[0]?.what ?? '')}` : kind}. ${finders}`,
@@ -76,7 +81,9 @@ function clustered(cluster: ReviewedCluster): Told {
         at: [placeOf(at)],
       })),
       ...(connects.length > 0 ? [{ text: 'The code connects to or pings nodes itself.', at: connects }] : []),
-      ...(notMeshed ? [{ text: `${code(notMeshed.name)} limits the connections.`, at: [placeOf(notMeshed)] }] : []),
+      ...(notMeshed
+        ? [{ text: `${code(notMeshed.name)} limits the connections of the nodes that start with it.`, at: [placeOf(notMeshed)] }]
+        : []),
       ...(itself ? [] : [...sizeAdvice(cluster), networkAdvice(cluster)]),
     ],
   ];
@@ -87,8 +94,8 @@ export const outgrowsMesh = (cluster: ReviewedCluster): boolean =>
   (cluster.scale?.most ?? 0) > fullMeshLimit && !cluster.notMeshed && transportOf(cluster) === undefined;
 
 /** `3 nodes`, `2 to 10 nodes`, `At least 2 nodes`. */
-export function scaleText({ least, most, isOpen }: NonNullable<ReviewedCluster['scale']>): string {
-  return `${isOpen ? 'At least ' : ''}${least === most || isOpen ? most : `${least} to ${most}`} ${most === 1 ? 'node' : 'nodes'}`;
+export function scaleText({ least, most, isOpen, where }: NonNullable<ReviewedCluster['scale']>): string {
+  return `${isOpen ? 'At least ' : ''}${least === most || isOpen ? most : `${least} to ${most}`} ${most === 1 ? 'node' : 'nodes'}${where ? ` ${where}` : ''}`;
 }
 
 function sizeAdvice(cluster: ReviewedCluster): readonly Point[] {

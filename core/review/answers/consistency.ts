@@ -2,9 +2,10 @@
 
 import type { Consistency } from '../../libraries/part';
 import { type Answer, headingsOf, type Point } from '../points';
-import { enumerated } from '../prose';
+import { continued, enumerated } from '../prose';
 import type { ReviewFacts } from '../review';
 import { gapOf } from '../scope';
+import { mayHoldState } from '../wrapped';
 
 const models: Readonly<Record<Consistency, { readonly name: string; readonly why: string }>> = {
   majority: { name: 'Strong (CP)', why: 'They commit only with a majority.' },
@@ -15,7 +16,7 @@ const models: Readonly<Record<Consistency, { readonly name: string; readonly why
   unmerged: { name: 'No guarantee', why: 'The sides can diverge, unless the code reconciles them.' },
 };
 
-export function consistency(facts: ReviewFacts): Answer {
+export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   const { parts } = facts;
   const ids = (Object.keys(models) as Consistency[]).filter((id) => parts.some((part) => part.consistency === id));
   const points = ids.map(
@@ -29,7 +30,11 @@ export function consistency(facts: ReviewFacts): Answer {
     names.length > 1
       ? `Mixed, for the components found: ${enumerated(names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)))}.`
       : names[0] && `${names[0]}, for the components found.`;
-  const summary =
-    `${found ?? 'Unknown: did not find replicated state or a shared database in a known library or pattern.'} ${gapOf(facts)}`.trim();
+  const none = `${isAnyUnused ? 'a use of ' : ''}replicated state or a shared database in a known library or pattern.`;
+  const gap = gapOf(facts);
+  // A library behind a dependency may hold most of the state, so the answer does not open with the model of the rest.
+  const summary = facts.scope.wrappers.some((wrapper) => mayHoldState(wrapper) && !wrapper.isPresumed)
+    ? `${gap}${found ? ` Otherwise ${continued(found)}` : ''}`
+    : `${found ?? `Unknown: did not find ${none}`} ${gap}`.trim();
   return { id: 'consistency-model', title: 'Consistency model', summary, points: [...points, ...caveats] };
 }

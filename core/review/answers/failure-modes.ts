@@ -4,9 +4,11 @@ import { nodeDownSeconds } from '../../libraries/erlang';
 import { type Answer, countedFindings, headingsOf, type Point, placeOf, pointOf } from '../points';
 import { counted } from '../prose';
 import type { ReviewedCluster, ReviewFacts, ReviewFinding } from '../review';
-import { scaleText } from './clustering';
+import { gapOf } from '../scope';
+import { scaleText, transportOf } from './clustering';
 
-export function failureModes({ cluster, parts }: ReviewFacts, findings: readonly ReviewFinding[]): Answer {
+export function failureModes(facts: ReviewFacts, findings: readonly ReviewFinding[]): Answer {
+  const { cluster, parts } = facts;
   const { size } = cluster;
   const voting = parts.filter((part) => part.consistency === 'majority');
   const hasQuorum = voting.length > 0 || parts.some(({ kind }) => /^(?:decision|guarded-election|horde-quorum)$/.test(kind));
@@ -16,7 +18,7 @@ export function failureModes({ cluster, parts }: ReviewFacts, findings: readonly
   return {
     id: 'failure-modes',
     title: 'Failure modes',
-    summary: summaryOf(cluster, hasQuorum),
+    summary: summaryOf(cluster, hasQuorum, gapOf(facts)),
     points: [
       ...(voting.length > 0 ? [{ text: `Cannot commit without a majority: ${headingsOf(voting)}.` }] : []),
       ...(size && split ? [{ text: `Partition: a split into ${split}.`, at: [placeOf(size)] }] : []),
@@ -26,11 +28,11 @@ export function failureModes({ cluster, parts }: ReviewFacts, findings: readonly
   };
 }
 
-function summaryOf({ size, scale }: ReviewedCluster, hasQuorum: boolean): string {
+function summaryOf({ size, scale }: ReviewedCluster, hasQuorum: boolean, gap: string): string {
   if (!size)
     return `${scale ? `${scaleText(scale)}: the size is not fixed` : 'No cluster size was found for production'}, so no quorum was computed.`;
-  const nodes = counted(size.nodes, 'node');
-  if (!hasQuorum) return `${nodes}. A majority would be ${size.majority}, but no component that needs one was found.`;
+  const nodes = scale?.where && scale.path === size.path && scale.line === size.line ? scaleText(scale) : counted(size.nodes, 'node');
+  if (!hasQuorum) return `${nodes}. A majority would be ${size.majority}, but no component that needs one was found. ${gap}`.trim();
   return `${nodes}: if all vote, a majority is ${size.majority}, and ${size.tolerated} can fail.`;
 }
 
@@ -40,14 +42,15 @@ const clockJump = (findings: readonly ReviewFinding[]): Point => ({
   items: findings.map(pointOf),
 });
 
-function packetLoss({ tickSeconds, setsTick }: ReviewedCluster): Point {
+function packetLoss(cluster: ReviewedCluster): Point {
+  const { tickSeconds, setsTick } = cluster;
   const [from, to] = tickSeconds === undefined ? [nodeDownSeconds.from, nodeDownSeconds.to] : [0.75 * tickSeconds, 1.25 * tickSeconds];
   const delay =
     tickSeconds === undefined && setsTick
       ? 'about `net_ticktime`, which has no single value in the files'
       : `${Math.round(from)} to ${Math.round(to)} s${setsTick ? '' : ' with the default `net_ticktime`'}`;
   return {
-    text: `Silent packet loss: the other side is considered down after ${delay}. Until then, calls to it block or time out.`,
+    text: `Silent packet loss${transportOf(cluster) ? ' on Distributed Erlang' : ''}: the other side is considered down after ${delay}. Until then, calls to it block or time out.`,
     ...(setsTick && { at: [setsTick] }),
   };
 }

@@ -1,9 +1,14 @@
 /** Whether both sides of a partition can act as the only one. "Low" needs components that prevent it, and no gap. */
 
+import { groupBy } from '../../elixir/facts';
 import type { GuardKind } from '../custom/guards';
+import { reviewKinds } from '../parts';
 import { type Answer, briefly, headingsOf, type Point, placeOf, placesOf } from '../points';
-import type { ReviewedPart, ReviewFacts, ReviewFinding } from '../review';
-import { gapOf } from '../scope';
+import { continued } from '../prose';
+import type { ReviewedPart, ReviewFacts, ReviewFinding, Spot } from '../review';
+import { gapOf, wrapperPoints } from '../scope';
+import { type Unused, unusedTexts } from '../unused';
+import { mayHoldState } from '../wrapped';
 
 /** Rules whose findings let two nodes act as the only one. */
 export const splitBrainRules: readonly string[] = [
@@ -41,8 +46,13 @@ export const hazardsIn = (parts: readonly ReviewedPart[]): readonly ReviewedPart
 export const isTold = (part: ReviewedPart, causes: readonly ReviewFinding[]): boolean =>
   part.findings.some((finding) => causes.includes(finding)) || placesOf(part).every((at) => causes.some(({ path }) => path === at.path));
 
-/** `possible` are findings of the same rules that are only information. */
-export function splitBrain(facts: ReviewFacts, causes: readonly ReviewFinding[], possible: readonly ReviewFinding[]): Answer {
+/** `possible` are findings of the same rules that are only information. `found` has the unused components too. */
+export function splitBrain(
+  facts: ReviewFacts,
+  causes: readonly ReviewFinding[],
+  possible: readonly ReviewFinding[],
+  found: readonly ReviewedPart[],
+): Answer {
   const untold = facts.parts.filter(({ findings }) => !findings.some((finding) => causes.includes(finding)));
   const dangerous = hazardsIn(untold);
   const rest = untold.filter((part) => !dangerous.includes(part));
@@ -61,6 +71,7 @@ export function splitBrain(facts: ReviewFacts, causes: readonly ReviewFinding[],
     ...caveats,
   ];
   const gap = gapOf(facts);
+  const unused = unusedPoints(found);
   const summary = (): string => {
     if (causes.length > 0) return 'High: the rules report what can let two nodes lead, own or write at once.';
     if (dangerous.length > 0) return 'High: the components found allow two leaders or writers, unless the project’s own code prevents it.';
@@ -70,6 +81,8 @@ export function splitBrain(facts: ReviewFacts, causes: readonly ReviewFinding[],
     if (unsure.length > 0 || gap) return gap || 'Unknown: the files do not show how these components behave.';
     const voting = having('majority');
     if (voting.length > 0) return `Low for the components found: only a majority can commit to ${headingsOf(voting)}.`;
+    if (unused.length > 0)
+      return `Not rated: the components below hold nothing unless they are used.${hazardsIn(found).length > 0 ? ' If they are, the risk is high.' : ''}`;
     const coordinated = having('outside').filter(({ kind }) => kind !== 'repo');
     if (coordinated.length === 0)
       return 'Not rated: did not find an election, a cluster-wide name or a lock in a known library or pattern.';
@@ -87,9 +100,30 @@ export function splitBrain(facts: ReviewFacts, causes: readonly ReviewFinding[],
       ...moderate,
       ...listed('Needs fencing if it guards writes', leases),
       ...listed('Unknown', unsure),
+      ...wrapperPoints(facts.scope.wrappers.filter(mayHoldState)),
+      ...unused,
       ...guardPoints(facts, [...causes, ...possible]),
     ],
   };
+}
+
+/** What would count for the risk or the consistency model if it were used. */
+function unusedPoints(parts: readonly ReviewedPart[]): readonly Point[] {
+  return parts.flatMap(({ kind, heading, items, findings }) => {
+    const consistency = reviewKinds.find(({ id }) => id === kind)?.consistency;
+    if (kind !== 'decision' && (consistency === undefined || consistency === 'outside')) return [];
+    const all: readonly { readonly unused?: Unused | undefined; readonly places: readonly Spot[] }[] =
+      items.length > 0 ? items : findings.map((finding) => ({ unused: finding.unused, places: [placeOf(finding)] }));
+    const reasons = groupBy(all, ({ unused }) => unused);
+    return [...reasons].flatMap(([unused, own]) =>
+      unused
+        ? {
+            text: `Not counted (${continued(unusedTexts[unused])}): ${heading}${own.length < all.length ? ' at these places' : ''}.`,
+            at: own.flatMap(({ places }) => places.slice(0, 1)),
+          }
+        : [],
+    );
+  });
 }
 
 const guardTexts: Readonly<Record<GuardKind, string>> = {

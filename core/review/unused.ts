@@ -1,0 +1,119 @@
+/** Components that hold nothing in production, as far as the files show. In doubt, a component counts as used. */
+
+import { type Code, partsOf } from '../analysis/code';
+import { roleOf } from '../analysis/role';
+import { lastPart } from '../analysis/sources';
+import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../elixir/facts';
+import { type Alias, type Call, type Expr, isAtom, keywordValue } from '../elixir/ir';
+import { splitName } from '../libraries/functions';
+import { childrenIn } from '../project/children';
+import { bitOf, environmentsAt } from '../project/environment';
+import { isApplication } from '../project/evidence';
+import type { Part } from '../project/parts';
+import type { ProjectFacts } from '../project/project';
+import { startsIn } from '../project/sites';
+import { contains, type Place } from '../text/positions';
+import type { Reading } from './reading';
+
+export const unusedTexts = {
+  'only started': 'Started, but no use found',
+  'no caller': 'No other code names its module',
+  'not in production': 'Only in development or tests',
+} as const;
+
+export type Unused = keyof typeof unusedTexts;
+
+/** Why the code at a place does not run in production. `library` is a module that its module may `use` without being called by it. */
+export function unusedCode(place: Place, { project, dependency }: Reading, library?: string): Unused | undefined {
+  if (isOutsideProduction(place, project)) return 'not in production';
+  // The callers of a library are in other projects.
+  return dependency === undefined && isApplication(project) && isInUnnamedModule(place, project, library) ? 'no caller' : undefined;
+}
+
+export const isOutsideProduction = ({ path, range }: Place, { code }: ProjectFacts): boolean =>
+  code.gatherIn(path, branchesOutsideProduction).some((branch) => contains(branch, range));
+
+function branchesOutsideProduction(file: FileFacts) {
+  const isOutside = (e: Expr | undefined): boolean => e !== undefined && (environmentsAt(file, e) & bitOf('prod')) === 0;
+  return /env/i.test(file.text) ? file.exprs.flatMap((e) => (isOutside(e) && !isOutside(parentOf(file, e)) ? e.range : [])) : [];
+}
+
+/** These start nothing by themselves. With any other `use` or behaviour, a framework may find the module without its name. */
+const passive = /^(?:GenServer|Agent|Task|(?:Dynamic)?Supervisor|:gen_server|:gen_statem)$/;
+
+function isInUnnamedModule({ path, range }: Place, { code, deploymentFiles }: ProjectFacts, library: string | undefined): boolean {
+  const module = code
+    .gatherIn(path, modulesIn)
+    .filter((each) => contains(each.range, range))
+    .at(-1);
+  if (!module?.isPlain || roleOf(path) !== 'production' || module.adopts.some((used) => used !== library && !passive.test(used)))
+    return false;
+  return !code.isNamedElsewhere(module.name) && !deploymentFiles.some(({ text }) => text.includes(module.name));
+}
+
+const modulesIn = (file: FileFacts) =>
+  file.modules.map(({ name, range, uses, behaviours, attributes }) => ({
+    name,
+    range,
+    adopts: [...uses.map(({ module }) => module), ...behaviours],
+    isPlain: !file.broken && file.text.startsWith('defmodule', range.start) && !attributes.has('on_load'),
+  }));
+
+/** Whether a part only sets up a registry, supervisor or store that no code of the projects uses. */
+export function isOnlyStarted(part: Part, own: Reading, readings: readonly Reading[]): boolean {
+  const { trace, given, within, path, range } = part;
+  if (!trace.isSetup || !isApplication((readings[0] ?? own).project)) return false;
+  const library = trace.child ?? trace.use ?? splitName(part.what).module;
+  const codes = readings.map(({ project }) => project.code);
+  const isUsed = (name: string): boolean => codes.some((code) => refersTo(code, name));
+  const [name] = given.name?.constants ?? [];
+  const isCallbackModule = own.project.code.moduleNamed(within)?.uses.some(({ module }) => module === library);
+  if ((name !== undefined && isUsed(name)) || (isCallbackModule && isUsed(within))) return false;
+  if (!isUsed(library)) return true;
+  // The library is in use, perhaps for another instance. A supervisor's child is reached by its name, unless names are computed.
+  const isChild = own.project.children.get(library)?.some((child) => child.path === path && contains(child.range, range)) ?? false;
+  return name !== undefined && isChild && !codes.some((code) => code.filesWith([computesNames, ...partsOf(library)]).length > 0);
+}
+
+const computesNames = /Module\.(?:safe_)?concat|to_(?:existing_)?atom|:"[^"#\n]{0,200}#\{|which_children/;
+
+function refersTo(code: Code, name: string): boolean {
+  const word = lastPart(name).replace(/^:/, '');
+  return code.gather([word], referencesIn).some(({ names, unread }) => names.has(name) || unread.includes(word));
+}
+
+/** Whether a call starts a process or tells it its peers. */
+const isSetup = ({ module = '', name }: Call): boolean =>
+  /^(?:start_link|child_spec|init|set_neighbours|add_node_to_scopes|set_event_handler)$/.test(name) ||
+  (module.endsWith('.Cluster') && /^(?:set_)?members$/.test(name));
+
+/** The modules and atoms that a file names other than to start or configure them. `unread` is text that has no facts. */
+function referencesIn(file: FileFacts) {
+  const children = new Set(childrenIn(file).map(({ range }) => range.start));
+  // `{Registry, key}` in a via tuple has the form of a start too.
+  const starts = startsIn(file).filter(
+    ({ whole, options }) => whole.kind === 'call' || children.has(whole.range.start) || keywordValue(options, 'name'),
+  );
+  const specifications = new Set(starts.map(({ whole }) => whole));
+  const receivers = file.exprs.flatMap((e) => (e.kind === 'call' && e.module !== undefined && !e.local ? e.callee.start : []));
+  const heads = new Set([...children, ...receivers, ...starts.map(({ at }) => at.start)]);
+  const isInSetup = (e: Expr): boolean => {
+    const holder = parentOf(file, e);
+    if (holder?.kind === 'call') return holder.name === 'config' || (holder.args[0] === e && isSetup(holder));
+    if (holder?.kind === 'tuple') return functionClauseOf(file, e)?.def.name === 'members' && functionClauseOf(file, e)?.def.arity === 0;
+    if (holder?.kind !== 'pair' || !(isAtom(holder.key, 'name') || isAtom(holder.key, 'id'))) return false;
+    const owner = [...ancestorsOf(file, holder)].find(({ kind }) => kind !== 'list');
+    return owner !== undefined && specifications.has(owner);
+  };
+  const isAdopted = (e: Alias): boolean =>
+    moduleOf(file, e)?.uses.some(({ module, range }) => module === e.name && contains(range, e.range)) ?? false;
+  const names = file.exprs.flatMap((e) => {
+    if (e.kind === 'call') return e.module === undefined || e.local || isSetup(e) ? [] : e.module;
+    if (e.kind === 'capture') return e.module ?? [];
+    if ((e.kind !== 'alias' && e.kind !== 'atom') || heads.has(e.range.start) || isInSetup(e)) return [];
+    if (e.kind === 'alias') return isAdopted(e) ? [] : e.name;
+    return file.path.endsWith('mix.exs') ? [] : `:${e.value}`;
+  });
+  const quoted = file.exprs.flatMap(({ kind, range }) => (kind === 'quote' ? file.text.slice(range.start, range.end) : []));
+  return [{ names: new Set(names) as ReadonlySet<string>, unread: file.broken ? file.text : quoted.join('\n') }];
+}

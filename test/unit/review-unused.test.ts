@@ -1,0 +1,164 @@
+/** What a review does not rate because nothing uses it, and what it cannot rate because a dependency hides it. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { documentOf } from '../../core/review/document';
+import { reviewMarkdown } from '../../core/review/markdown';
+import { reviewProject } from '../../core/review/review';
+import { parsedProject } from '../support/project';
+
+const extract = await createExtractor();
+
+type Files = Readonly<Record<string, string>>;
+
+const module = (name: string, body: string) => `defmodule ${name} do\n${body}\nend\n`;
+const mix = (deps: string, more = '') =>
+  module(
+    'App.MixProject',
+    `use Mix.Project\ndef project, do: [app: :app, deps: [${deps}]${more}]\ndef application, do: [mod: {App.Application, []}]`,
+  );
+
+function review(children: string, more: Files = {}) {
+  const files: Files = {
+    'mix.exs': mix('{:libcluster, "~> 3.3"}'),
+    'lib/application.ex': module(
+      'App.Application',
+      `use Application\ndef start(_, _) do\nchildren = ${children}\nSupervisor.start_link(children, strategy: :one_for_one)\nend`,
+    ),
+    ...more,
+  };
+  const texts = new Map(Object.entries(files).filter(([path]) => !/\.exs?$/.test(path)));
+  const facts = Object.entries(files).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
+  return reviewProject({ project: parsedProject({ texts, facts }), name: 'app', findings: [], textOf: (path) => files[path] });
+}
+
+const said = (children: string, more?: Files) => reviewMarkdown(documentOf(review(children, more)), false);
+const unused = (children: string, more?: Files) =>
+  review(children, more).parts.flatMap(({ items }) => items.map((item) => item.unused ?? 'used'));
+const web = (body: string): Files => ({ 'lib/page.ex': module('App.Page', `use Phoenix.LiveView\n${body}`) });
+
+const registry = '{Horde.Registry, name: App.Names, keys: :unique, members: :auto}';
+const supervisor = '{Horde.DynamicSupervisor, name: App.Pool, strategy: :one_for_one}';
+const ownRegistry = {
+  'lib/names.ex': module(
+    'App.Names',
+    'use Horde.Registry\ndef start_link(_), do: Horde.Registry.start_link(__MODULE__, [keys: :unique], name: __MODULE__)\ndef init(o), do: Horde.Registry.init([members: members()] ++ o)\ndefp members, do: Enum.map(Node.list(), &{__MODULE__, &1})',
+  ),
+};
+const presence = { 'lib/presence.ex': module('App.Presence', 'use Phoenix.Presence, otp_app: :app') };
+const ring = { 'lib/ring.ex': module('App.Ring', 'def owner(key), do: Enum.max_by([node() | Node.list()], &:erlang.phash2({key, &1}))') };
+const scopes = 'def boot, do: :syn.add_node_to_scopes([:rooms])';
+const crdt = '[{DeltaCrdt, crdt: DeltaCrdt.AWLWWMap, name: App.Map}]';
+
+const cases: readonly (readonly [title: string, children: string, files: Files, ...expected: string[]])[] = [
+  ['a registry that is only started', `[${registry}]`, {}, 'only started'],
+  ['a registry that only gets members', `[${registry}]`, web('def f(m), do: Horde.Cluster.set_members(App.Names, m)'), 'only started'],
+  ['a registry that only tests use', `[${registry}]`, { 'test/a_test.exs': 'Horde.Registry.lookup(App.Names, 1)' }, 'only started'],
+  ['a registry in a via tuple', `[${registry}]`, web('def via(id), do: {:via, Horde.Registry, {App.Names, "a#{id}"}}'), 'used'],
+  ['a registry in nested options', `[${registry}, {Acme, registry: [name: App.Names]}]`, {}, 'used'],
+  ['a registry whose entries are called members', `[${registry}]`, web('def members, do: Horde.Registry.select(App.Names, [])'), 'used'],
+  ['a registry that is read', `[${registry}]`, web('def f, do: Horde.Registry.lookup(App.Names, 1)'), 'used'],
+  ['a registry that a library is given', `[${registry}, {Acme, registry: App.Names}]`, {}, 'used'],
+  [
+    'a registry named in the configuration',
+    `[${registry}]`,
+    { 'config/config.exs': 'import Config\nconfig :acme, registry: App.Names' },
+    'used',
+  ],
+  ['a registry used in a macro', `[${registry}]`, web('defmacro m, do: quote(do: Horde.Registry.lookup(App.Names, 1))'), 'used'],
+  ['a registry with a computed name', `[${registry}]`, web('def f(a), do: Horde.Registry.lookup(Module.concat(App, a), 1)'), 'used'],
+  [
+    'one of two registries',
+    `[${registry}, ${registry.replace('Names', 'Others')}]`,
+    web('def f, do: Horde.Registry.lookup(App.Others, 1)'),
+    'only started',
+    'used',
+  ],
+  ['a registry module that is only started', '[App.Names]', ownRegistry, 'only started'],
+  ['a registry module in use', '[App.Names]', { ...ownRegistry, ...web('def f, do: Horde.Registry.lookup(App.Names, 1)') }, 'used'],
+  ['a supervisor without children', `[${supervisor}]`, {}, 'only started'],
+  ['a supervisor with children', `[${supervisor}]`, web('def f(c), do: Horde.DynamicSupervisor.start_child(App.Pool, c)'), 'used'],
+  ['a scope without names or groups', '[]', web(scopes), 'only started'],
+  ['a scope with a group', '[]', web(`${scopes}\ndef f, do: :syn.members(:rooms, 1)`), 'used'],
+  ['a CRDT that is only started', crdt, {}, 'only started'],
+  ['a CRDT that is written', crdt, web('def f, do: DeltaCrdt.put(App.Map, 1, 2)'), 'used'],
+  [
+    'a CRDT that is written by its pid',
+    '[]',
+    web('def f, do: with({:ok, p} <- DeltaCrdt.start_link(M, name: N), do: DeltaCrdt.put(p, 1, 2))'),
+    'used',
+  ],
+  ['a presence that tracks nothing', '[App.Presence]', presence, 'only started'],
+  ['a presence that tracks', '[App.Presence]', { ...presence, ...web('def f, do: App.Presence.track(self(), "t", 1, %{})') }, 'used'],
+  ['a ring without callers', '[]', ring, 'no caller'],
+  ['a ring with a caller', '[]', { ...ring, ...web('def f, do: App.Ring.owner(1)') }, 'used'],
+  ['a ring that a script calls', '[]', { ...ring, 'rel/env.sh.eex': 'bin/app eval "App.Ring.owner(1)"' }, 'used'],
+  ['a ring in a package', '[]', { ...ring, 'mix.exs': mix('{:libcluster, "~> 3.3"}', ', package: []') }, 'used'],
+  ['a start in development', 'if(Mix.env() == :dev, do: [{Highlander, App.Job}], else: [])', {}, 'not in production'],
+  ['a start outside tests', 'if(Mix.env() == :test, do: [], else: [{Highlander, App.Job}])', {}, 'used'],
+];
+
+for (const [title, children, files, ...expected] of cases) test(title, () => assert.deepEqual(unused(children, files), expected));
+
+test('an unused component is shown, but gives no rating and no consistency model', () => {
+  const text = said(`[${registry}]`);
+  assert.match(text, /Not rated.*Not counted \(started, but no use found\): Horde registries\. \(`lib\/application\.ex:4`\)/s);
+  assert.doesNotMatch(text, /Moderate|per side|two holders|Registers the/);
+});
+
+test('an election without callers is high only if it is used', () => {
+  const leader = { 'lib/leader.ex': module('App.Leader', 'def leader?, do: Enum.min([node() | Node.list()]) == node()') };
+  assert.match(said('[]', leader), /Not rated: .* If they are, the risk is high\./);
+  assert.match(said('[]', { ...leader, ...web('def f, do: App.Leader.leader?()') }), /High:/);
+});
+
+test('`:syn` groups have no holder', () => {
+  assert.doesNotMatch(said('[]', web('def f, do: :syn.join(:rooms, 1, self())')), /Moderate|One process is stopped/);
+  assert.match(said('[]', web('def f, do: :syn.register(:rooms, 1, self())')), /Moderate/);
+});
+
+test('discovery that starts only in development does not run in production', () => {
+  assert.match(
+    said('if(Mix.env() == :dev, do: [{Cluster.Supervisor, [[]]}], else: [])'),
+    /No running discovery.*only in development or tests/s,
+  );
+});
+
+test('the flags of the remote shell are not those of the node', () => {
+  assert.match(said('[]', { 'rel/remote.vm.args.eex': '-hidden\n' }), /by default a full mesh/);
+  assert.match(said('[]', { 'rel/vm.args.eex': '-hidden\n' }), /turns automatic meshing off/);
+});
+
+const hex = (name: string, required = '', optional = false) =>
+  `  "${name}": {:hex, :${name}, "1.0.0", "aa", [:mix], [${required && `{:${required}, "~> 1.0", [hex: :${required}, repo: "hexpm", optional: ${optional}]}`}], "hexpm", "bb"},\n`;
+const locked = (dependency: string, ...entries: string[]): Files => ({
+  'mix.exs': mix(`{:libcluster, "~> 3.3"}, ${dependency}`),
+  'mix.lock': `%{\n${entries.join('')}${hex('horde', 'delta_crdt')}${hex('delta_crdt')}}\n`,
+});
+
+test('a library behind a dependency is named first, and leaves the risk unknown', () => {
+  const repo = { 'lib/repo.ex': module('App.Repo', 'use Ecto.Repo, adapter: Ecto.Adapters.Postgres') };
+  const text = said('[App.Repo]', { ...repo, ...locked('{:acme, "~> 1.0"}', hex('acme', 'inner'), hex('inner', 'horde')) });
+  assert.match(text, /model\n\nUnknown for `horde` \(through `acme`\)\. Otherwise strong/);
+  assert.match(text, /risk\n\nUnknown for `horde` \(through `acme`\)/);
+  assert.doesNotMatch(text, /delta_crdt/);
+});
+
+test('optional, test-only and leftover libraries are not behind a dependency', () => {
+  const wrappers = (files: Files) => review('[]', files).scope.wrappers;
+  assert.deepEqual(wrappers(locked('{:acme, "~> 1.0"}', hex('acme', 'horde', true))), []);
+  assert.deepEqual(wrappers(locked('{:acme, "~> 1.0", only: :test}', hex('acme', 'horde'))), []);
+  assert.deepEqual(wrappers(locked('{:acme, "~> 1.0"}', hex('acme'))), []);
+});
+
+test('a locked library that nothing asks for may come from a Git dependency', () => {
+  const files = locked('{:acme, github: "a/acme"}', '  "acme": {:git, "https://example.com/acme.git", "aa", []},\n');
+  assert.match(
+    said('[]', files),
+    /`mix.lock` has `horde`, which may be left over or come from Git dependencies that were not read: `acme`/,
+  );
+});
+
+test('a wrapping dependency may use a registry that the project starts', () => {
+  assert.deepEqual(unused(`[${registry}]`, locked('{:acme, "~> 1.0"}', hex('acme', 'horde'))), ['used']);
+});
