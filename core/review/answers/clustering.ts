@@ -71,13 +71,14 @@ function clustered(cluster: ReviewedCluster): Told {
     found.length > 0
       ? `Node discovery: ${enumerated(found)}.`
       : `No ${discovery.length > 0 ? 'running discovery' : 'known discovery library'} was found${connects.length > 0 ? '' : ', so how the nodes connect is unknown'}.`;
+  const isIdle = discovery.some(({ library, state }) => state === 'not started' && packageOf(library)?.discovery === 'by topologies');
   const deployed = topologies.filter(({ environment }) => environment !== 'dev' && environment !== 'test');
   return [
     `${isPossible(cluster) ? `Possibly a cluster: the only sign is ${signText(cluster.signs[0]?.what ?? '')}` : kind}. ${finders}`,
     [
       ...discovery.flatMap(({ note, ...at }) => (note === undefined ? [] : { text: note, at: [placeOf(at)] })),
       ...deployed.map(({ name, strategy, condition, ...at }) => ({
-        text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'did not find its strategy' : code(strategy)}${condition ? `; ${condition}` : ''}`,
+        text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'did not find its strategy' : code(strategy)}${isIdle ? '; no start was found' : condition ? `; ${condition}` : ''}`,
         at: [placeOf(at)],
       })),
       ...(connects.length > 0 ? [{ text: 'The code connects to or pings nodes itself.', at: connects }] : []),
