@@ -37,7 +37,9 @@ test('it sees what is not saved yet', async (t) => {
   const review = await reviewOf(editor, uri);
   assert.ok('review' in review);
   const names = review.review.evidence.find(({ title }) => title === '`:global` names');
-  assert.deepEqual(names?.blocks[3], [{ text: '`:gateways`', at: [{ path: 'lib/inventory/gateways.ex', line: 2 }] }]);
+  assert.deepEqual(names?.blocks[3], [
+    { text: '`:gateways`. No other code names its module', at: [{ path: 'lib/inventory/gateways.ex', line: 2 }] },
+  ]);
 });
 
 test('why there is none', async (t) => {
