@@ -3,7 +3,8 @@ import { Lexer } from 'yaml';
 import { isFetchedOrBuilt } from '../analysis/role';
 import type { Comment, FileFacts } from '../elixir/facts';
 
-const notDeployed = /(?:^|\/)(?:test|tests|spec|fixtures|cover|priv\/templates|\.github|\.gitlab|\.circleci|\.ci)\//;
+const notDeployed =
+  /(?:^|\/)(?:test|tests|spec|fixtures|cover|priv\/templates|\.github(?!\/(?:k8s|kubernetes|deploy|manifests|helm)\/)|\.gitlab|\.circleci|\.ci)\//;
 const elixirManifest = /(?:^|\/)(?:mix\.exs|config\/(?:.*\/)?[^/]+\.exs|rel\/config\.exs)$/;
 
 /**
@@ -52,6 +53,10 @@ export type ManifestKind =
   | 'env'
   | 'other';
 
+/** By its path, JSON for ECS or Kubernetes. */
+const deploymentJson =
+  /task[-_.]?def|container[-_]?def|(?:^|[/._-])ecs[/._-]|cloudformation|(?:^|\/)(?:\.aws|\.?k8s|kube|kubernetes)\/|(?:^|\/)deploy\/(?:[\w-]{1,50}[-_.])?(?:task|service|deployment)\./i;
+
 /** By the name of the file, and for releases by its folder; undefined for Elixir and everything else. */
 export function kindOf(path: string): ManifestKind | undefined {
   const name = path.slice(path.lastIndexOf('/') + 1);
@@ -65,7 +70,8 @@ export function kindOf(path: string): ManifestKind | undefined {
   if (/^env\.sh(?:\.[\w.-]+)?$/.test(name)) return 'shell';
   if (/\.ya?ml$/i.test(name)) return 'yaml';
   if (/(?:^|\/)templates\/_[\w.-]+\.tpl$/.test(path)) return 'template';
-  if (name.endsWith('.json') && /task[-_.]?def|container[-_]?def|(?:^|[/._-])ecs[/._-]|cloudformation/i.test(path)) return 'ecs';
+  if (/\.json(?:\.(?:tpl|tmpl|tftpl|template))?$/.test(name) && deploymentJson.test(path)) return 'ecs';
+  if (/\.ya?ml\.(?:tpl|tmpl|tftpl|template|j2|gotmpl|erb|envsubst)$/.test(name)) return 'other';
   if (/^\.env(?:\.[\w-]+)?$|\.env$/.test(name) && !/(?:^|\/)rel\//.test(path)) return 'env';
   if (/\.(?:tf|tfvars|hcl|nomad|service|jsonnet)$|^Procfile$/.test(name) && !/(?:^|\/)rel\//.test(path)) return 'other';
   if (!/(?:^|\/)rel\//.test(path) && (name.endsWith('.sh') || /entrypoint$/.test(name))) return 'script';

@@ -2,7 +2,7 @@
 import { isProjectFile, kindOf } from '../project/manifests';
 import type { Around } from './around';
 import type { FileSystem } from './files';
-import { nameOf, pathWithin } from './places';
+import { folderOf, nameOf, pathWithin, placeIn } from './places';
 import { walk } from './walk';
 
 export interface Above {
@@ -20,8 +20,38 @@ const notDeployed = /(?:^|\/)(?:tests?|spec|fixtures|examples?|samples?|docs?|no
 const folderLimit = 2000;
 const fileLimit = 2000;
 
+/** What stands at the root of a repository, also in a copy without `.git`. */
+const rootMarks = ['.git', '.github', '.gitlab-ci.yml', '.circleci', '.gitattributes', '.hg', '.jj'];
+const deploymentMarks = [
+  ...['deploy', 'deployment', 'deployments', 'k8s', 'kubernetes', 'helm', 'chart', 'charts', 'manifests', 'infra', 'ops'],
+  ...['compose.yaml', 'compose.yml', 'docker-compose.yaml', 'docker-compose.yml'],
+];
+const homeMarks = ['.profile', '.bashrc', '.zshrc', '.gitconfig', 'Library', 'AppData'];
+const levelLimit = 3;
+
+/**
+ * Extends the folders around a project that is in no repository, such as an unpacked archive, to the nearest one that looks like the root of one,
+ * or else has deployment files. Never to a home directory, or to a folder at the top of the file system such as `/tmp`.
+ */
+async function withoutGit(files: FileSystem, folders: readonly string[]): Promise<readonly string[]> {
+  const has = async (folder: string, names: readonly string[]): Promise<boolean> =>
+    (await Promise.all(names.map((name) => files.stat(placeIn(folder, name))))).some(Boolean);
+  const top = folders.at(-1);
+  if (top === undefined || top.includes('://') || (await has(top, rootMarks))) return folders;
+  const outer: string[] = [];
+  for (let folder = folderOf(top); folder !== undefined && folders.length + outer.length <= levelLimit; folder = folderOf(folder)) {
+    if (folderOf(folderOf(folder) ?? folder) === undefined || /^(?:home|Users)$/.test(nameOf(folderOf(folder) ?? ''))) break;
+    if (await has(folder, homeMarks)) break;
+    outer.push(folder);
+  }
+  for (const marks of [rootMarks, deploymentMarks]) {
+    for (const [index, folder] of outer.entries()) if (await has(folder, marks)) return [...folders, ...outer.slice(0, index + 1)];
+  }
+  return folders;
+}
+
 export async function filesAbove(files: FileSystem, around: Around, root: string): Promise<Above> {
-  const folders = await around(root);
+  const folders = await withoutGit(files, await around(root));
   const top = folders.at(-1) ?? root;
   if (top === root || notDeployed.test(pathWithin(top, root) ?? '')) return { paths: [], pathOf: () => undefined };
   const relative = (file: string): string | undefined => {
@@ -37,7 +67,9 @@ export async function filesAbove(files: FileSystem, around: Around, root: string
     wanted,
     enter(folder, entries) {
       if (folders.includes(folder)) return folder !== root;
-      return !notDeployed.test(nameOf(folder)) && !entries.some(({ name }) => projectFiles.test(name)) && entered++ < folderLimit;
+      // Deployment tools such as CDK and Pulumi have a `package.json` or the like of their own.
+      const marks = deploymentMarks.includes(nameOf(folder)) ? /^(?:mix\.exs|\.git)$/ : projectFiles;
+      return !notDeployed.test(nameOf(folder)) && !entries.some(({ name }) => marks.test(name)) && entered++ < folderLimit;
     },
     limit: fileLimit,
   });

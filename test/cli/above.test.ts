@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { fixture, git, netsplit, read, write } from './netsplit';
@@ -21,4 +22,15 @@ test('manifests above the Mix project are read from its folder, and a change to 
   assert.equal((await findings()).length, 1);
   write(root, { 'infra/main.tf': 'environment = { RELEASE_DISTRIBUTION = "name" }\n' });
   assert.deepEqual(await findings(), []);
+});
+
+test('without `.git` they are read from a folder that looks like a repository, but not from a home directory', async (t) => {
+  const root = fixture(t, '../projects/monorepo');
+  write(root, { 'deploy/deployment.yaml': read('test/fixtures/projects/monorepo-fixed', 'deploy/deployment.yaml') });
+  rmSync(path.join(root, '.git'), { recursive: true, force: true });
+  write(root, { 'deploy/package.json': '{}' });
+  const review = async () => (await netsplit(['review'], { cwd: path.join(root, 'backend') })).stdout;
+  assert.match(await review(), /long names.*\.\.\/deploy\/deployment\.yaml/);
+  write(root, { '.profile': '' });
+  assert.doesNotMatch(await review(), /deployment\.yaml/);
 });

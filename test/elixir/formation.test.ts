@@ -82,6 +82,7 @@ function outputOf(t: TestContext, command: string, args: readonly string[], env:
 /** What the release prints when it does not boot, else what a second node prints that connects to it. */
 async function meeting(t: TestContext, files: Files, address: string): Promise<string> {
   const source = path.join(root, 'source');
+  rmSync(path.join(source, 'rel'), { recursive: true, force: true });
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(path.dirname(path.join(source, name)), { recursive: true });
     writeFileSync(path.join(source, name), text);
@@ -115,6 +116,12 @@ async function meeting(t: TestContext, files: Files, address: string): Promise<s
 
 const cases = [
   ['short-names', { ...kubernetes, ...script('sname', '$RELEASE_NAME@$POD_IP') }, '127.0.0.1', /Can't set short node name/],
+  [
+    'short-names',
+    { ...kubernetes, ...script('name', '$RELEASE_NAME@$POD_IP'), 'rel/vm.args.eex': '-sname shop@localhost\n' },
+    '127.0.0.1',
+    /seems to be in use/,
+  ],
   ['basename-differs', { ...kubernetes, ...script('name', `\${RELEASE_NAME}_web@$POD_IP`) }, '127.0.0.1', /connected: false/],
   ['host-differs', { ...kubernetes, ...script('name', '$RELEASE_NAME@shop.example') }, '127.0.0.1', /connected: false/],
   [
@@ -132,7 +139,9 @@ const cases = [
 ] as const;
 
 for (const [id, given, address, failure] of cases) {
-  test(`${id}: the release does not connect, and does after the suggestion`, { timeout: 240_000 }, async (t) => {
+  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release does not connect, and does after the suggestion`, {
+    timeout: 240_000,
+  }, async (t) => {
     const faulty = { ...project, ...given };
     assert.deepEqual(
       formationIn(faulty).contradictions.map((each) => each.id),
@@ -145,3 +154,20 @@ for (const [id, given, address, failure] of cases) {
     assert.match(await meeting(t, fixed, address), /connected: true/);
   });
 }
+
+test('a long name without a dot boots and no node can connect to it; a short name works', { timeout: 120_000 }, async (t) => {
+  const port = await freePort();
+  const inetrc = path.join(root, 'hosts.inetrc');
+  writeFileSync(inetrc, '{lookup, [file]}.\n{host, {127,0,0,1}, ["hub1", "hub2"]}.\n');
+  await outputOf(t, 'epmd', ['-d', '-port', port, '-address', '127.0.0.1'], process.env, /epmd running/);
+  const env = { ...process.env, ERL_EPMD_PORT: port, ERL_INETRC: inetrc };
+  const flags = '-noshell -setcookie test -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}'.split(' ');
+  for (const [mode, expected] of [
+    ['name', /Hostname hub1 is illegal/],
+    ['sname', /connected: true/],
+  ] as const) {
+    await outputOf(t, 'erl', [...flags, `-${mode}`, `${mode}@hub1`, '-eval', 'io:format("booted~n")'], env, /booted/);
+    const dial = `io:format("connected: ~p~n", [net_kernel:connect_node(${mode}@hub1)]), logger_std_h:filesync(default), halt()`;
+    assert.match(await outputOf(t, 'erl', [...flags, `-${mode}`, `peer_${mode}@hub2`, '-eval', dial], env, expected), expected);
+  }
+});

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { rules } from '../../core/project/formation/formation';
 import type { CheckId, ContradictionId, Fact } from '../../core/project/formation/model';
 import { rowsOf, shownDeployments } from '../../core/project/formation/rows';
-import { type Files, formationIn, suggestedFor } from '../support/formation';
+import { assertRepaired, type Files, formationIn, suggestedFor } from '../support/formation';
 
 const mix = (options = '') => `defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop${options}]\nend\n`;
 const application = (child: string) =>
@@ -17,6 +18,11 @@ const topology = (strategy: string, config: string): Files => ({
 const dns = topology('Kubernetes.DNS', 'service: "shop-nodes", application_name: "shop"');
 const api = (more = '') => topology('Kubernetes', `kubernetes_selector: "app=shop", kubernetes_node_basename: "shop"${more}`);
 const gossip = topology('Gossip', '');
+const switched = {
+  ...gossip,
+  'config/runtime.exs': `import Config\nif System.get_env("CLUSTER") == "on" do\n${gossip['config/runtime.exs']?.replace('import Config', '')}end\n`,
+};
+const mnesia = { 'config/runtime.exs': 'import Config\nconfig :mnesia, dir: ~c"/data/mnesia"\n' };
 const dnsCluster = {
   'lib/shop/application.ex': application('{DNSCluster, query: Application.get_env(:shop, :dns_cluster_query) || :ignore}'),
   'config/runtime.exs': 'import Config\nconfig :shop, :dns_cluster_query, System.get_env("DNS_CLUSTER_QUERY")\n',
@@ -83,14 +89,8 @@ const overlay = (text: string, more: Files = {}): Files => ({
   ...more,
 });
 
-/** Each suggestion must leave no contradiction. `unfixable`: there is none. */
-type Case = readonly [
-  title: string,
-  files: Files,
-  contradictions: readonly ContradictionId[],
-  checks?: readonly CheckId[] | undefined,
-  unfixable?: true,
-];
+/** Each suggestion must leave no contradiction. */
+type Case = readonly [title: string, files: Files, contradictions: readonly ContradictionId[], checks?: readonly CheckId[] | undefined];
 
 const cases: readonly Case[] = [
   ['a healthy cluster', { ...dns, ...long, ...k8s() }, [], []],
@@ -157,8 +157,6 @@ const cases: readonly Case[] = [
     'a variable that Docker expands at build time',
     { ...dns, ...k8s(), Dockerfile: `${image}ENV RELEASE_DISTRIBUTION=name RELEASE_NODE=shop@$POD_IP\n` },
     ['empty-variable-in-name'],
-    undefined,
-    true,
   ],
   [
     'a variable that is defined below its use',
@@ -179,15 +177,96 @@ const cases: readonly Case[] = [
     [],
     [],
   ],
+  [
+    'services with long names without a dot, and discovery under a condition',
+    { ...switched, ...compose(...['n0', 'n1', 'n2'].map((host) => `- RELEASE_DISTRIBUTION=name\n- RELEASE_NODE=shop@${host}`)) },
+    ['long-name-without-dot'],
+  ],
+  [
+    'a host without a dot can connect to one with a dot',
+    { ...gossip, ...compose(...['n0', 'n1.internal'].map((host) => `- RELEASE_DISTRIBUTION=name\n- RELEASE_NODE=shop@${host}`)) },
+    [],
+  ],
+  ['one short name for all replicas', { ...gossip, ...script('export RELEASE_NODE=shop@shop'), ...k8s() }, ['same-node-name']],
+  [
+    'no names in two services',
+    {
+      ...topology('DNSPoll', 'query: "shop", node_basename: "shop"'),
+      ...compose('RELEASE_DISTRIBUTION: sname', 'RELEASE_DISTRIBUTION: sname'),
+    },
+    ['short-names'],
+  ],
+  ['a variable in fly.toml', fly(`[env]\nRELEASE_DISTRIBUTION = "name"\nRELEASE_NODE = "${flyName}"`), ['invalid-node-name']],
+  [
+    'Mnesia under the version of a machine',
+    { ...mnesia, ...named('shop-$FLY_MACHINE_VERSION@127.0.0.1'), ...fly('[mounts]\ndestination = "/data"') },
+    ['name-changes-with-disk-state'],
+  ],
+  [
+    'Mnesia under the id of a container',
+    { ...mnesia, 'compose.yaml': 'services:\n  shop:\n    build: .\n    volumes: [db:/data]\n  b:\n    build: .\n' },
+    ['name-changes-with-disk-state'],
+  ],
+  ['a fixed port without a maximum', script('export ERL_AFLAGS="-kernel inet_dist_listen_min 9100"'), ['fixed-port-shared']],
+  ['a fixed port from a variable', script('P=9100', `export ERL_AFLAGS="${ports.replaceAll('9100', '$P')}"`), ['fixed-port-shared']],
+  ['a random cookie', { ...dns, ...k8s(), ...named('shop@$POD_IP', 'export RELEASE_COOKIE=$(openssl rand -hex 32)') }, ['cookies-differ']],
+  [
+    'two cookies in flow style',
+    { ...gossip, ...compose('{RELEASE_COOKIE: a}', '{RELEASE_COOKIE: a}', '[RELEASE_COOKIE=b]') },
+    ['cookies-differ'],
+  ],
+  [
+    'a Service for a label that the pods lack',
+    { ...dns, ...long, ...k8s(workload(), service().replace('selector:\n    app', 'selector:\n    run')) },
+    ['service-selects-no-pods'],
+  ],
+  [
+    'a Service with another label',
+    { ...api(), ...long, ...k8s(workload(), service({ metadata: '  labels: {app: web}\n' })), 'k8s/r.yaml': role('[endpoints]') },
+    ['selector-matches-nothing'],
+  ],
+  [
+    'a load balancer, named in a variable',
+    {
+      ...dnsCluster,
+      ...long,
+      ...k8s(workload({ env: podIp + variable('DNS_CLUSTER_QUERY', 'shop-nodes') }), service({ spec: '  type: LoadBalancer\n' })),
+    },
+    ['service-not-headless'],
+  ],
+  [
+    'a Service of another name, in the default of a variable',
+    { ...topology('Kubernetes.DNS', 'service: System.get_env("S", "web"), application_name: "shop"'), ...long, ...k8s() },
+    ['service-name-differs'],
+  ],
+  [
+    'Gossip on Fargate',
+    { ...gossip, '.aws/shop.json': '{"requiresCompatibilities": ["FARGATE"], "containerDefinitions": [{"name": "shop"}]}' },
+    ['no-multicast'],
+  ],
+  [
+    'a Service in JSON',
+    {
+      ...dns,
+      ...long,
+      'k8s/app.yaml': workload(),
+      'k8s/service.json': '{"kind": "Service", "metadata": {"name": "shop-nodes"}, "spec": {"selector": {"app": "shop"}}}',
+    },
+    ['service-not-headless'],
+  ],
+  ['a template may hold the names', { ...dns, 'k8s/app.yaml.tmpl': workload({ env: podIp + longVariables }) }, []],
+  ['manifests in `.github`', { ...dns, '.github/k8s/app.yaml': workload({ env: podIp + longVariables }) }, []],
+  ['a host name from a full path', { ...dns, ...named('shop@$(/bin/hostname -f)'), ...k8s() }, ['host-differs']],
+  ['a host name with its domain', { ...dns, ...named('shop@$(hostname).$(dnsdomainname)'), ...k8s() }, ['host-differs']],
+  [
+    'Mnesia under the time of the start',
+    { ...mnesia, ...named('shop-$(date +%s)@127.0.0.1'), ...fly('[mounts]\ndestination = "/data"') },
+    ['name-changes-with-disk-state'],
+  ],
+  ['Gossip and short names on Fly.io', { ...gossip, ...fly() }, ['no-multicast']],
   ['one name for all replicas', { ...gossip, ...named('shop@shop.example'), ...k8s() }, ['same-node-name'], ['multicast-unknown']],
   ['IPv6 without the flag', { ...named(flyName), ...fly() }, ['ipv6-without-proto-dist']],
-  [
-    'the flag is not exported',
-    { ...named(flyName, 'ERL_AFLAGS="-proto_dist inet6_tcp"'), ...fly() },
-    ['ipv6-without-proto-dist'],
-    undefined,
-    true,
-  ],
+  ['the flag is not exported', { ...named(flyName, 'ERL_AFLAGS="-proto_dist inet6_tcp"'), ...fly() }, ['ipv6-without-proto-dist']],
   ['the flag in fly.toml', { ...named(flyName), ...fly('[env]\nERL_AFLAGS = "-proto_dist inet6_tcp"') }, [], ['cookie-unknown']],
   [
     'the flag for the server alone',
@@ -298,7 +377,7 @@ const cases: readonly Case[] = [
   ['Kustomize: a remote component', { ...dns, ...overlay('components: [https://example.com/c]\n') }, [], ['names-unknown']],
 ];
 
-for (const [title, given, contradictions, checks, unfixable] of cases) {
+for (const [title, given, contradictions, checks] of cases) {
   test(title, () => {
     const files = { ...base, ...given };
     const formation = formationIn(files);
@@ -313,12 +392,13 @@ for (const [title, given, contradictions, checks, unfixable] of cases) {
       );
     assert.deepEqual(JSON.parse(JSON.stringify(formation)), formation);
     for (const { message } of formation.contradictions) assert.ok(message.length <= 160, message);
-    if (contradictions.length === 0 || unfixable) return;
-    const results = suggestedFor(files);
-    assert.notEqual(results.length, 0, 'there is no suggestion');
-    for (const result of results) assert.deepEqual(formationIn(result).contradictions, []);
+    for (const id of contradictions) assertRepaired(files, id);
   });
 }
+
+test('every kind of contradiction has a case', () => {
+  assert.deepEqual(new Set(cases.flatMap(([, , contradictions]) => contradictions)), new Set(Object.keys(rules)));
+});
 
 const told = <Value>(fact: Fact<Value> | undefined) => (fact?.kind === 'unknown' ? undefined : fact?.value);
 

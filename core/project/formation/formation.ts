@@ -20,9 +20,10 @@ import type { ContradictionId, Formation, Location } from './model';
 import { testNames } from './names';
 import { testNetwork } from './network';
 import { type Dialer, type Node, nodeOf } from './node';
-import { type Doubt, onNode, type Problem, placeOf, related, rpcOn, type Subject, type Test } from './problem';
+import { type Doubt, onNode, type Problem, placeOf, type Remedy, related, rpcOn, type Subject, type Test } from './problem';
 
-const rules: Readonly<Record<ContradictionId, string>> = {
+/** The rule that reports each contradiction. */
+export const rules: Readonly<Record<ContradictionId, string>> = {
   'short-names': 'release-with-short-names',
   'distribution-off': 'release-with-short-names',
   'rel-not-copied': 'release-with-short-names',
@@ -150,15 +151,27 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
         const item = 'others' in each ? anchored(each, subject) : each;
         const key = 'confirm' in item ? item.message : `${item.id} ${item.place.path} ${item.place.range.start}`;
         const before = found.get(key);
-        found.set(
-          key,
-          before ? { ...before, nodes: before.nodes.includes(node) ? before.nodes : [...before.nodes, node] } : { ...item, nodes: [node] },
-        );
+        const first = before ?? { ...item, nodes: [node] as const };
+        found.set(key, {
+          ...first,
+          nodes: first.nodes.includes(node) ? first.nodes : [...first.nodes, node],
+          ...('others' in first && 'others' in item && { remedies: joined(first.remedies, item.remedies) }),
+        });
       }
     }
   }
   const items = [...found.values()];
   return { nodes, problems: items.filter((each) => 'others' in each), doubts: items.filter((each) => 'confirm' in each) };
+}
+
+/** One finding may hold for several nodes. Its remedies edit the files of all of them, and a place that they share once. */
+function joined(remedies: readonly Remedy[], more: readonly Remedy[]): readonly Remedy[] {
+  if (remedies.length === 0) return more;
+  return remedies.map(({ title, edits }) => {
+    const isNew = ({ path, range }: Place): boolean =>
+      !edits.some((edit) => edit.path === path && edit.range.start <= range.end && range.start <= edit.range.end);
+    return { title, edits: [...edits, ...(more.find((each) => each.title === title)?.edits.filter(isNew) ?? [])] };
+  });
 }
 
 const startsCluster = ({ children, code }: ProjectFacts): boolean =>

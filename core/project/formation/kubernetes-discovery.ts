@@ -3,8 +3,22 @@ import type { Place } from '../../text/positions';
 import { at, countOf, type Data, entriesAt, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, ofKind, type Pod, podTemplateOf } from '../platforms/kubernetes';
 import { literalOf } from '../platforms/values';
+import type { Option } from './discovery-sites';
+import { appending, prepending, remedy, replacingMapping, rewriting } from './edits';
 import type { Dialer } from './node';
-import { type Doubt, isOn, type Problem, placeOf, type Remedy, related, replacing, type Subject, seeksOwnName, wordOf } from './problem';
+import {
+  type Doubt,
+  type Edit,
+  isOn,
+  type Problem,
+  placeOf,
+  type Remedy,
+  related,
+  replacing,
+  type Subject,
+  seeksOwnName,
+  wordOf,
+} from './problem';
 
 type Selector = readonly (readonly [key: string, value: string])[];
 
@@ -91,14 +105,16 @@ const endpoints = (what: string): Doubt['confirm'] => ({
   expect: 'It lists the address of every pod.',
 });
 
-/** Inserts lines above the first entry of a block mapping. */
-function inserting({ project }: Subject, title: string, mapping: Data | undefined, lines: readonly string[]): readonly Remedy[] {
-  const [key] = mapping?.keys?.values() ?? [];
-  const text = (key && project.textOf(key.path)) ?? '';
-  const start = text.lastIndexOf('\n', key?.range.start) + 1;
-  const margin = text.slice(start, key?.range.start);
-  return /^ +$/.test(margin) ? replacing(title, key?.path, { start, end: start }, lines.map((line) => `${margin}${line}\n`).join('')) : [];
-}
+/** The labels that select the pods of a workload. */
+const ownLabels = ({ workload, labels }: Pod): Selector =>
+  selectorOf(at(workload, 'spec', 'selector', 'matchLabels') ?? labels).filter(([, value]) => !isTemplated(value));
+
+const selecting = (subject: Subject, dialer: Dialer, option: Option, labels: Selector): readonly Remedy[] => {
+  const selector = labels.map((pair) => pair.join('=')).join(',');
+  return selector === ''
+    ? []
+    : remedy(`Select \`${selector}\``, [rewriting(subject, option, literalOf(dialer.query ?? []) ?? '', selector)]);
+};
 
 function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem | Doubt> {
   const { project, node } = subject;
@@ -113,14 +129,9 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
   const found = named.find((each) => !differ(namespace, namespaceOf(each))) ?? named[0];
   const headless = all.find((each) => isHeadless(each) && selects(each, pod.labels) && !isTemplated(nameOfResource(each)));
   const query = literalOf(dialer.query ?? []) ?? '';
-  const other = headless
-    ? replacing(
-        `Look up the Service \`${nameOfResource(headless)}\``,
-        option.path,
-        option.literal,
-        `"${query.replace(name, nameOfResource(headless))}"`,
-      )
-    : [];
+  const lookUp = (part: string, instead: string) =>
+    rewriting(subject, option, query, query === '' ? instead : query.replace(part, instead));
+  const other = headless ? remedy(`Look up the Service \`${nameOfResource(headless)}\``, [lookUp(name, nameOfResource(headless))]) : [];
   const isOwn = seeksOwnName(node, dialer);
   if (!found) {
     const isElsewhere =
@@ -167,9 +178,9 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
       place: placeOf(given ?? option),
       others: related(at(found, 'metadata', 'namespace')?.place, 'The namespace of the Service is set here.'),
       remedies: given
-        ? replacing(title, given.path, given.literal, `"${own}"`)
+        ? remedy(title, [rewriting(subject, given, namespace ?? '', own)])
         : wanted.namespace
-          ? replacing(title, option.path, option.literal, `"${query.replace(`.${namespace}`, `.${own}`)}"`)
+          ? remedy(title, [lookUp(`.${namespace}`, `.${own}`)])
           : replacing(
               'Move the Service to the namespace of the pods',
               found.place.path,
@@ -179,7 +190,7 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
     };
   } else if (!isHeadless(found) && !mayBeHeadless) {
     const isInternal = (textAt(spec, 'type') ?? 'ClusterIP') === 'ClusterIP' && !at(spec, 'clusterIP');
-    const added = headless ? [] : addingService(subject, found, option, query);
+    const added = headless ? [] : addingService(subject, found, lookUp(name, `${name}-headless`));
     yield {
       id: 'service-not-headless',
       message: `The Service \`${name}\` is not headless, so DNS returns one virtual IP and no cluster forms. Look up a Service with \`clusterIP: None\`.`,
@@ -189,7 +200,7 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
         ...other,
         ...added,
         ...(isInternal && added.length === 0
-          ? inserting(subject, 'Make the Service headless (it must be created again)', spec, ['clusterIP: None'])
+          ? remedy('Make the Service headless (it must be created again)', [prepending(subject, spec, { clusterIP: 'None' })])
           : []),
       ],
     };
@@ -206,7 +217,10 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
         ...related(wrong[0]?.[1].place, 'The Service selects this label.'),
         ...related(pod.labels?.place, 'The pods have these labels.'),
       ],
-      remedies: edits.length === wrong.length ? [{ title: 'Select the labels of the pods', edits }] : [],
+      remedies: remedy(
+        'Select the labels of the pods',
+        edits.length === wrong.length ? edits : [replacingMapping(subject, at(spec, 'selector'), Object.fromEntries(ownLabels(pod)))],
+      ),
     };
   } else if (itemsAt(spec, 'ports').length === 0) {
     const message = `The Service \`${name}\` has no port. Without one it has no SRV records, and on some clusters no addresses, so discovery may find no nodes.`;
@@ -215,24 +229,12 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
 }
 
 /** A second Service beside the one that balances the load. */
-function addingService(
-  { project }: Subject,
-  service: Data,
-  option: Place & { readonly literal?: Place['range'] },
-  query: string,
-): readonly Remedy[] {
+function addingService({ project }: Subject, service: Data, lookUp: Edit | undefined): readonly Remedy[] {
   const { path } = service.place;
   const text = project.textOf(path) ?? '';
   const [name, namespace] = [`${nameOfResource(service)}-headless`, namespaceOf(service)];
   const selector = selectorOf(at(service, 'spec', 'selector'));
-  if (
-    !option.literal ||
-    selector.length === 0 ||
-    text.includes('{{') ||
-    !text.includes(`name: ${nameOfResource(service)}`) ||
-    /^\s*(?:\{|kind: List)/.test(text)
-  )
-    return [];
+  if (selector.length === 0 || isTemplated(`${selector}${namespace}`) || !text.includes(nameOfResource(service))) return [];
   const lines = [
     '---',
     'apiVersion: v1',
@@ -250,12 +252,7 @@ function addingService(
     '    - name: epmd',
     '      port: 4369',
   );
-  const end = text.trimEnd().length;
-  const edits = [
-    { path, range: { start: end, end }, newText: `\n${lines.join('\n')}` },
-    { path: option.path, range: option.literal, newText: `"${query.replace(nameOfResource(service), name)}"` },
-  ];
-  return [{ title: 'Add a headless Service and look it up', edits }];
+  return remedy('Add a headless Service and look it up', [appending({ path, text }, `\n${lines.join('\n')}`), lookUp]);
 }
 
 function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem | Doubt> {
@@ -271,7 +268,7 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
       message: `Discovery looks in the namespace \`${namespace}\`, but the pods run in \`${own}\`, so it finds no nodes. Use one namespace.`,
       place: placeOf(given),
       others: related(at(pod.workload, 'metadata', 'namespace')?.place, 'The namespace of the pods is set here.'),
-      remedies: replacing(`Look in the namespace \`${own}\``, given.path, given.literal, `"${own}"`),
+      remedies: remedy(`Look in the namespace \`${own}\``, [rewriting(subject, given, namespace ?? '', own ?? '')]),
     };
   }
   const mode = lookupMode(dialer);
@@ -279,24 +276,19 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
   const serving = services.filter((each) => selects(each, pod.labels) !== false);
   const [first] = [...serving.filter(isHeadless), ...serving];
   if (mode === 'pods' && podLabelsIn(pod).every((labels) => matches(selector, labels) === false)) {
-    const labels = selectorOf(at(pod.workload, 'spec', 'selector', 'matchLabels') ?? pod.labels)
-      .filter(([, value]) => !isTemplated(value))
-      .map((pair) => pair.join('='))
-      .join(',');
     yield {
       id: 'selector-matches-nothing',
       message: 'The selector matches no pod, so discovery finds no nodes. Use the labels of the pod template.',
       place,
       others: related(pod.labels?.place, 'The pods have these labels.'),
-      remedies: labels === '' ? [] : replacing(`Select \`${labels}\``, option.path, option.literal, `"${labels}"`),
+      remedies: selecting(subject, dialer, option, ownLabels(pod)),
     };
   } else if (mode === 'endpoints' && services.every((each) => matches(selector, at(each, 'metadata', 'labels')) === false)) {
     const labels = at(first, 'metadata', 'labels');
-    const lines = selector
-      .filter(([key]) => !at(labels, key))
-      .map(([key, value]) => `${key}: ${/^[a-z]/i.test(value) ? value : `"${value}"`}`);
-    const title = 'Add the labels to the Service';
+    const missing = Object.fromEntries(selector.filter(([key]) => !at(labels, key)));
     const canAdd = selector.every(([key, value]) => (textAt(labels, key) ?? value) === value);
+    const edit = labels ? prepending(subject, labels, missing) : prepending(subject, at(first, 'metadata'), { labels: missing });
+    const added = canAdd ? remedy('Add the labels to the Service', [edit]) : [];
     if (!first) {
       const message =
         'The selector is applied to Endpoints, which have the labels of their Service, and the manifests have no Service for these pods. Add one, or set `kubernetes_ip_lookup_mode: :pods`.';
@@ -308,11 +300,15 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
           'The selector is applied to Endpoints, and no Service has these labels, so discovery finds no nodes. Label the Service, or look up `:pods`.',
         place,
         others: related(namePlace(first), 'Endpoints get the labels of this Service, not those of its pods.'),
-        remedies: !canAdd
-          ? []
-          : labels
-            ? inserting(subject, title, labels, lines)
-            : inserting(subject, title, at(first, 'metadata'), ['labels:', ...lines.map((line) => `  ${line}`)]),
+        remedies:
+          added.length > 0
+            ? added
+            : selecting(
+                subject,
+                dialer,
+                option,
+                selectorOf(labels).filter(([, value]) => !isTemplated(value)),
+              ),
       };
     }
   }

@@ -79,7 +79,8 @@ function imageOf(files: readonly TextFile[], container: OwnContainer | undefined
   const images = files.filter(({ kind }) => kind === 'image');
   const named = images.find(({ path }) => path === container?.dockerfile);
   const isOwn = ({ path, text }: TextFile): boolean =>
-    !path.startsWith('../') || names.some((name) => name !== '' && text.includes(`${name}/`));
+    !path.startsWith('../') ||
+    names.some((name) => name !== '' && [`${name}/`, `/rel/${name} `, `bin/${name}"`].some((each) => text.includes(each)));
   const own = images.filter((each) => !isForTrial(each.path) && isOwn(each)).sort((a, b) => a.path.length - b.path.length);
   const building = own.filter(({ facts }) => facts.release);
   return named ?? building.find(({ path }) => /prod/i.test(path)) ?? building[0] ?? own.find(({ path }) => path === 'Dockerfile');
@@ -117,10 +118,11 @@ function launchOf(
   // Outside of an umbrella, `apps` may hold the whole project.
   const isCopied = !image?.facts.withoutRel || (!umbrella && /\bapps\b/.test(image.text)) || !directoryFor(release).startsWith('rel');
   const script = isCopied ? template('env.sh') : undefined;
-  const commands = [
-    ...(image?.facts.commands ?? []).map(({ words, range }) => ({ words, place: { path: image?.path ?? '', range } })),
-    container?.command,
-  ].flatMap((each) => each ?? []);
+  const ofImage = (image?.facts.commands ?? []).map((each) => ({ ...each, place: { path: image?.path ?? '', range: each.range } }));
+  const own = container?.entrypoint && { words: container.entrypoint.words, place: container.entrypoint.data.place };
+  const commands = [...ofImage, own, container?.command].flatMap((each) => each ?? []);
+  const entrypoint = own ? (own.place === container?.command?.place ? undefined : own) : ofImage.find((each) => each.isEntrypoint);
+  const executed = container?.command || own ? [entrypoint, container?.command].flatMap((each) => each ?? []) : ofImage;
   const called = new Set(commands.flatMap(({ words }) => words.join(' ').split(/[\s/]/)));
   const wrappers = files.filter(
     ({ path, kind }) => /^(?:script|shell)$/.test(kind) && called.has(path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '')),
@@ -181,13 +183,7 @@ function launchOf(
     let shell: Shell = { variables };
     // `docker exec` and its like run neither the entry point nor the command.
     if (name === 'start') {
-      for (const { words, place } of container?.command ? commands.slice(-1) : commands)
-        shell = runShell(
-          words.some((word) => /^-[a-z]{0,5}c$/.test(word)) ? (words.at(-1) ?? '') : words.join(' '),
-          () => place,
-          shell,
-          around,
-        );
+      for (const { words, place } of executed) for (const line of scriptsIn(words)) shell = runShell(line, () => place, shell, around);
       shell = wrappers.reduce(run, shell);
     }
     if (script) {
@@ -244,6 +240,12 @@ function launchOf(
     start,
     rpc,
   };
+}
+
+/** Of `sh -c SCRIPT NAME WORD…` the script, and then the words, which it may execute. */
+function scriptsIn(words: readonly string[]): readonly string[] {
+  const index = words.findIndex((word) => /^-[a-z]{0,5}c$/.test(word));
+  return index < 0 || words.length > 200 ? [words.join(' ')] : [words[index + 1] ?? '', ...scriptsIn(words.slice(index + 3))];
 }
 
 /** The flags in a variable such as `ERL_AFLAGS`. */

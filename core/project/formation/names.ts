@@ -1,16 +1,18 @@
 /** Whether the name of a node is valid, and is the one that discovery connects to. */
 
 import { textOf } from '../../analysis/evaluation/value';
+import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
-import { holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
+import { kindOfResource } from '../platforms/kubernetes';
+import { holesIn, literalOf, show, splitAtSign, type Text, withDefaults } from '../platforms/values';
+import { type Edits, insertion, matchIn, remedy, rewriting, textIn, wholeFile } from './edits';
 import { selectsOwnPods } from './kubernetes-discovery';
+import { addressOf, type Change, changing, editsFor, flagFor, hostFor, ownHostname } from './launch-edits';
 import { type Dialer, hostKindOf, type Name, type Node } from './node';
 import {
   type Doubt,
   hasSeveral,
-  inImage,
   isComparable,
-  isInScript,
   isNearly,
   isOn,
   onNode,
@@ -18,10 +20,10 @@ import {
   placeOf,
   type Remedy,
   related,
-  replacing,
   rpcOn,
   type Subject,
   seeksOwnName,
+  wordOf,
 } from './problem';
 
 export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
@@ -56,7 +58,8 @@ function needsLongNames(dialer: Dialer): boolean {
   );
 }
 
-function wrongMode({ node, peers }: Subject, dialer: Dialer): Problem | undefined {
+function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
+  const { node, peers } = subject;
   const { distribution, image, ignoredScript, container, script } = node;
   const isRelease = image?.facts.release !== undefined || (container?.isSure === true && script !== undefined);
   // A worker that runs the same image may be meant to stay alone.
@@ -66,7 +69,13 @@ function wrongMode({ node, peers }: Subject, dialer: Dialer): Problem | undefine
   if (distribution.value === 'none' && hasSeveral(node) && dialer.host && peers.every((peer) => peer.distribution.value === 'none')) {
     const message =
       'Node discovery needs distribution, but `RELEASE_DISTRIBUTION=none` turns it off, so no cluster forms. Set it to `name`.';
-    return { id: 'distribution-off', message, place, dialer, others: related(distribution.place, 'Distribution is turned off here.') };
+    return {
+      id: 'distribution-off',
+      message,
+      place,
+      others: related(distribution.place, 'Distribution is turned off here.'),
+      remedies: withLongNames(subject, dialer),
+    };
   }
   if (distribution.value !== 'short' || !needsLongNames(dialer)) return undefined;
   const ignored = ignoredScript?.facts.settings.find(({ name, value }) => name === 'RELEASE_DISTRIBUTION' && /\bname\b/.test(value));
@@ -79,77 +88,79 @@ function wrongMode({ node, peers }: Subject, dialer: Dialer): Problem | undefine
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
       others: [...built, ...related({ path: ignoredScript.path, range: ignored.range }, 'This is not in the release.')],
-      remedies: replacing('Copy `rel/` before the release is built', image.path, { start: end, end }, `\nCOPY ${source}rel rel`),
+      remedies: remedy('Copy `rel/` before the release is built', [insertion(image.path, end, `\nCOPY ${source}rel rel`)]),
     };
   }
   const message =
     distribution.origin === '`-sname`'
-      ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Use `-name app@<address>` instead.'
+      ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
       : `Node discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=app@<address>\`.`;
-  return { id: 'short-names', message, place, dialer, others: [...related(distribution.place, 'Short names are set here.'), ...built] };
-}
-
-/** The ranges of the two parts of a name, where it is written with its `@`. */
-function partsOf({ project, node }: Subject) {
-  const { place, valueRange } = node.name;
-  const written = (place && valueRange && project.textOf(place.path)?.slice(valueRange.start, valueRange.end)) ?? '';
-  const at = written.search(/(?<!<%= ?)@/);
-  // A quote or a brace that opens in one part may close in the other.
-  if (!place || !valueRange || at < 0 || /["']|\{[^}]{0,200}$/.test(written.slice(0, at))) return {};
+  const others = [...related(distribution.place, 'Short names are set here.'), ...built];
   return {
-    path: place.path,
-    base: { start: valueRange.start, end: valueRange.start + at },
-    host: { start: valueRange.start + at + 1, end: valueRange.end },
+    id: 'short-names',
+    message,
+    place,
+    others: others.length > 0 ? others : byDefault(subject),
+    remedies: withLongNames(subject, dialer),
   };
 }
 
-/** Gives the node its address, or its full domain name, as its host. */
-function withHost(subject: Subject, kind: 'address' | 'fqdn'): readonly Remedy[] {
-  const { node, project } = subject;
-  const { path, host } = partsOf(subject);
-  const variables = [...(node.container?.variables ?? [])];
-  const address = variables.find(
-    ([, { value }]) => /^(?:address|ipv6)$/.test(hostKindOf(value)) && value.length === 1 && holesIn(value).length === 1,
-  );
-  const title = kind === 'address' ? 'Name the node after its IP address' : 'Name the node after its full domain name';
-  if (isInScript(node, node.name)) {
-    const text = kind === 'fqdn' ? '$(hostname -f)' : address ? `\${${address[0]}}` : '$(hostname -i)';
-    const { valueRange } = node.name;
-    const end = valueRange && node.name.value?.isHostImplied && { start: valueRange.end, end: valueRange.end };
-    return end ? replacing(title, node.script?.path, end, `@${text}`, text) : replacing(title, path, host, text, text);
-  }
-  if (!node.name.place && node.script && kind === 'address') {
-    const end = node.script.text.trimEnd().length;
-    const text = address ? `\${${address[0]}}` : '$(hostname -i)';
-    return replacing(title, node.script.path, { start: end, end }, `\nexport RELEASE_NODE="<%= @release.name %>@${text}"`, text);
-  }
-  const { place } = node.name;
-  if (!node.container?.pod || kind !== 'address' || !place || !host) return [];
-  const isEarlier = address?.[1].place.path === place.path && address[1].place.range.start < place.range.start;
-  if (isEarlier) return replacing(title, path, host, `$(${address[0]})`);
-  const text = project.textOf(place.path) ?? '';
-  const start = text.lastIndexOf('\n', place.range.start) + 1;
-  const margin = /^( *)- name: *["']?$/.exec(text.slice(start, place.range.start))?.[1];
-  const lines = ['- name: NODE_POD_IP', '  valueFrom:', '    fieldRef:', '      fieldPath: status.podIP']
-    .map((line) => `${margin}${line}\n`)
-    .join('');
-  if (margin === undefined) return [];
-  return [
-    {
-      title,
-      edits: [
-        { path: place.path, range: { start, end: start }, newText: lines },
-        { path: place.path, range: host, newText: '$(NODE_POD_IP)' },
-      ],
-    },
-  ];
+/** The place that stands for a default of `mix release`. */
+function byDefault(subject: Subject): Problem['others'] {
+  const { image, container, release } = subject.node;
+  const mix = wholeFile(subject, 'mix.exs');
+  const declared = release && (matchIn(subject, mix, `${release.name}: [`) ?? matchIn(subject, mix, `app: :${release.name}`));
+  const built = image?.facts.release && { path: image.path, range: image.facts.release };
+  return related(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
 }
+
+/** The mode, and whatever the name lacks to be the one that discovery connects to. */
+export function longNamesFor({ project, node }: Subject, dialer: Dialer | undefined): Change {
+  const name = node.distribution.value === 'none' ? undefined : node.name.value;
+  const written = node.start.variable('RELEASE_NODE')?.value;
+  const host = name ? (name.isHostImplied ? undefined : name.host) : written && splitAtSign(written).host;
+  const kind = host && hostKindOf(host);
+  const wanted = dialer?.host?.host;
+  const isKept =
+    kind !== undefined &&
+    kind !== 'hostname' &&
+    !(wanted && (kind === 'loopback' || (kind !== 'unknown' && (kind === 'fqdn') !== (wanted === 'fqdn'))));
+  const [listed] = dialer?.site.hosts?.nodes ?? [];
+  const sought = dialer?.basename ? show(dialer.basename) : listed?.split('@')[0];
+  const shared = node.script && project.releases.length > 1 ? '<%= @release.name %>' : undefined;
+  const base = host ? undefined : sought && /^[\w${}-]+$/.test(sought) ? sought : shared;
+  const isListedByName = listed !== undefined && hostKindOf([listed.slice(listed.indexOf('@') + 1)]) === 'fqdn';
+  return {
+    ...(node.distribution.value !== 'long' && { mode: 'name' }),
+    ...(base !== undefined && { base }),
+    ...(!isKept && { host: isListedByName ? { shell: '$(hostname -f)' } : hostFor(node, dialer) }),
+    ...((!isKept || kind === 'ipv6') && flagFor(node)),
+  };
+}
+
+const withLongNames = (subject: Subject, dialer: Dialer | undefined): readonly Remedy[] =>
+  changing(subject, 'Use long node names', longNamesFor(subject, dialer));
+
+/** Gives the node the host that discovery connects to, or else its address. */
+function withHost(subject: Subject, dialer = subject.dialers.find(({ host }) => host)): readonly Remedy[] {
+  const { node } = subject;
+  const isShort = node.distribution.value === 'short';
+  if (isShort && !dialer) return changing(subject, 'Name the node after its hostname', { host: ownHostname });
+  const title = `Name the node after its ${dialer?.host?.host === 'fqdn' ? 'full domain name' : 'IP address'}`;
+  return changing(subject, title, { host: hostFor(node, dialer), ...(isShort && { mode: 'name' }), ...flagFor(node) });
+}
+
+const withBase = (subject: Subject, base: string, note = ''): readonly Remedy[] =>
+  changing(subject, `Name the node \`${base.replace(/\$\{(\w+)\}/g, '$$$1')}\`${note}`, { base });
+
+/** The basename that discovery looks for, or else the name of the release. */
+const usualBase = ({ node, dialers }: Subject): string =>
+  wordOf(dialers.find(({ basename }) => basename)?.basename, node.release?.name ?? 'app');
 
 function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Problem | undefined {
   const { node } = subject;
   const { place } = node.name;
   if (!place || !node.isNameCertain) return undefined;
-  const parts = partsOf(subject);
   const part = [name.base, name.host].find((each) => literalOf(each) === '');
   const variable = part && holesIn(part)[0]?.variable;
   if (part) {
@@ -159,12 +170,9 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
       id: 'empty-variable-in-name',
       message: `Invalid node name \`${show(name.base)}@${show(name.host)}\`: ${cause}, so the node does not boot. Set it, or use another value.`,
       place,
-      others: related(node.container?.place, 'The variables of the container are set here.'),
-      remedies: isHost
-        ? withHost(subject, 'address')
-        : node.release
-          ? replacing(`Name the node \`${node.release.name}\``, parts.path, parts.base, node.release.name)
-          : [],
+      others:
+        variable === undefined ? [] : related(node.container?.place ?? imageStart(node), 'The variables of the container are set here.'),
+      remedies: isHost ? withHost(subject) : withBase(subject, usualBase(subject)),
     };
   }
   const strings = (text: Text): string => text.filter((each) => typeof each === 'string').join('');
@@ -180,39 +188,49 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
       id: 'invalid-node-name',
       message,
       place,
-      others: [],
-      remedies: strings(name.host).includes('$') ? withHost(subject, 'address') : [],
+      others: related(
+        node.container?.variables.get(unexpanded.replace(/\W/g, ''))?.place ?? node.container?.place,
+        'The variables of the container are set here.',
+      ),
+      remedies: !strings(name.host).includes('$')
+        ? withBase(subject, usualBase(subject))
+        : strings(name.base).includes('$')
+          ? changing(subject, 'Name the node after its release and address', {
+              base: usualBase(subject),
+              host: addressOf(node),
+              ...flagFor(node),
+            })
+          : withHost(subject),
     };
   }
   const character = /[./: ]/.exec(strings(name.base))?.[0] ?? (holesIn(name.base).some((hole) => hole.hasDot) ? '.' : undefined);
   if (character !== undefined) {
-    const base = literalOf(name.base)?.replace(/[./: ]/g, '_') ?? node.release?.name;
+    const base = literalOf(name.base)?.replace(/[./: ]/g, '_') ?? usualBase(subject);
     const message = `Invalid node name: \`${character}\` is not allowed before the \`@\`, so the node does not boot. Use letters, digits, \`_\` and \`-\`.`;
     return {
       id: 'invalid-node-name',
       message,
       place,
       others: [],
-      remedies: base === undefined ? [] : replacing(`Name the node \`${base}\``, parts.path, parts.base, base),
+      remedies: withBase(subject, base),
     };
   }
   const { distribution } = node;
   const hasDot = !name.isHostImplied && (/^(?:ipv4|address)$/.test(hostKindOf(name.host)) || strings(name.host).includes('.'));
   if (hasWrongMode || distribution.value !== 'short' || !hasDot || !(distribution.place || node.isComplete)) return undefined;
-  const line = `export RELEASE_DISTRIBUTION=name`;
-  const end = node.script?.text.trimEnd().length ?? 0;
   return {
     id: 'invalid-node-name',
     message: 'Invalid node name: a short name cannot have a dot in its host, so the node does not boot. Set `RELEASE_DISTRIBUTION=name`.',
     place,
-    others: related(distribution.place, 'Short names are set here.'),
-    remedies: distribution.place
-      ? replacing('Use long names', distribution.place.path, distribution.valueRange, 'name')
-      : node.script
-        ? replacing('Use long names', node.script.path, { start: end, end }, `\n${line}`)
-        : inImage('Use long names', node, 'RELEASE_DISTRIBUTION', 'name'),
+    others: distribution.place ? related(distribution.place, 'Short names are set here.') : byDefault(subject),
+    remedies: changing(subject, 'Use long names', { mode: 'name' }),
   };
 }
+
+const imageStart = ({ image }: Node): Place | undefined => {
+  const stage = [...(image?.text.matchAll(/^FROM /gim) ?? [])].at(-1)?.index ?? -1;
+  return image && stage >= 0 ? { path: image.path, range: { start: stage, end: stage + 4 } } : undefined;
+};
 
 function wrongHost(subject: Subject, name: Name, dialer: Dialer): Problem | undefined {
   const { node, peers } = subject;
@@ -227,17 +245,58 @@ function wrongHost(subject: Subject, name: Name, dialer: Dialer): Problem | unde
   if (!differs(name.host) || (!hasSeveral(node) && peers.some((peer) => !peer.name.value || !differs(peer.name.value.host))))
     return undefined;
   const own = `${show(name.base)}@${show(name.host)}`;
-  const [noun, remedy] = wanted === 'fqdn' ? ['DNS names', 'its DNS name'] : ['IP addresses', 'its address'];
+  const [noun, form] = wanted === 'fqdn' ? ['DNS names', 'its DNS name'] : ['IP addresses', 'its address'];
   return {
     id: 'host-differs',
-    message: `Node name mismatch: discovery connects to ${noun} but the node is \`${own}\`, so nodes never connect. Name it after ${remedy}.`,
+    message: `Node name mismatch: discovery connects to ${noun} but the node is \`${own}\`, so nodes never connect. Name it after ${form}.`,
     place: placeOf(dialer.site),
     others: related(
       node.name.place ?? node.distribution.place,
       node.name.place ? 'The node is named here.' : 'Long names are set here, without `RELEASE_NODE`.',
     ),
-    remedies: dialer.host?.label.includes('.pod.') ? [] : withHost(subject, wanted === 'fqdn' ? 'fqdn' : 'address'),
+    remedies: withHost(subject, dialer),
   };
+}
+
+const withoutDot = (host: string): string =>
+  `Long node name without a dot: Erlang rejects the host \`${host}\`, so nodes never connect. Use an address, a name with a dot, or short names.`;
+
+/** Such a node boots, and can connect to one whose host has a dot. No node can connect to it. */
+function hostWithoutDot(subject: Subject): readonly Problem[] {
+  const { project, node, peers, configured, dialers } = subject;
+  const { container } = node;
+  const cluster = peers.filter((peer) => peer.release === node.release && peer.container?.place.path === container?.place.path);
+  const alike = cluster.filter(
+    ({ distribution, name }) => distribution.value === 'long' && name.value && hostKindOf(name.value.host) === 'hostname',
+  );
+  const isSeveral = alike.length > 1 || hasSeveral(node);
+  const active = dialers.filter((dialer) => isOn(dialer) && !dialer.site.isCustom);
+  // Whichever discovery a condition selects, it cannot connect two such nodes.
+  const isProven =
+    active.length > 0
+      ? isSeveral || cluster.length === 1
+      : isSeveral && container?.isSure && configured.length > 0 && node.family.value !== undefined;
+  const [first = node] = container?.platform === 'compose' ? alike : [];
+  if (!isProven || !first.name.value || !first.name.place) return [];
+  const isFixed = literalOf(node.name.value?.host ?? []) !== undefined && !hasSeveral(node);
+  const keepsHost = !active.some(needsLongNames) && (isFixed || active.some(({ finder }) => finder.mechanism === 'hosts'));
+  return [
+    {
+      id: 'long-name-without-dot',
+      message: withoutDot(show(first.name.value.host)),
+      place: first.name.place,
+      others: related(first.distribution.place, 'Long names are set here.'),
+      remedies: keepsHost ? remedy('Use short names', editsFor({ project, node }, { mode: 'sname' })) : withHost(subject),
+    },
+  ];
+}
+
+/** Adds the domain of the node's own host to the hosts of a list that have none. */
+function withDomain(subject: Subject, name: Name, list: Place): Edits {
+  const domain = /\.[a-z][\w.-]{0,200}$/i.exec(show(name.host))?.[0];
+  const written = textIn(subject, list);
+  const newText = written.replace(/:"(\w[\w-]{0,99}@[\w-]{1,99})"|:(\w{1,99}@\w{1,99})\b/g, `:"$1$2${domain}"`);
+  return domain === undefined || newText === written ? [] : [{ ...list, newText }];
 }
 
 /** Names that no other node can connect to, whatever finds them. */
@@ -246,19 +305,16 @@ function unreachableName(subject: Subject, name: Name): readonly Problem[] {
   const { place } = node.name;
   const active = dialers.filter((dialer) => isOn(dialer) && !dialer.site.isCustom);
   const isLong = node.distribution.value === 'long';
-  const others = related(node.distribution.place, 'Long names are set here.');
-  const withoutDot = (host: string): string =>
-    `Long node name without a dot: Erlang rejects the host \`${host}\`, so nodes never connect. Use an address, a name with a dot, or short names.`;
-  const short = replacing('Use short names', node.distribution.place?.path, node.distribution.valueRange, 'sname');
-  if (!place || !node.isNameCertain || active.length === 0) return [];
-  if (isLong && hostKindOf(name.host) === 'hostname') {
-    const remedies = active.some((dialer) => dialer.finder.mechanism === 'hosts') ? short : withHost(subject, 'address');
-    return [{ id: 'long-name-without-dot', message: withoutDot(show(name.host)), place, others, remedies }];
-  }
+  if (!place || !node.isNameCertain) return [];
+  if (isLong && hostKindOf(name.host) === 'hostname') return hostWithoutDot(subject);
   for (const dialer of isLong ? active : []) {
     const host = hostsOf(dialer).find((each) => /^[\w-]+$/.test(each) && each !== 'localhost');
     const list = dialer.site.hosts && { path: dialer.site.path, range: dialer.site.hosts.range };
-    if (host !== undefined && list) return [{ id: 'long-name-without-dot', message: withoutDot(host), place: list, others }];
+    if (host === undefined || !list) continue;
+    const qualified = remedy('Add the domain to the hosts', withDomain(subject, name, list));
+    const remedies = qualified.length > 0 ? qualified : changing(subject, 'Use short names', { mode: 'sname', host: ownHostname });
+    const others = related(node.distribution.place, 'Long names are set here.');
+    return [{ id: 'long-name-without-dot', message: withoutDot(host), place: list, others, remedies }];
   }
   const fixed = literalOf([...name.base, '@', ...name.host]);
   if (fixed === undefined || !hasSeveral(node) || !active.some((dialer) => dialer.finder.mechanism !== 'hosts')) return [];
@@ -268,7 +324,7 @@ function unreachableName(subject: Subject, name: Name): readonly Problem[] {
       message: `Duplicate node name: every replica is \`${fixed}\`, so they cannot connect to each other. Name each node after its address.`,
       place,
       others: related(node.container?.replicas?.place, 'Several replicas run.'),
-      remedies: isLong ? withHost(subject, 'address') : [],
+      remedies: withHost(subject),
     },
   ];
 }
@@ -277,15 +333,14 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
   const { node, peers } = subject;
   const { site, finder, basename } = dialer;
   const own = show(name.base);
-  const named = related(node.name.place, 'The node is named here.');
-  const parts = partsOf(subject);
+  const named = node.name.place ? related(node.name.place, 'The node is named here.') : byDefault(subject);
   if (!basename) {
     const isPerNode = holesIn(name.base).some(
       (hole) => hole.isName || hole.isRandom || hole.host || /^FLY_(?:MACHINE|ALLOC)_ID$/.test(hole.variable ?? ''),
     );
     if (finder.mechanism !== 'dns' || finder.basename || site.isCustom || !isOn(dialer) || !isPerNode) return undefined;
     const message = `Node name mismatch: discovery looks for its own basename, but \`${own}\` differs on each node, so nodes never connect. Use a fixed one.`;
-    const remedies = node.release ? replacing(`Name the nodes \`${node.release.name}\``, parts.path, parts.base, node.release.name) : [];
+    const remedies = withBase(subject, usualBase(subject));
     return { id: 'basename-differs', message, place: placeOf(site), others: named, remedies };
   }
   const option = site.options[finder.basename ?? ''];
@@ -299,7 +354,7 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
   };
   if (!peers.every(differs)) return undefined;
   const isOneName = literalOf(name.base) !== undefined && peers.every((peer) => show(peer.name.value?.base ?? []) === own);
-  const isExpanded = literalOf(basename) !== undefined || (isInScript(node, node.name) && !wanted.includes('<'));
+  const isExpanded = literalOf(basename) !== undefined || !wanted.includes('<');
   return {
     id: 'basename-differs',
     message:
@@ -310,8 +365,8 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
     place: placeOf(option),
     others: named,
     remedies: [
-      ...(isOneName ? replacing(`Look for nodes named \`${own}\``, option.path, option.literal, `"${own}"`) : []),
-      ...(isExpanded ? replacing(`Name the nodes \`${wanted.replace(/\$\{(\w+)\}/g, '$$$1')}\``, parts.path, parts.base, wanted) : []),
+      ...(isOneName ? remedy(`Look for nodes named \`${own}\``, [rewriting(subject, option, wanted, own)]) : []),
+      ...(isExpanded ? withBase(subject, wanted) : []),
     ],
   };
 }
@@ -339,23 +394,36 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
     ? literalOf(flag.value)?.replace(/["']/g, '')
     : variable || textOf(value?.kind === 'unknown' ? value.fallback : value);
   const volume = node.container?.volumes.find((each) => `${directory}/`.startsWith(`${each.directory.replace(/\/$/, '')}/`));
-  const changing = holesIn([...name.base, ...name.host]).find((hole) => hole.changes);
+  const unstable = holesIn([...name.base, ...name.host]).find((hole) => hole.changes);
   const place = flag?.place ?? entry;
-  if (!place || !volume || !changing || !node.isNameCertain) return [];
-  const parts = partsOf(subject);
-  const isInBase = name.base.includes(changing) && !holesIn(name.host).some((hole) => hole.changes);
+  if (!place || !volume || !unstable || !node.isNameCertain) return [];
   return [
     {
       id: 'name-changes-with-disk-state',
-      message: `Mnesia's directory outlives a deploy but the node name changes with \`${changing.label}\`, so its tables do not load. Use a stable name.`,
+      message: `Mnesia's directory outlives a deploy but the node name changes with \`${unstable.label}\`, so its tables do not load. Use a stable name.`,
       place: placeOf(place),
       others: [...related(node.name.place, 'The node is named here.'), ...related(volume.place, 'The directory is on this volume.')],
-      remedies:
-        isInBase && node.release
-          ? replacing(`Name the node \`${node.release.name}\` (migrate the existing schema)`, parts.path, parts.base, node.release.name)
-          : [],
+      remedies: withStableName(subject, name),
     },
   ];
+}
+
+/** None where the host changes and the nodes of a cluster need it: that takes a StatefulSet, and discovery by DNS names. */
+function withStableName(subject: Subject, name: Name): readonly Remedy[] {
+  const { node, configured, peers } = subject;
+  const changes = (part: Text): boolean => holesIn(part).some((hole) => hole.changes);
+  const note = ' (migrate the existing schema)';
+  if (!changes(name.host)) return withBase(subject, usualBase(subject), note);
+  const base = changes(name.base) && { base: usualBase(subject) };
+  const isLong = node.distribution.value === 'long';
+  const { container } = node;
+  const isAlone = configured.length === 0 && !hasSeveral(node) && peers.length === 1;
+  const isService = container?.platform === 'compose' && !isLong && !hasSeveral(node);
+  const stable = isAlone ? (isLong ? '127.0.0.1' : 'localhost') : isService ? container.names[0] : undefined;
+  if (stable !== undefined) return changing(subject, `Use the host \`${stable}\`${note}`, { ...base, host: { shell: stable } });
+  const workload = container?.pod?.workload;
+  if (!workload || kindOfResource(workload) !== 'StatefulSet' || configured.some(({ host }) => host?.host === 'address')) return [];
+  return changing(subject, `Name the node after its pod${note}`, { ...base, host: isLong ? { shell: '$(hostname -f)' } : ownHostname });
 }
 
 function* doubts({ node, dialers }: Subject): Iterable<Doubt> {

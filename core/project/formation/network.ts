@@ -1,22 +1,13 @@
 /** Whether the network carries what the nodes send: address family, ports, multicast and DNS answers. */
 import { dnsPoll } from '../../libraries/discovery';
 import { pruning } from '../../libraries/libcluster';
+import type { Place } from '../../text/positions';
 import { literalOf, show } from '../platforms/values';
+import { appending, type Edits, insertion, matchIn, remedy, textIn, wholeFile } from './edits';
+import { changing, editsFor } from './launch-edits';
+import { longNamesFor } from './names';
 import { type Dialer, familyOf, hostKindOf, type Node } from './node';
-import {
-  type Doubt,
-  inImage,
-  isOn,
-  onNode,
-  type Problem,
-  placeOf,
-  type Remedy,
-  related,
-  replacing,
-  rpcOn,
-  type Subject,
-  wordOf,
-} from './problem';
+import { type Doubt, isOn, onNode, type Problem, placeOf, type Remedy, related, rpcOn, type Subject, wordOf } from './problem';
 
 export const prunes = ({ site }: Dialer): boolean => site.topology?.disconnects === true && pruning.test(site.module);
 
@@ -24,10 +15,10 @@ export function* testNetwork(subject: Subject): Iterable<Problem | Doubt> {
   const { node, dialers } = subject;
   if (node.distribution.value === 'none') return;
   yield* addressFamily(subject);
-  yield* sharedPort(node);
+  yield* sharedPort(subject);
   for (const dialer of dialers) {
     if (dialer.finder.mechanism === 'multicast' && !dialer.site.isCustom && (isOn(dialer) || dialers.length === 1))
-      yield* multicast(node, dialer);
+      yield* multicast(subject, dialer);
     if (prunes(dialer)) yield* partialAnswer(node, dialer);
   }
   const active = dialers.find(isOn);
@@ -47,17 +38,38 @@ export function* testNetwork(subject: Subject): Iterable<Problem | Doubt> {
 
 const ipv6Flag = '-proto_dist inet6_tcp';
 
-/** In `env.sh`, so that `rpc` and `remote` get the flag too. */
-function withIpv6(node: Node): readonly Remedy[] {
-  const { script, family } = node;
+/** The flag must reach the VM once: given twice, it is ignored. */
+function withIpv6(subject: Subject): readonly Remedy[] {
+  const { script, family, start, rpc } = subject.node;
   const title = 'Run distribution over IPv6';
-  if (family.place) return replacing(title, family.place.path, family.valueRange, 'inet6_tcp');
-  if (!script) return inImage(title, node, 'ERL_AFLAGS', `"${ipv6Flag}"`);
-  const end = script.text.trimEnd().length;
-  return replacing(title, script.path, { start: end, end }, `\nexport ERL_AFLAGS="\${ERL_AFLAGS} ${ipv6Flag}"`);
+  if (family.place) {
+    if (!rpc.flag('-proto_dist'))
+      return remedy(title, forEveryCommand(subject, family.place, protocolOf(subject.node).replace('inet_', 'inet6_')));
+    const given =
+      matchIn(subject, family.place, /\binet_/) ?? matchIn(subject, wholeFile(subject, family.place.path), /\binet_(?=tcp|tls)/);
+    return remedy(title, [given && { ...given, newText: 'inet6_' }]);
+  }
+  const local = script?.facts.settings.find(
+    ({ name, value, range }) => value.includes(ipv6Flag) && !start.variable(name) && (script.text[range.start - 1] ?? '\n') === '\n',
+  );
+  return script && local
+    ? remedy(`Export \`${local.name}\``, [insertion(script.path, local.range.start, 'export ')])
+    : changing(subject, title, { flag: ipv6Flag });
 }
 
-function* addressFamily({ node, dialers }: Subject): Iterable<Problem | Doubt> {
+const protocolOf = ({ start }: Node): string => show(start.flag('-proto_dist')?.value ?? []);
+
+/** Repeats the server's flag in `remote.vm.args.eex`, or moves it to where every command gets it. */
+function forEveryCommand(subject: Subject, place: Place, protocol: string): Edits {
+  const file = subject.node.rpc.argumentsFile;
+  const flag = `-proto_dist ${protocol}`;
+  const given = matchIn(subject, place, /-proto_dist\s+\w+/);
+  if (!file) return [given && { ...given, newText: '' }, ...editsFor(subject, { flag })];
+  return [...(protocol === protocolOf(subject.node) ? [] : [given && { ...given, newText: flag }]), appending(file, `\n${flag}`)];
+}
+
+function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
+  const { node, dialers } = subject;
   const { name, family, container, distribution } = node;
   const host = name.value?.host ?? [];
   if (!name.place || distribution.value !== 'long' || !(hostKindOf(host) === 'ipv6' || literalOf(host) === '::1')) return;
@@ -71,7 +83,7 @@ function* addressFamily({ node, dialers }: Subject): Iterable<Problem | Doubt> {
       others: family.place
         ? related(family.place, 'IPv4 is chosen here.')
         : related(dialers.find(isOn)?.site ?? container?.place, 'The nodes connect by these addresses.'),
-      remedies: withIpv6(node),
+      remedies: withIpv6(subject),
     };
   } else if (family.value !== 'ipv6') {
     yield {
@@ -87,46 +99,38 @@ function* addressFamily({ node, dialers }: Subject): Iterable<Problem | Doubt> {
     familyOf(node.rpc).value === 'ipv4' &&
     !node.rpc.variable('RELEASE_REMOTE_VM_ARGS')
   ) {
-    const file = node.rpc.argumentsFile;
-    const end = file?.text.trimEnd().length ?? 0;
     yield {
       id: 'remote-without-proto-dist',
       message: `Only the server gets \`-proto_dist\`, so \`rpc\` and \`remote\` use IPv4 and cannot reach it. Set the flag in \`ERL_AFLAGS\` or \`remote.vm.args.eex\`.`,
       place: family.place,
       others: related(name.place, 'The node is named after an IPv6 address.'),
-      remedies: !file
-        ? inImage(
-            'Give the flag to the remote shell too',
-            node,
-            'ERL_AFLAGS',
-            `"-proto_dist ${show(node.start.flag('-proto_dist')?.value ?? [])}"`,
-          )
-        : replacing(
-            'Give the flag to the remote shell too',
-            file.path,
-            { start: end, end },
-            `\n-proto_dist ${show(node.start.flag('-proto_dist')?.value ?? [])}`,
-          ),
+      remedies: remedy('Give the flag to the remote shell too', forEveryCommand(subject, family.place, protocolOf(node))),
     };
   }
 }
 
 /** `rpc` starts a second VM on the same host, which listens too. */
-function* sharedPort({ rpc, ports, release }: Node): Iterable<Problem> {
+function* sharedPort(subject: Subject): Iterable<Problem> {
+  const { rpc, ports, release } = subject.node;
   const [min, max] = ['min', 'max'].map((bound) => rpc.flag(`-kernel inet_dist_listen_${bound}`));
   const port = Number(min && literalOf(min.value));
   const isFixed = typeof ports.value === 'object' && ports.value.min === port && Number(literalOf((max ?? min)?.value ?? [])) === port;
   if (!min || !release || !isFixed || port === 0 || rpc.flag('-dist_listen') || rpc.unreadFlag('-dist_listen')) return;
+  const pattern = max ? /inet_dist_listen_max[\s\\]{1,99}([^\s"'\\]{1,99})/ : /inet_dist_listen_min[\s\\]{1,99}([^\s"'\\]{1,99})/;
+  const { place } = max ?? min;
+  const last = matchIn(subject, place, pattern) ?? matchIn(subject, wholeFile(subject, place.path), pattern);
+  const widened = last && { ...last, newText: `${max ? '' : `${textIn(subject, last)} inet_dist_listen_max `}${port + 10}` };
   yield {
     id: 'fixed-port-shared',
     message: `\`bin/${release.name} rpc\` gets the server's fixed port ${port} too, and fails with \`eaddrinuse\`. Move the flags to \`vm.args.eex\`, or allow a range.`,
     place: min.place,
-    others: [],
-    remedies: replacing('Allow a range of ports (the server takes the first)', max?.place.path, max?.valueRange, String(port + 10)),
+    others: related(last, 'The range has only this port.'),
+    remedies: remedy('Allow a range of ports (the server takes the first)', [widened]),
   };
 }
 
-function* multicast(node: Node, dialer: Dialer): Iterable<Problem | Doubt> {
+function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt> {
+  const { node } = subject;
   const { container, name } = node;
   const { site } = dialer;
   if (!container || container.platform === 'compose') return;
@@ -142,7 +146,11 @@ function* multicast(node: Node, dialer: Dialer): Iterable<Problem | Doubt> {
   }
   const isFly = container.platform === 'fly';
   const query = isFly ? `${container.names[0]}.internal` : 'service.namespace';
-  const [base, config] = [name.value && literalOf(name.value.base), site.topology?.config];
+  const config = site.topology?.config;
+  const known = name.value && literalOf(name.value.base);
+  const base = known ?? node.release?.name ?? 'app';
+  const byAddress = { ...dialer, host: { label: '<IP address>', host: 'address' } } as const;
+  const names = name.value ? editsFor(subject, { ...longNamesFor(subject, byAddress), ...(known === undefined && { base }) }) : [];
   const options = `[query: "${query}", node_basename: "${base}"]`;
   const edits = [
     { ...placeOf(site), newText: config ? dnsPoll : `${dnsPoll}, config: ${options}`, confirm: query },
@@ -153,7 +161,7 @@ function* multicast(node: Node, dialer: Dialer): Iterable<Problem | Doubt> {
     message: `Gossip discovery needs UDP multicast, which ${isFly ? "Fly.io's private network" : 'a VPC'} does not carry, so no cluster forms. Use DNS discovery.`,
     place: placeOf(site),
     others: related(container.withoutMulticast, isFly ? 'The app runs on Fly.io.' : 'The tasks use the network of the VPC.'),
-    remedies: base && node.distribution.value === 'long' ? [{ title: 'Find the nodes through DNS (set the name to look up)', edits }] : [],
+    remedies: remedy('Find the nodes through DNS (set the name to look up)', [...edits, ...names]),
   };
 }
 

@@ -219,6 +219,7 @@ export function hostKindOf(host: Text): HostKind {
     return kinds.size === 1 ? ([...kinds][0] ?? 'unknown') : 'unknown';
   }
   if (parts.some((part) => typeof part === 'string' && /\.[a-z]/i.test(part))) return 'fqdn';
+  if (typeof hole === 'object' && hole.isName && parts[1] === '.') return 'fqdn';
   return parts.every((part) => (typeof part === 'string' ? /^[\w-]+$/.test(part) : part.host === 'hostname')) ? 'hostname' : 'unknown';
 }
 

@@ -3,7 +3,7 @@ import type { Place, Range } from '../../text/positions';
 import { holesIn, literalOf, show, type Text } from '../platforms/values';
 import type { ProjectFacts } from '../project';
 import type { Check, ContradictionId } from './model';
-import type { Dialer, Node, Setting } from './node';
+import type { Dialer, Node } from './node';
 
 /** A contradiction, with what a rule needs for its suggestions. */
 export interface Problem {
@@ -11,14 +11,18 @@ export interface Problem {
   readonly message: string;
   readonly place: Place;
   readonly others: readonly (Place & { readonly message: string })[];
-  readonly remedies?: readonly Remedy[];
-  readonly dialer?: Dialer;
+  readonly remedies: readonly Remedy[];
 }
 
 export interface Remedy {
   readonly title: string;
-  /** `confirm` is the part of the new text that the user has to confirm or replace. */
-  readonly edits: readonly (Place & { readonly newText: string; readonly confirm?: string })[];
+  readonly edits: readonly Edit[];
+}
+
+export interface Edit extends Place {
+  readonly newText: string;
+  /** The part of the new text that the user has to confirm or replace. */
+  readonly confirm?: string;
 }
 
 export type Doubt = Omit<Check, 'place' | 'deployments'> & { readonly place: Place };
@@ -50,18 +54,9 @@ export const replacing = (
 ): readonly Remedy[] =>
   path !== undefined && range ? [{ title, edits: [{ path, range, newText, ...(confirm !== undefined && { confirm }) }] }] : [];
 
-/** Sets a variable that no file sets, with `ENV` at the end of the project's Dockerfile. */
-export function inImage(title: string, { image, start }: Node, name: string, value: string): readonly Remedy[] {
-  if (!image || image.path.startsWith('../') || start.variable(name)) return [];
-  const end = image.text.trimEnd().length;
-  return replacing(title, image.path, { start: end, end }, `\nENV ${name}=${value}`);
-}
-
 export const isOn = ({ enabled }: Dialer): boolean => enabled.value === true;
 
 export const hasSeveral = ({ container }: Node): boolean => (container?.replicas?.max ?? container?.replicas?.min ?? 0) > 1;
-
-export const isInScript = ({ script }: Node, { place }: Setting<unknown>): boolean => script !== undefined && place?.path === script.path;
 
 /** Whether two values with the same label are the same, and two with different labels are meant to differ. */
 export const isComparable = (text: Text): boolean =>

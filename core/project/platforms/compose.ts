@@ -29,6 +29,9 @@ export function composeContainers(files: Files, folder: string): readonly Contai
   });
 }
 
+const wordsOf = (command: Data | undefined): readonly string[] =>
+  (command?.items ? textsAt(command) : ['sh', '-c', textAt(command) ?? '']).map((word) => word.replaceAll('$$', '$'));
+
 function containerOf(files: Files, folder: string, name: string, place: Place, layers: readonly Data[]): Container {
   const service = layers.reduce((base, over) => merged(base, over, false));
   const directory = directoryOf(place.path);
@@ -38,8 +41,9 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
   const isHere = (path: string): boolean => path === '' || (path.startsWith('../') && path.endsWith(`/${folder}`));
   const isAbove = /^[./]*$/.test(context) && !isHere(context);
   const image = textAt(service, 'image');
-  const command = at(service, 'command') ?? at(service, 'entrypoint');
-  const words = (command?.items ? textsAt(command) : ['sh', '-c', textAt(command) ?? '']).map((word) => word.replaceAll('$$', '$'));
+  const entrypoint = at(service, 'entrypoint');
+  const command = at(service, 'command') ?? entrypoint;
+  const words = wordsOf(command);
   // An image with Elixir and no release is for development, unless the service starts a named node.
   const runsNode = /\b(?:mix|distillery\.)[^\n]{0,200}?\brelease\b/.test(files.get(dockerfile) ?? '') || / --s?name /.test(words.join(' '));
   const isBuiltHere = runsNode && (isHere(directoryOf(dockerfile)) || isHere(context));
@@ -56,6 +60,7 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
     ...environmentOf(files, directory, layers),
     ...(count && replicas !== undefined && { replicas: { min: replicas, max: replicas, place: count.place, origin: 'the service' } }),
     ...(command && { command: { words, place: command.place } }),
+    ...(entrypoint && { entrypoint: { words: wordsOf(entrypoint), data: entrypoint } }),
     hostname:
       hostname === undefined
         ? { label: '<container id>', host: 'hostname', isName: true, isSet: true, changes: true }

@@ -50,16 +50,17 @@ export function containersIn(
   const loose = texts.filter(({ path, kind }) => kind === 'yaml' && !charts.some((chart) => path.startsWith(`${chart}templates/`)));
   const { bundles, used } = kustomizeBundles(all);
   const production = loose.filter(({ path }) => !isSkipped(path));
+  const json = texts.filter(({ kind, path }) => kind === 'ecs' && !isSkipped(path));
   const kubernetes = [
     ...charts.filter((chart) => !isSkipped(chart)).flatMap((chart) => helmBundles(all, chart)),
     ...[...bundles].flatMap(([path, bundle]) => (isSkipped(path) ? [] : [bundle])),
-    ...plainBundles(filesOf(production.filter(({ path }) => !used.has(path)))),
+    ...plainBundles(filesOf([...production, ...json].filter(({ path }) => !used.has(path)))),
   ].flatMap(containersOf);
   const fly = texts.filter(({ path, kind, facts }) => kind === 'fly' && !facts.error && !isSkipped(path));
   const platforms = [
     kubernetes,
     fly.map(({ path, facts }) => flyContainer(path, facts)),
-    ecsContainers(filesOf([...production, ...texts.filter(({ kind, path }) => kind === 'ecs' && !isSkipped(path))])),
+    ecsContainers(filesOf([...production, ...json])),
   ].map((containers) => ownContainers(containers, names));
   const compose = ownContainers(
     composeContainers(filesOf([...production, ...texts.filter(({ kind }) => kind === 'env' || kind === 'image')]), folder),
@@ -75,7 +76,9 @@ export function containersIn(
   const understood = new Set([
     ...used,
     ...fly.map(({ path }) => path),
-    ...loose.filter(({ path, text }) => /^services:/m.test(text) || resourcesOfFile(path, text).length > 0).map(({ path }) => path),
+    ...[...loose, ...json]
+      .filter(({ path, text }) => /^services:/m.test(text) || resourcesOfFile(path, text).length > 0)
+      .map(({ path }) => path),
     ...platforms.flatMap(({ containers }) => containers.filter(({ platform }) => platform === 'ecs').map(({ place }) => place.path)),
   ]);
   return platforms

@@ -36,6 +36,7 @@ export interface Command {
   /** What is executed: the shell form is `['/bin/sh', '-c', line]`. */
   readonly words: readonly string[];
   readonly range: Range;
+  readonly isEntrypoint?: true;
 }
 
 /** What a stage passes on to those that are built on it. */
@@ -138,7 +139,7 @@ export function readDockerfile(text: string): ImageFacts {
       const command = { words: execForm(joined(range)) ?? [...stage.shell, joined(range)], range };
       // An `ENTRYPOINT` resets the `CMD` of the base image.
       if (keyword === Keyword.CMD || stage.inheritsCmd) stage.cmd = keyword === Keyword.CMD ? command : undefined;
-      if (keyword === Keyword.ENTRYPOINT) stage.entrypoint = command;
+      if (keyword === Keyword.ENTRYPOINT) stage.entrypoint = { ...command, isEntrypoint: true };
       stage.inheritsCmd = false;
     }
   }

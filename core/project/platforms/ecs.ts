@@ -62,6 +62,9 @@ function containerOf(definition: Data, container: Data, service: Data | undefine
     variables.set(name, secretOf('a secret of the task definition', place));
   const [mode, count, more] = [field(definition, 'networkMode'), field(service, 'desiredCount'), field(container, 'environmentFiles')];
   const [image, command, replicas] = [textAt(field(container, 'image')), field(container, 'command'), countOf(count)];
+  // Fargate has no other network mode.
+  const fargate = field(definition, 'requiresCompatibilities')?.items?.find(({ scalar }) => scalar === 'FARGATE');
+  const entrypoint = field(container, 'entryPoint');
   const { place } = field(container, 'name') ?? container;
   return {
     platform: 'ecs',
@@ -73,8 +76,10 @@ function containerOf(definition: Data, container: Data, service: Data | undefine
     ...(more && more.items?.length !== 0 && { unread: { reason: 'it may come from `environmentFiles`', place: more.place } }),
     ...(count && replicas !== undefined && { replicas: { min: replicas, max: replicas, place: count.place, origin: 'the ECS service' } }),
     ...(command && { command: { words: [...textsAt(field(container, 'entryPoint')), ...textsAt(command)], place: command.place } }),
+    ...(entrypoint && { entrypoint: { words: textsAt(entrypoint), data: entrypoint } }),
     hostname: { label: '<hostname>', isName: true, isSet: true },
     volumes: [],
+    ...(fargate && { withoutMulticast: fargate.place }),
     ...(mode?.scalar === 'awsvpc' && { withoutMulticast: entryPlace(definition.keys?.get('networkMode'), mode) }),
   };
 }

@@ -83,6 +83,7 @@ export function containersOf(bundle: Bundle): readonly Container[] {
       const pod = { bundle, workload, spec, labels, container };
       const image = textAt(container, 'image');
       const command = at(container, 'command') ?? at(container, 'args');
+      const entrypoint = at(container, 'command');
       const words = [...textsAt(container, 'command'), ...textsAt(container, 'args')];
       return {
         platform: 'kubernetes',
@@ -93,6 +94,7 @@ export function containersOf(bundle: Bundle): readonly Container[] {
         ...environmentOf(pod),
         ...(replicas && { replicas }),
         ...(command && { command: { words, place: command.place } }),
+        ...(entrypoint && { entrypoint: { words: textsAt(entrypoint), data: entrypoint } }),
         hostname: textAt(spec, 'hostname') ?? podName(workload),
         volumes: volumesOf(pod),
         pod,

@@ -96,14 +96,17 @@ function parameter(inside: string, context: Context, depth: number): Text {
 
 /** What a command prints, for the commands that find a host's name or address. */
 function outputOf(written: string, { hostname, isOnFly }: Context): string | Hole {
-  const command = written.trim();
+  const command = written.trim().replace(/^(?:\/usr)?\/bin\//, '');
   if (/^(?:hostname|uname -n|cat \/etc\/hostname)$/.test(command)) return hostname;
-  if (/^hostname (?:-f|--fqdn|--long)$/.test(command)) return { label: '<FQDN>', host: 'fqdn', isName: true, isSet: true };
+  if (/^hostname (?:-f|--fqdn|--long|-A|--all-fqdns)(?: ?\| ?(?:awk|head)\b[^|.]*| ?\| ?cut\b[^|.]*)?$/.test(command))
+    return { label: '<FQDN>', host: 'fqdn', isName: true, isSet: true };
   if (/^hostname (?:-s|--short)$/.test(command)) return { label: '<hostname>', host: 'hostname', isName: true, isSet: true };
   if (/^hostname (?:-i|-I|--ip-address)(?: ?\| ?(?:awk|cut|head)\b[^|]*)?$/.test(command))
     return { label: '<IP address>', host: 'address', isSet: true };
   if (isOnFly && command.includes('fly-local-6pn')) return flyAddress;
   if (/\/dev\/u?random|openssl rand|uuidgen/.test(command)) return { label: '<random>', isRandom: true, isSet: true, changes: true };
+  if (/^(?:dnsdomainname|hostname -d)$/.test(command)) return { label: '<domain>' };
+  if (/^date ["']?\+%s/.test(command)) return { label: '<time>', isSet: true, changes: true };
   // The command may hold a secret, so only its name is shown.
   return { label: `<output of ${/^[\w./-]{1,40}/.exec(command)?.[0] ?? 'a command'}>` };
 }

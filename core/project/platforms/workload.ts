@@ -22,6 +22,8 @@ export interface Container {
   readonly replicas?: { readonly min: number; readonly max?: number; readonly place: Place; readonly origin: string };
   /** What is executed in place of the image's command. */
   readonly command?: { readonly words: readonly string[]; readonly place: Place };
+  /** What replaces the image's `ENTRYPOINT`. */
+  readonly entrypoint?: { readonly words: readonly string[]; readonly data: Data };
   readonly hostname: string | Hole;
   /** Directories that outlive the container. */
   readonly volumes: readonly { readonly directory: string; readonly place: Place }[];

@@ -35,7 +35,7 @@ export default {
 
     Each environment is checked with its own deployment files. Not reported if a Secret, a template or a script may set the variable, or if discovery is configured by environment variables that the project does not set. \`netsplit review\` lists these as things to check.
 
-    The suggestion sets what is missing in \`rel/env.sh.eex\` or, without that file, in the Kubernetes manifest or the Dockerfile. \`mix release.init\` creates the file.`,
+    The suggestion sets what is missing in \`rel/env.sh.eex\` or, without that file, in the Kubernetes manifest or the Dockerfile. \`mix release.init\` creates the file. It removes a \`-sname\` flag: the VM prefers that to any \`-name\`.`,
   references: [
     'https://hexdocs.pm/mix/Mix.Tasks.Release.html#module-environment-variables',
     'https://hexdocs.pm/libcluster/Cluster.Strategy.Kubernetes.DNS.html',
