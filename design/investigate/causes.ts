@@ -17,6 +17,7 @@ export const placeholderNames = [
   'RESOURCE',
   'MODULE',
   'RA_NAME',
+  'PROCESS',
 ] as const;
 
 export type Placeholders = { readonly [name in (typeof placeholderNames)[number]]?: string | undefined };

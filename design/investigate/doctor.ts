@@ -7,7 +7,7 @@ import { createScanner, mostSightings } from './log/scanner';
 import { type Suspect, suspectsIn } from './log/suspects';
 import type { Cluster } from './probe/cluster';
 import { diagnoseReports, joinSuspects } from './probe/diagnose';
-import { isMnesiaWhole, withoutDisproved } from './probe/disproof';
+import { isMnesiaWhole, withoutDisproved, withoutUnlogged } from './probe/disproof';
 import { createProbeReader } from './probe/output';
 import { cookiesNotCompared } from './probe/views';
 import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
@@ -58,7 +58,7 @@ export function createDoctor(): Doctor {
       const probed = reports.length > 0 ? diagnoseReports(reports, project?.formation) : undefined;
       const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, lines);
       const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
-      const suspects = probed ? joinSuspects(probed.suspects, standing(logged)) : logged;
+      const suspects = probed ? joinSuspects(withoutUnlogged(probed.suspects, log, probed.cluster), standing(logged)) : logged;
       const ranked = foldEffects([...(project ? standing(withProject(suspects, project)) : suspects)].sort(compareWithEffects));
       const isOpen = (id: string) => ranked.some((suspect) => suspect.id === id && suspect.likelihood !== 'certain');
       const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaWhole(probed.cluster);

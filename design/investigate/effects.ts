@@ -81,14 +81,47 @@ const explainsAbsence = (cause: Suspect, other: Suspect): boolean =>
   cause.evidence.some(({ log }) => log) &&
   isAboutSameNode(cause, other);
 
+/** The node runs, and cannot do its part in the cluster. */
+const stalls: ReadonlySet<string> = new Set([
+  'descriptors-exhausted',
+  'port-limit-reached',
+  'process-limit-reached',
+  'process-blocked',
+  'schedulers-saturated',
+]);
+
+function followsStall(effect: Suspect, cause: Suspect): boolean {
+  const { id, evidence } = effect;
+  // A limit that is only near has no effects yet.
+  if (!stalls.has(cause.id) || (cause.likelihood !== 'certain' && symptomOf(cause) === 'node-goes-down')) return false;
+  // `net_kernel` crashes if it cannot spawn, and takes the VM with it.
+  if (id === 'node-not-distributed' || (id === 'application-exited' && evidence.some((one) => wordsOf(one).includes('kernel'))))
+    return cause.id === 'process-limit-reached' && sharesLog(cause, effect);
+  if (id === 'schedulers-saturated') return cause.id === 'descriptors-exhausted' && isAboutSameNode(cause, effect);
+  if (cause.id === 'process-blocked' && !/^:(?:net_kernel|global_name_server|auth)$/.test(cause.placeholders.PROCESS ?? '')) return false;
+  // A node that joins meanwhile waits for the stalled one, with the lock and half of a schema.
+  if (id === 'global-lock-held' || (id === 'mnesia-created-separately' && evidence.every(isHalfJoined))) return true;
+  return ['node-not-responding', 'node-cannot-be-dialled', 'link-missing'].includes(id) && isAboutSameNode(cause, effect);
+}
+
+const isHalfJoined = ({ text }: Observation): boolean => text.startsWith('Only one of ');
+
+const sharesLog = (a: Suspect, b: Suspect): boolean =>
+  a.evidence.some(({ log }) => log && b.evidence.some((other) => other.log && other.log.file === log.file));
+
 function follows(effect: Suspect, cause: Suspect): boolean {
   const { id, evidence } = effect;
+  if (followsStall(effect, cause)) return true;
+  if (id === 'global-lock-held') return cause.id === 'node-not-responding';
   if (['application-start-failed', 'vm-crashed'].includes(id))
     return bootSymptoms.has(symptomOf(cause)) && areLoggedTogether(cause, effect);
   // The node was restarted, and did not come up.
   if (id === 'node-stopped') return symptomOf(cause) === 'distribution-does-not-start' && areLoggedTogether(cause, effect);
   if (cause.likelihood === 'possible') return false;
   if (['peer-not-running', 'expected-node-absent', 'node-not-responding'].includes(id) && explainsAbsence(cause, effect)) return true;
+  if (id === 'peer-not-in-epmd' && cause.likelihood === 'certain' && !stalls.has(cause.id) && explainsAbsence(cause, effect)) return true;
+  if (id === 'node-not-responding' && cause.id === 'links-overloaded' && cause.evidence.some(({ log }) => !log))
+    return isAboutSameNode(cause, effect);
   if (id === 'connection-lost') return cause.id === 'node-cannot-be-dialled';
   if (id === 'overlapping-partitions') {
     return ['peer-frozen', 'tick-times-differ'].includes(cause.id)
@@ -107,6 +140,8 @@ const guessesOfLostLink: ReadonlySet<string> = new Set(['link-drops-packets', 'd
 
 function isExplained(guess: Suspect, cause: Suspect): boolean {
   if (guess.likelihood === 'possible' && explainsAbsence(cause, guess)) return true;
+  if (guess.likelihood === 'possible' && stalls.has(cause.id) && cause.likelihood === 'certain' && isAboutSameNode(cause, guess))
+    return true;
   if (cause.id === 'node-cannot-be-dialled')
     return guess.likelihood === 'possible' && guessesOfLostLink.has(guess.id) && isAboutSameNode(cause, guess);
   if (cause.likelihood === 'certain' && ['peer-not-running', 'peer-not-in-epmd'].includes(guess.id) && guess.likelihood !== 'certain') {

@@ -11,6 +11,6 @@ export function withOwnNames(text: string, names: OwnNames): string {
 /** Splits code at its placeholders, which are the parts with an odd index. */
 export function splitAtPlaceholders(code: string): readonly string[] {
   return code.split(
-    /(?<!\$|\$\{)\b(YOUR_[A-Z_]+|PEER|OTHER_PEER|SETTING|HOST|PORT|APP|SERVICE|NAMESPACE|ACCOUNT|RESOURCE|MODULE|RA_NAME|ADDRESS|POD|CONTAINER|PEER_IP|OS_PID|COOKIE)\b(?!=)/,
+    /(?<!\$|\$\{)\b(YOUR_[A-Z_]+|PEER|OTHER_PEER|SETTING|HOST|PORT|APP|SERVICE|NAMESPACE|ACCOUNT|RESOURCE|MODULE|RA_NAME|PROCESS|ADDRESS|POD|CONTAINER|PEER_IP|OS_PID|COOKIE)\b(?!=)/,
   );
 }

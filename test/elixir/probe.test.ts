@@ -59,7 +59,7 @@ describe('a release with Mnesia and :ra', { skip }, () => {
       ]);
     }
     assert.match(outputs[1] ?? '', /"part":"reach"/);
-    for (const key of ['max_fds', 'port_count', 'process_limit', 'atom_count'])
+    for (const key of ['max_fds', 'fd_count', 'schedulers', 'port_count', 'process_limit', 'atom_count'])
       assert.match(outputs[1] ?? '', new RegExp(`"${key}":[1-9]`));
     assert.doesNotMatch(outputs.join(''), /"failed":/);
     assert.match(netsplit(['-'], outputs[0]).stdout, /a@127.0.0.1: sees b@127.0.0.1, c@127.0.0.1; leader of stock/);
@@ -84,6 +84,25 @@ describe('a release with Mnesia and :ra', { skip }, () => {
       )
     ).match(/"error":"timeout"/g)!;
     assert.equal(length, 1);
+  });
+
+  test('a suspended net_kernel is named, and the command that confirms it runs', async () => {
+    await release.rpc('a', `:sys.suspend({:net_kernel, :"${c}"})`);
+    try {
+      const { ids, causes } = diagnose(await probe('a'));
+      assert.deepEqual(ids, ['process-blocked']);
+      assert.match(await release.rpc('a', `IO.inspect(${causes[0]?.confirm.command})`), /:suspend_loop/);
+    } finally {
+      await release.rpc('a', `:sys.resume({:net_kernel, :"${c}"})`);
+    }
+  });
+
+  test('a lock of :global that is not released', async () => {
+    const output = await release.rpc('a', `true = :global.set_lock({:global, self()})\n${script}`);
+    const { ids, causes } = diagnose(output);
+    assert.deepEqual(ids, ['global-lock-held']);
+    const confirm = `true = :global.set_lock({:global, self()})\nIO.inspect((${causes[0]?.confirm.command}))`;
+    assert.match(await release.rpc('a', confirm), /current_stacktrace/);
   });
 
   test('a frozen node is named', async () => {

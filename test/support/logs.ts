@@ -30,7 +30,14 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   'no processes': ['[error] Too many processes\n** (SystemLimitError) a system limit has been reached', 'process-limit-reached'],
   'some limit': ['{:error, :system_limit}', 'process-limit-reached', 'port-limit-reached'],
   'no descriptors': ['[error] accept failed: {:error, :emfile}', 'descriptors-exhausted'],
-  heart: ['heart: Sat Mar  1 09:14:02 2026: heart-beat time-out, no activity for 61 seconds', 'heart-ended-node'],
+  'no descriptor for a file': ['** (File.Error) could not read file "/dev/null": too many open files', 'descriptors-exhausted'],
+  'no ports': ['** (SystemLimitError) a system limit has been reached', 'process-limit-reached', 'port-limit-reached'],
+  'no memory for a binary': ['binary_alloc: Cannot allocate 10000000 bytes of memory (of type "binary").', 'node-out-of-memory'],
+  'Mnesia overloaded': [
+    '[warning] Mnesia(:"shop3@127.0.0.13"): ** WARNING ** Mnesia is overloaded: {:dump_log, :write_threshold}',
+    'mnesia-overloaded',
+  ],
+  heart: ['heart: Sat Dec 26 04:34:10 2026: heart-beat time-out, no activity for 15 seconds', 'heart-ended-node'],
   'another crash': ['Crash dump is being written to: erl_crash.dump...done', 'vm-crashed'],
   'short names': [
     '** System NOT running to use fully qualified hostnames **\n** Hostname 10.0.1.5 is illegal **\n[libcluster:k8s] unable to connect to :"shop@10.0.1.5"',

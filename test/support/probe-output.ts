@@ -6,10 +6,9 @@ export const [a, b, c] = ['shop@10.0.0.1', 'shop@10.0.0.2', 'shop@10.0.0.3'] as 
 export type Parts = Record<string, unknown>;
 
 export const frozen: Parts = Object.fromEntries(
-  ['distribution', 'epmd', 'settings', 'limits', 'applications', 'clock', 'global', 'mnesia', 'ra', 'discovery'].map((part) => [
-    part,
-    'timeout',
-  ]),
+  ['distribution', 'epmd', 'settings', 'limits', 'load', 'processes', 'applications', 'clock', 'global', 'mnesia', 'ra', 'discovery'].map(
+    (part) => [part, 'timeout'],
+  ),
 );
 
 export const clock = (offset: number, error = 2) => ({ os: { offset, error }, erlang: { offset, error } });
@@ -61,6 +60,8 @@ export function probeOutput(nodes: Record<string, Parts>, { time = 1_000_000, ot
       atom_count: 30000,
       atom_limit: 1048576,
     },
+    load: [],
+    processes: [],
     applications: { kernel: '10.0', elixir: '1.18.4', shop: '1.0.0' },
     clock: clock(0),
     global: { count: 0, names: [] },

@@ -169,3 +169,30 @@ test('a node that rpc cannot reach is confirmed in a shell on its host', () => {
   const { command, language, on } = diagnose('listens-on-loopback', ['probe.txt']).causes[0]!.confirm;
   assert.deepEqual([command, language, on], ['ss -ltnp | grep beam', 'sh', 'shop3@127.0.0.13']);
 });
+
+/** The first cause and its first evidence, with the probe of the first node alone: `rpc` cannot reach most of these nodes. */
+const stalled: Record<string, readonly [cause: string, evidence: RegExp]> = {
+  'open-files-leak': ['descriptors-exhausted', /shop3\S+ has 256 open files and sockets/],
+  'port-limit': ['port-limit-reached', /shop3\S+ has 1024 ports/],
+  'process-limit': ['process-limit-reached', /shop3\S+ refused to spawn/],
+  'process-limit-crash': ['process-limit-reached', /Too many processes/],
+  'net-kernel-suspended': ['process-blocked', /:net_kernel on shop3\S+ is suspended/],
+  'controller-suspended': ['process-blocked', /:application_controller on shop3\S+ is suspended/],
+  'global-blocked': ['process-blocked', /:global_name_server on shop3\S+ stays in Process.sleep\/1/],
+  'global-lock-held': ['global-lock-held', /on shop3\S+ held the lock/],
+  'long-mailbox': ['mailbox-grows', /Shop.Audit on shop3\S+ has 50000 messages/],
+  'long-run-queue': ['schedulers-saturated', /shop3\S+ has \d{3} processes waiting/],
+  'high-priority-loop': ['schedulers-saturated', /shop3\S+ answers only calls of the highest priority/],
+  'busy-link': ['links-overloaded', /shop1\S+ sends more to shop3/],
+  'does-not-listen': ['node-hidden', /shop3\S+ was started with -dist_listen false/],
+  'allowed-nodes': ['node-not-allowed', /shop2/],
+};
+
+for (const [incident, [cause, evidence]] of Object.entries(stalled)) {
+  test(`the fault comes before its effects, and is not taken for a cookie: ${incident}`, () => {
+    const diagnosis = diagnose(incident, both);
+    assert.equal(diagnosis.causes[0]?.id, cause);
+    assert.match(diagnosis.causes[0]?.evidence[0]?.text ?? '', evidence);
+    assert.doesNotMatch(strongOf(diagnosis).join(), /cookie|node-not-responding|epmd-unreachable|node-not-distributed/);
+  });
+}

@@ -37,7 +37,23 @@ const failsAt = (peer: string, failed: string, reason = 'econnrefused'): Parts =
 const reaching = (...peers: string[]): Parts => ({ reach: peers.map((peer) => ({ peer, port: 9100 })) });
 const listing = { discovery: dns([a, b, c]) };
 
+const load = (...samples: object[]): Parts => ({ load: samples.map((sample) => ({ run_queue: 0, schedulers: 2, ...sample })) });
+const unsent = (...sizes: number[]) =>
+  load(...sizes.map((bytes, index) => ({ unsent: bytes ? { [c]: { bytes, sent: index * 1e6 } } : {} })));
+const waiting = (name: string, queues: number[], status = 'waiting', at = ['gen', 'do_call', 4]): Parts => ({
+  processes: queues.map((queue) => (queue < 0 ? [] : [{ name, status, at, queue }])),
+});
+
 const healthy: Record<string, string> = {
+  'a burst of work': three(load({ run_queue: 900 }, { run_queue: 400 }, { run_queue: 3 })),
+  'a short run queue on many schedulers': three(load(...Array(3).fill({ run_queue: 200, schedulers: 32 }))),
+  'a link that was busy for a moment': probeOutput({ [a]: unsent(70_000, 0, 70_000), [c]: {} }),
+  'one registration after another': three(load(...[1, 2, 3].map((id) => ({ lock: [[a, id]] })))),
+  'a kernel server that was busy for a moment': three(waiting('global_name_server', [4, -1, 4])),
+  'a kernel server that catches up': three(waiting('global_name_server', [40, 20, 4])),
+  'a process that leaves a message in its mailbox': three(waiting('user', [1, 1, 1])),
+  'a long mailbox that drains': three(waiting('Elixir.Shop.Import', [50_000, 30_000, 12_000], 'running')),
+  'a sender that waits for a port': three(waiting('Elixir.Shop.Export', [0, 0, 0], 'suspended', ['erlang', 'port_command', 2])),
   'three nodes': three(),
   'the outputs of all nodes': three() + probeOutput({ [b]: {}, [a]: {}, [c]: {} }),
   'discovery, Mnesia, :ra and :global': three(
@@ -74,6 +90,10 @@ for (const [name, text] of Object.entries(healthy)) {
 
 const broken: Record<string, readonly [output: string, ...causes: string[]]> = {
   'a frozen node': [three(frozen), 'node-not-responding'],
+  'a frozen node, for which data and the lock wait': [
+    probeOutput({ [a]: load(...Array(3).fill({ unsent: { [c]: { bytes: 70_000, sent: 5e6 } }, lock: [[a, 1]] })), [c]: frozen }),
+    'node-not-responding',
+  ],
   'two sides': [apart({}), 'cluster-partitioned'],
   'a missing link': [probeOutput({ [a]: {}, [b]: sees(a), [c]: sees(a) }), 'link-missing'],
   'a missing link, from one of its ends': [probeOutput({ [b]: sees(a), [a]: sees(b, c) }), 'link-missing'],
@@ -106,6 +126,11 @@ const broken: Record<string, readonly [output: string, ...causes: string[]]> = {
   'AAAA records and IPv4': [probeOutput({ 'shop@fd00::1': { discovery: dns(['shop@fd00::1', 'shop@fd00::2']) } }), 'ipv6-without-inet6'],
   'a node that epmd does not have': [pair({ discovery: hosts([a, b, 'job@10.0.0.1']) }), 'peer-not-running', 'expected-node-absent'],
   'discovery that is off': [probeOutput({ [a]: { applications: { dns_cluster: '0.2.0' } } }), 'discovery-off'],
+  'discovery that is suspended': [
+    apart({}, c, { discovery: { topologies: [{ ...hosts([a, b, c]).topologies[0], suspended: true }] } }),
+    'discovery-off',
+    'cluster-partitioned',
+  ],
   'an empty DNS answer': [probeOutput({ [a]: { discovery: dns([]) } }), 'discovery-finds-nobody'],
   'no distribution': [probeOutput({ 'nonode@nohost': {} }), 'node-not-distributed'],
   'one name for two VMs': [probeOutput({ [a]: {} }) + probeOutput({ [a]: { distribution: { creation: 2 } } }), 'nodes-share-a-name'],
@@ -292,7 +317,7 @@ test('truncated output, damaged output and another format are errors', () => {
       () => diagnoseText(input),
       (error) => error instanceof ProbeOutputError && message.test(error.message),
     );
-  for (let end = 40; end < text.length - 1; end += 97) fails(text.slice(0, end), /is truncated: \d+ of its 32 lines/);
+  for (let end = 40; end < text.length - 1; end += 97) fails(text.slice(0, end), /is truncated: \d+ of its 38 lines/);
   fails(text.slice(200), /is truncated/);
   fails(text.slice(0, -5) + three(), /is truncated: 1 of/);
   fails(text.replace('"probe"', '"other"'), /is damaged/);
@@ -386,4 +411,11 @@ test('the fix for a stale list of hosts offers to update it', () => {
     `${probeOutput({ 'shop@10.0.1.1': { discovery: hosts([a, b]) } })}[libcluster:x] unable to connect to :"shop@10.0.0.2"`,
   ).causes.filter(({ id }) => id === 'host-part-differs');
   assert.match(first?.fix ?? '', /update the list of hosts/);
+});
+
+test('open ports point to the cookie only if the logs of all nodes do not speak against it', () => {
+  const probe = apart(reaching(a, b), c, { ...listing, ...reaching(c) });
+  const logs = [a, b, c].map((peer, index) => `pod-${index} | [libcluster:x] connected to :"${peer}"\n`);
+  assert.ok(causesOf(logs[0] + probe).includes('cookies-differ'));
+  assert.ok(!causesOf(logs.join('') + probe).includes('cookies-differ'));
 });

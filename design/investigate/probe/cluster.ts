@@ -1,5 +1,6 @@
 /** The cluster that several runs of the probe describe together: its members, and which of them are connected. */
 import { baseOf, hostOf, isAddress, isIpv6, isShell, unnamed } from '../log/node-names';
+import { cannotOpenSockets } from './limits';
 import type { Answer, Distribution, Reach, Report, Topology } from './report';
 
 export interface Cluster {
@@ -9,6 +10,8 @@ export interface Cluster {
   /** The members that answered, each with its last answer. */
   readonly members: readonly Member[];
   readonly member: (name: string) => Member | undefined;
+  /** For each of `names` that was asked: the last value of each part in any run. A node in trouble may answer only some. */
+  readonly answers: readonly Answer[];
   /** For each member whose answer timed out, the runs that waited for it. */
   readonly silent: ReadonlyMap<string, readonly Report[]>;
   /** Connected nodes that are not members. */
@@ -47,8 +50,10 @@ export function runSameApplication(a: Member, b: Member): boolean {
 export function clusterOf(reports: readonly Report[]): Cluster {
   const answered = new Map<string, Member>();
   const waiting = new Map<string, Report[]>();
+  const parts = new Map<string, Answer>();
   for (const report of reports.filter(({ node }) => node !== unnamed)) {
     for (const answer of report.answers) {
+      parts.set(answer.node, { ...parts.get(answer.node), ...answer });
       if (answer.distribution) answered.set(answer.node, memberOf(answer, answer.distribution));
       else if (answer.unread.some(({ part, timedOut }) => part === 'distribution' && timedOut)) {
         waiting.set(answer.node, [...(waiting.get(answer.node) ?? []), report]);
@@ -85,6 +90,7 @@ export function clusterOf(reports: readonly Report[]): Cluster {
     names,
     members: [...members.values()],
     member: (name) => members.get(name),
+    answers: names.flatMap((name) => parts.get(name) ?? []),
     silent: new Map([...waiting].filter(([name]) => names.includes(name))),
     tools: new Set([...connected].filter((name) => !names.includes(name))),
     misnamed: misnamedAmong([...members.values()], connected),
@@ -125,8 +131,9 @@ export function listensElsewhere({ node, distribution: { listensOn } }: Member):
 
 function memberOf(answer: Answer, distribution: Distribution): Member {
   const topologies = answer.discovery?.topologies.map((topology) => inOwnFamily(topology, distribution.protocol.startsWith('inet6')));
+  const { epmd, reach, ...withoutSockets } = answer;
   return {
-    ...answer,
+    ...(cannotOpenSockets(answer) ? { ...withoutSockets, ...(epmd?.names && { epmd }) } : answer),
     distribution,
     peers: new Set([...distribution.visible, ...distribution.hidden]),
     topologies,

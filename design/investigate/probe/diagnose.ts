@@ -18,6 +18,7 @@ import { reachSigns } from './reach';
 import type { Report } from './report';
 import { settingSigns } from './settings';
 import { groupBy, type Sign } from './sign';
+import { stallSigns } from './stalls';
 import { openQuestions, viewsOf } from './views';
 
 export interface ProbeDiagnosis {
@@ -33,6 +34,7 @@ export function diagnoseReports(reports: readonly Report[], formation?: Formatio
   const cluster = clusterOf(reports);
   const signs = [
     ...limitSigns(cluster),
+    ...stallSigns(cluster),
     ...linkSigns(cluster),
     ...reachSigns(cluster),
     ...settingSigns(cluster),
@@ -83,10 +85,11 @@ function suspectOf(id: string, signs: readonly Sign[], order: number): Suspect {
   const evidence = shown.slice(0, mostEvidence).map(({ text, place }): Observation => ({ text: mask(text), ...(place && { place }) }));
   if (shown.length > mostEvidence) evidence.push({ text: `The probe shows ${shown.length - mostEvidence} more of this kind.` });
   const peer = shown.find((sign) => sign.peer !== undefined)?.peer;
-  const { server, setting } = shown[0] ?? {};
+  const { server, setting, process: registered } = shown[0] ?? {};
   const placeholders = {
     ...(peer !== undefined && { PEER: peer, HOST: hostOf(peer) }),
     ...(server !== undefined && { RA_NAME: server }),
+    ...(registered !== undefined && { PROCESS: registered }),
     ...(setting !== undefined && { SETTING: setting }),
   };
   return { id, likelihood, order, evidence, placeholders };

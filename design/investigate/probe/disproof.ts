@@ -1,4 +1,7 @@
 /** The causes from logs and files that the running cluster speaks against. */
+import { connected } from '../log/context';
+import { wrongCookie } from '../log/known/handshake';
+import type { Log } from '../log/log-line';
 import type { Suspect } from '../log/suspects';
 import { areLinked, type Cluster, pairsOf, reaches, reachOf } from './cluster';
 import { absentFrom } from './views';
@@ -43,6 +46,13 @@ export function isMnesiaWhole({ members, member }: Cluster): boolean {
   const isJoined = ({ members: listed, running }: (typeof replicas)[number]) =>
     listed.length > 1 && listed.every((name) => running.includes(name) && member(name)?.mnesia?.status === 'running');
   return replicas.length > 1 && replicas.every(isJoined);
+}
+
+/** The probe infers different cookies when nothing else is left. If the logs of all nodes show connections and no rejection, they are only possible. */
+export function withoutUnlogged(probed: readonly Suspect[], log: Log, { names }: Cluster): readonly Suspect[] {
+  const sources = new Set(log.all(connected).map(({ source }) => source));
+  if (sources.size < names.length - 1 || log.bySource.size < names.length || log.all(wrongCookie).length > 0) return probed;
+  return probed.map((suspect) => (suspect.id === 'cookies-differ' ? { ...suspect, likelihood: 'possible' } : suspect));
 }
 
 /** Removes what the probe disproves. What it speaks against on the nodes that it saw, while others are unseen, is only possible. */

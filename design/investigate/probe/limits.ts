@@ -1,22 +1,37 @@
 /** Nodes that are near a limit of the VM or of the OS. */
 import type { Cluster } from './cluster';
-import { likely, type Sign } from './sign';
+import type { Answer } from './report';
+import { certain, likely, type Sign } from './sign';
 
 const nearLimit = 0.9;
 
-/** Open files are no ports, so the ports are only a lower bound of the descriptors. */
-const limits = [
-  ['descriptors-exhausted', 'port_count', 'max_fds', 'ports, such as sockets,', 'file descriptors'],
-  ['port-limit-reached', 'port_count', 'port_limit', 'ports', 'ports'],
-  ['process-limit-reached', 'process_count', 'process_limit', 'processes', 'processes'],
-  ['atom-table-full', 'atom_count', 'atom_limit', 'atoms', 'atoms'],
-] as const;
+/** The count dips below the limit whenever a connection closes. */
+const atLimit = 0.99;
 
-export const limitSigns = ({ members }: Cluster): readonly Sign[] =>
-  members.flatMap(({ node, limits: read }) =>
-    limits.flatMap(([cause, countKey, limitKey, counted, limited]) => {
-      const [count, limit] = [read?.get(countKey), read?.get(limitKey)];
-      if (!count || !limit || count < nearLimit * limit) return [];
-      return [likely(cause, `${node} has ${count} ${counted} and a limit of ${limit} ${limited}.`, node)];
-    }),
-  );
+/** Without `fd_count`, the ports are a lower bound of the descriptors. */
+const limitsOf = ({ limits }: Answer) =>
+  [
+    limits?.has('fd_count')
+      ? (['descriptors-exhausted', 'fd_count', 'max_fds', 'open files and sockets', 'file descriptors'] as const)
+      : (['descriptors-exhausted', 'port_count', 'max_fds', 'ports, such as sockets,', 'file descriptors'] as const),
+    ['port-limit-reached', 'port_count', 'port_limit', 'ports', 'ports'],
+    ['process-limit-reached', 'process_count', 'process_limit', 'processes', 'processes'],
+    ['atom-table-full', 'atom_count', 'atom_limit', 'atoms', 'atoms'],
+  ] as const;
+
+function signsOf(answer: Answer): readonly Sign[] {
+  const { node, limits, isAtProcessLimit } = answer;
+  if (isAtProcessLimit) return [certain('process-limit-reached', `${node} refused to spawn a process for the probe (system_limit).`, node)];
+  return limitsOf(answer).flatMap(([cause, countKey, limitKey, counted, limited]) => {
+    const [count, limit] = [limits?.get(countKey), limits?.get(limitKey)];
+    if (!count || !limit || count < nearLimit * limit) return [];
+    const sign = count < atLimit * limit ? likely : certain;
+    return [sign(cause, `${node} has ${count} ${counted} and a limit of ${limit} ${limited}.`, node)];
+  });
+}
+
+export const limitSigns = ({ answers }: Cluster): readonly Sign[] => answers.flatMap(signsOf);
+
+/** Its failures to reach epmd or a peer then say nothing about them. */
+export const cannotOpenSockets = (answer: Answer): boolean =>
+  signsOf(answer).some(({ cause, likelihood }) => likelihood === 'certain' && cause !== 'atom-table-full');

@@ -49,12 +49,16 @@ function silent(cluster: Cluster): readonly Sign[] {
   });
 }
 
+const isHiddenByFlag = ({ distribution, settings }: Member): boolean => distribution.isHidden || settings?.get('-dist_listen') === 'false';
+
 function hidden({ names, members }: Cluster): readonly Sign[] {
   if (names.length < 2) return [];
   return names.flatMap((name) => {
     const started = members.find(({ node }) => node === name)?.distribution.isHidden;
+    if (members.find(({ node }) => node === name)?.settings?.get('-dist_listen') === 'false')
+      return [certain('node-hidden', `${name} was started with -dist_listen false, which also makes it hidden.`, name)];
     if (started) return [certain('node-hidden', `${name} was started with -hidden, so no node has it in Node.list().`, name)];
-    const viewers = members.filter(({ distribution }) => !distribution.isHidden && distribution.hidden.includes(name));
+    const viewers = members.filter((member) => !isHiddenByFlag(member) && member.distribution.hidden.includes(name));
     // Global groups hide the nodes of other groups on purpose.
     const unintended = viewers.filter(({ distribution }) => distribution.connectsAll);
     return unintended.length > 0 ? [certain('node-hidden', `${name} has only a hidden connection to ${namesOf(unintended)}.`, name)] : [];

@@ -2,21 +2,28 @@
 # It changes nothing, joins no other node, and prints no cookie or secret.
 # It tests epmd and the distribution port of peers, and of the nodes that discovery lists.
 # It has no quotes, so that it can be nested in any shell command.
+# It spells out no error, because a shell echoes it into the text that doctor reads.
 (fn ->
    timeout = 5_000
 
    # Like :erpc.call/4, but linked: a reader that times out takes its call with it.
    # Only named functions are called, so a peer may run another build or plain Erlang.
-   call = fn node, module, function, args ->
+   call_at = fn priority, node, module, function, args ->
      true = node in [node() | Node.list(:connected)]
-     request = [:probe, module, function, args]
-     :erlang.spawn_request(node, :erpc, :execute_call, request, [:link, reply: :error_only])
+     options = [:link, reply: :error_only, priority: priority]
+     :erlang.spawn_request(node, :erpc, :execute_call, [:probe, module, function, args], options)
 
      receive do
        {:EXIT, _pid, {:probe, :return, value}} -> value
+       {:spawn_reply, _, :error, why} -> if to_string(why) =~ ~s(limit), do: throw(:no_process)
        _failure -> nil
      end
    end
+
+   call = &call_at.(:normal, &1, &2, &3, &4)
+
+   # For counters only. Out of descriptors, net_kernel retries accept in a loop at this priority.
+   urgent = &call_at.(:max, &1, &2, &3, &4)
 
    setting = &call.(&1, :application, :get_env, [:kernel, &2, nil])
    text = &if(is_list(&1), do: to_string(&1))
@@ -125,10 +132,57 @@
    end
 
    limits = fn node ->
-     info = &call.(node, :erlang, :system_info, [&1])
+     info = &urgent.(node, :erlang, :system_info, [&1])
      keys = ~w(port_count port_limit process_count process_limit atom_count atom_limit)a
      polling = List.flatten(List.wrap(info.(:check_io)))
-     Map.put(Map.new(keys, &{&1, info.(&1)}), :max_fds, polling[:max_fds])
+     counts = Map.put(Map.new(keys, &{&1, info.(&1)}), :max_fds, polling[:max_fds])
+
+     # Only Linux has this directory, and listing it takes a descriptor itself.
+     case counts.port_count < 50_000 && urgent.(node, :prim_file, :list_dir, [~c(/proc/self/fd)]) do
+       {:ok, open} -> Map.put(counts, :fd_count, length(open) - 1)
+       {:error, why} -> Map.put(counts, :fd_count, to_string(why) =~ ~s(mfile) && counts.max_fds)
+       _ -> counts
+     end
+   end
+
+   # Three samples tell a stall from a busy moment.
+   sampled = fn read ->
+     &for(pause <- [0, 500, 500], :ok <- [Process.sleep(pause)], do: read.(&1))
+   end
+
+   load = fn node ->
+     unsent =
+       for {peer, port} <- urgent.(node, :erlang, :system_info, [:dist_ctrl]),
+           is_port(port),
+           {:ok, stat} <- [urgent.(node, :inet, :getstat, [port, [:send_oct, :send_pend]])],
+           stat[:send_pend] > 0,
+           into: %{},
+           do: {peer, %{bytes: stat[:send_pend], sent: stat[:send_oct] - stat[:send_pend]}}
+
+     locks = urgent.(node, :ets, :lookup, [:global_locks, :global]) || []
+
+     %{
+       run_queue: urgent.(node, :erlang, :statistics, [:total_run_queue_lengths]),
+       schedulers: urgent.(node, :erlang, :system_info, [:schedulers_online]),
+       unsent: unsent,
+       lock: for({_, _, [{pid, ref} | _]} <- locks, do: {node(pid), :erlang.phash2(ref)})
+     }
+   end
+
+   # Registered processes that are suspended or have messages waiting. No message is read or sent.
+   processes = fn node ->
+     names = Enum.take(call.(node, :erlang, :registered, []), 2_000)
+     pids = Enum.filter(call.(node, :lists, :map, [&:erlang.whereis/1, names]), &is_pid/1)
+     keys = ~w(registered_name status current_function message_queue_len)a
+     request = [&:erlang.process_info/2, pids, Enum.map(pids, fn _ -> keys end)]
+
+     found =
+       for [{_, name}, {_, status}, {_, at}, {_, queue}] <-
+             call.(node, :lists, :zipwith, request),
+           queue > 0 or status == :suspended or match?({:sys, :suspend_loop, _}, at),
+           do: %{name: name, status: status, at: at, queue: queue}
+
+     Enum.take(Enum.sort_by(found, &(-&1.queue)), 20)
    end
 
    applications = fn node ->
@@ -244,11 +298,13 @@
 
    discovered_by = fn
      node, pid, {:supervisor, Cluster.Supervisor, _} ->
-       for {id, _, _, _} <- call.(node, :supervisor, :which_children, [pid]) do
+       for {id, child, _, _} <- call.(node, :supervisor, :which_children, [pid]) do
          {:ok, %{start: {strategy, _, [[state]]}}} =
            call.(node, :supervisor, :get_childspec, [pid, id])
 
-         topology.(node, strategy, state.config)
+         info = call.(node, :erlang, :process_info, [child, :current_function])
+         suspended = match?({_, {:sys, :suspend_loop, _}}, info)
+         Map.put(topology.(node, strategy, state.config), :suspended, suspended)
        end
 
      node, pid, {DNSCluster, :init, _} ->
@@ -304,6 +360,8 @@
      epmd: epmd,
      settings: settings,
      limits: limits,
+     load: sampled.(load),
+     processes: sampled.(processes),
      applications: applications,
      clock: clock,
      global: global,
@@ -312,13 +370,20 @@
      discovery: discovery
    ]
 
+   # A peer sends what a call logs to its group leader, and would dial the node of rpc for that.
+   detach = fn ->
+     Process.flag(:trap_exit, true)
+     Process.group_leader(self(), Process.whereis(:user) || Process.whereis(:init))
+   end
+
    # An error is not printed, since it may quote the configuration.
    read = fn {node, {_part, reader}} ->
-     Process.flag(:trap_exit, true)
+     detach.()
 
      try do
        %{value: reader.(node)}
      catch
+       :no_process -> %{error: :no_process}
        _, _ -> %{error: :failed}
      end
    end
@@ -341,7 +406,7 @@
 
    # The steps of a connection before its handshake. The socket closes unused with the call.
    dial = fn {node, peer, {family, fixed}} ->
-     Process.flag(:trap_exit, true)
+     detach.()
      [base, host] = Enum.map(String.split(peer, ~s(@), parts: 2), &to_charlist/1)
      ports = &if(fixed, do: {:ok, [{base, fixed}]}, else: call.(node, :erl_epmd, :names, [&1]))
 
@@ -362,6 +427,19 @@
 
    parts = for %{value: value} = one <- records, into: %{}, do: {{one.node, one.part}, value}
 
+   # A connection stops a VM that is out of processes, and stalls one that is out of descriptors.
+   strained =
+     for %{part: :limits, node: node} = record <- records,
+         read = record[:value] || %{},
+         {count, limit} <- [
+           process_count: :process_limit,
+           port_count: :port_limit,
+           port_count: :max_fds,
+           fd_count: :max_fds
+         ],
+         read == %{} or (is_integer(read[limit]) and (read[count] || 0) > 0.9 * read[limit]),
+         do: to_string(node)
+
    dials =
      for {{node, :distribution}, %{is_shell: false, visible: visible} = own} <- parts,
          %{used: used, dials: fixed} <- [parts[{node, :epmd}]],
@@ -370,7 +448,8 @@
          listed =
            Enum.flat_map(parts[{node, :discovery}][:topologies] || [], &List.wrap(&1.nodes)),
          known = for(n <- visible ++ listed, is_atom(n) or is_binary(n), do: to_string(n)),
-         others = Enum.filter(Enum.uniq(known), &(&1 != to_string(node) and &1 =~ ~s(@))),
+         others =
+           Enum.filter(Enum.uniq(known) -- strained, &(&1 != to_string(node) and &1 =~ ~s(@))),
          sorted = Enum.sort_by(others, &(&1 != to_string(node()))),
          peer <- Enum.take(sorted, if(node == node(), do: 64, else: 8)),
          do: {node, peer, {family, fixed}}

@@ -4,6 +4,7 @@ import { areLinked, type Cluster, listensElsewhere, type Member, reachOf, usesIp
 import { wrongPort } from './differences';
 import type { Reach } from './report';
 import { certain, likely, type Sign } from './sign';
+import { saturated } from './stalls';
 
 export const reachSigns = (cluster: Cluster): readonly Sign[] =>
   cluster.members.flatMap((member) =>
@@ -28,6 +29,7 @@ function signsOf(member: Member, reach: Reach, cluster: Cluster): readonly Sign[
   const peer = cluster.member(name);
   // Another family is a cause of its own, and a hidden node may not listen on purpose.
   if (!failed || (peer && (usesIpv6(peer) !== usesIpv6(member) || peer.distribution.isHidden))) return [];
+  if (reach.reason === 'timeout' && saturated(member, cluster).length > 0) return [];
   const mismatch = peer && failed !== 'dns' ? wrongPort(member, peer) : [];
   if (mismatch.length > 0) return mismatch;
   const back = peer && reachOf(peer, member.node);

@@ -222,6 +222,7 @@ function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly Sig
     ? [a, b].filter(({ distribution }) => !distribution.connectsAll)
     : [];
   const signs = [
+    ...[a, b].flatMap(suspendedDiscovery),
     ...unmeshed.map(({ node }) => likely('connect-all-off', `${node} does not connect to the peers of its peers.`, node)),
     // Discovery connects explicitly, which this setting allows.
     ...(keepsDialling(a, b) || keepsDialling(b, a) ? [] : [a, b].flatMap(noAutoConnect)),
@@ -235,6 +236,11 @@ function whyNotDialled(a: Member, b: Member, { members }: Cluster): readonly Sig
   }
   return [...signs, likely('peer-not-listed', `The discovery of neither ${a.node} nor ${b.node} lists the other.`, b.node)];
 }
+
+const suspendedDiscovery = ({ node, topologies = [] }: Member): readonly Sign[] =>
+  topologies
+    .filter(({ isSuspended }) => isSuspended)
+    .map(({ strategy }) => likely('discovery-off', `The process of ${strategy} on ${node} is suspended, so it dials nobody.`, node));
 
 const keepsDialling = ({ topologies = [] }: Member, { node }: Member): boolean =>
   topologies.some(({ nodes, retries }) => retries && nodes?.includes(node));

@@ -17,12 +17,18 @@ export interface Answer {
   readonly node: string;
   /** The parts that were asked for and not read. */
   readonly unread: readonly { readonly part: string; readonly timedOut: boolean }[];
+  /** It refused to spawn the process for a call. */
+  readonly isAtProcessLimit: boolean;
   readonly distribution?: Distribution;
   readonly epmd?: Epmd;
   /** The kernel settings and flags of distribution that are set. A flag begins with `-` or `+`. */
   readonly settings?: ReadonlyMap<string, string>;
-  /** Counts and limits by their keys in `:erlang.system_info/1`, and `max_fds`. */
+  /** Counts and limits by their keys in `:erlang.system_info/1`, `max_fds`, and on Linux `fd_count`. */
   readonly limits?: ReadonlyMap<string, number>;
+  /** Samples within one second. */
+  readonly load?: readonly Load[];
+  /** Samples within one second, of the registered processes that are suspended or have messages waiting. */
+  readonly processes?: readonly (readonly ProcessState[])[];
   /** Versions of the running applications. */
   readonly applications?: ReadonlyMap<string, string>;
   /** Against the node that ran the probe. */
@@ -33,6 +39,24 @@ export interface Answer {
   /** Without `complete`, only processes with a name were searched. */
   readonly discovery?: { readonly complete: boolean; readonly topologies: readonly Topology[] };
   readonly reach?: readonly Reach[];
+}
+
+export interface Load {
+  /** Processes and ports that wait for a scheduler. */
+  readonly runQueue: number;
+  readonly schedulers: number;
+  /** By peer: the `bytes` that the socket has not taken yet, if any, and how many it has taken in all. */
+  readonly unsent: ReadonlyMap<string, { readonly bytes: number; readonly sent: number }>;
+  /** The lock that `:global` takes to register a name or to sync with a node. `id` differs each time that it is taken. */
+  readonly lock: { readonly holder: string; readonly id: number } | undefined;
+}
+
+export interface ProcessState {
+  readonly name: string;
+  readonly status: string;
+  /** The current function, such as `:sys.suspend_loop/6`. */
+  readonly at: string;
+  readonly queue: number;
 }
 
 /** How far the node gets when it dials a peer, short of the handshake. */
@@ -128,6 +152,8 @@ export interface Topology {
   readonly nodes: readonly string[] | undefined;
   /** Whether it dials again after a failure. */
   readonly retries: boolean;
+  /** By `:sys.suspend/1`. */
+  readonly isSuspended: boolean;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -185,10 +211,13 @@ function parseAnswer(node: string, parts: ReadonlyMap<string, Fields>): Answer {
   return {
     node,
     unread: [...parts].flatMap(([name, { error }]) => (error === undefined ? [] : [{ part: name, timedOut: error === 'timeout' }])),
+    isAtProcessLimit: [...parts.values()].some(({ error }) => error === 'no_process'),
     ...part('distribution', (value) => parseDistribution(fields(value))),
     ...part('epmd', (value) => parseEpmd(fields(value))),
     ...part('settings', (value) => mapOf(value, text)),
     ...part('limits', (value) => mapOf(value, number)),
+    ...part('load', (value) => list(value).map(fields).map(parseLoad)),
+    ...part('processes', (value) => list(value).map((sample) => list(sample).map(fields).flatMap(parseProcess))),
     ...part('applications', (value) => mapOf(value, text)),
     ...part('clock', (value) => ({ os: parseSample(fields(value).os), erlang: parseSample(fields(value).erlang) })),
     ...part('global', (value) => ({ count: number(fields(value).count) ?? 0, names: list(fields(value).names).flatMap(parseGlobalName) })),
@@ -233,6 +262,33 @@ function parseEpmd(value: Fields): Epmd {
     listens: number(value.listens),
     dials: number(value.dials),
   };
+}
+
+function parseLoad(value: Fields): Load {
+  const lock = list(list(value.lock)[0]);
+  const [holder, id] = [text(lock[0]), number(lock[1])];
+  return {
+    runQueue: number(value.run_queue) ?? 0,
+    schedulers: number(value.schedulers) || 1,
+    unsent: mapOf(value.unsent, (link) => ({ bytes: number(fields(link).bytes) ?? 0, sent: number(fields(link).sent) ?? 0 })),
+    lock: holder === undefined || id === undefined ? undefined : { holder, id },
+  };
+}
+
+const inElixir = (atom: string): string => (atom.startsWith('Elixir.') ? atom.slice('Elixir.'.length) : `:${atom}`);
+
+function parseProcess(value: Fields): readonly ProcessState[] {
+  const [name, at] = [text(value.name), list(value.at)];
+  if (name === undefined) return [];
+  const module = text(at[0]);
+  return [
+    {
+      name: inElixir(name),
+      status: text(value.status) ?? 'unknown',
+      at: module === undefined ? 'an unknown function' : `${inElixir(module)}.${text(at[1])}/${number(at[2])}`,
+      queue: number(value.queue) ?? 0,
+    },
+  ];
 }
 
 function parseReach(value: Fields): readonly Reach[] {
@@ -281,5 +337,6 @@ function parseTopology(value: Fields): Topology {
     query: text(value.query),
     nodes: Array.isArray(value.nodes) ? texts(value.nodes) : undefined,
     retries: value.retries !== false,
+    isSuspended: value.suspended === true,
   };
 }

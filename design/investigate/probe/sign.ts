@@ -12,6 +12,8 @@ export interface Sign {
   readonly server?: string;
   /** The kernel setting or flag that it should read. */
   readonly setting?: string;
+  /** The registered process that it should inspect, as Elixir writes its name. */
+  readonly process?: string;
   readonly place?: NonNullable<Observation['place']>;
 }
 

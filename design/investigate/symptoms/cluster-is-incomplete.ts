@@ -60,10 +60,10 @@ export const clusterIsIncomplete: Symptom = {
       cause: 'A node of the application is hidden',
       why: 'A hidden node is not in `Node.list()` and takes no part in `:global` or `:pg`. It looks connected to discovery, but gets no broadcasts and registers its own singletons.',
       rules: [],
-      look: '{:init.get_argument(:hidden), Node.list(:hidden)}',
+      look: '{:init.get_argument(:hidden), :init.get_argument(:dist_listen), Node.list(:hidden)}',
       onPeer: true,
-      shows: '`{:ok, [[]]}` on that node, and its name in the list on its peers.',
-      fix: 'Remove `-hidden` from `vm.args` and `ERL_AFLAGS` of the server, or replace `:net_kernel.hidden_connect_node/1` with `Node.connect/1`.',
+      shows: '`{:ok, _}` for either flag on that node, and its name in the list on its peers.',
+      fix: 'Remove `-hidden` and `-dist_listen false` from `vm.args` and `ERL_AFLAGS` of the server, or replace `:net_kernel.hidden_connect_node/1` with `Node.connect/1`.',
     },
     {
       id: 'connect-all-off',

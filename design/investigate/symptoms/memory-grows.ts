@@ -1,5 +1,6 @@
 /** Symptom: memory grows after a deploy. */
 import { nodedownLogs } from '../checks';
+import { likely } from '../log/log-line';
 import type { Symptom } from '../symptom';
 import { remoteObserver } from '../tools';
 
@@ -34,6 +35,22 @@ export const memoryGrows: Symptom = {
       look: '{:erlang.system_info(:atom_count), :erlang.system_info(:atom_limit)}',
       shows: 'A count that grows over time.',
       fix: 'Decode to existing atoms only.',
+    },
+    {
+      id: 'mnesia-overloaded',
+      cause: 'Mnesia cannot keep up with its writes',
+      why: 'With `dump_log`, its transaction log fills again before the last dump to disk has ended. With `mnesia_tm`, updates from other nodes queue up. A burst is harmless; if it lasts, memory grows and transactions slow down.',
+      rules: [],
+      look: '{Process.info(Process.whereis(:mnesia_tm), :message_queue_len), :mnesia.system_info(:dump_log_write_threshold)}',
+      onPeer: true,
+      shows: 'A long queue, or the default threshold of 1000 on a node that writes far more each second.',
+      fix: 'Raise `-mnesia dump_log_write_threshold`, and slow the writers down with `:mnesia.sync_transaction/1` or `:mnesia.sync_dirty/1`.',
+    },
+  ],
+  lines: [
+    {
+      forms: ['Mnesia is overloaded: {<reason>,'],
+      suggests: () => [likely('mnesia-overloaded')],
     },
   ],
   steps: {

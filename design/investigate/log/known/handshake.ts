@@ -32,7 +32,7 @@ export const disallowedNode: LogLine = {
   isOver: hasConnectedSince,
   suggests(seen, log) {
     const [version] = log.all(otpVersion);
-    const [call] = log.all(allowList);
+    const call = log.all(allowList)[0] ?? log.all(diallingDisallowed).find(({ source }) => source === seen.source);
     if (call || Number(version?.values.number) >= 24) return [certain('node-not-allowed', call, version)];
     if (version) return [...cookieCauses(seen, log, likely), possible('node-not-allowed')];
     return [likely('node-not-allowed'), ...cookieCauses(seen, log, likely)];

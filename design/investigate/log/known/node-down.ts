@@ -63,7 +63,14 @@ const crashed: LogLine = {
 };
 
 const noDescriptors: LogLine = {
-  forms: [':emfile', '{error, emfile}', 'error: emfile', '(emfile)', 'accept rate: out of file descriptors'],
+  forms: [
+    ':emfile',
+    '{error, emfile}',
+    'error: emfile',
+    '(emfile)',
+    'accept rate: out of file descriptors',
+    '(File.Error)…too many open files',
+  ],
   suggests: () => [certain('descriptors-exhausted')],
 };
 
