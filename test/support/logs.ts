@@ -31,6 +31,10 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   'some limit': ['{:error, :system_limit}', 'process-limit-reached', 'port-limit-reached'],
   'no descriptors': ['[error] accept failed: {:error, :emfile}', 'descriptors-exhausted'],
   'no descriptor for a file': ['** (File.Error) could not read file "/dev/null": too many open files', 'descriptors-exhausted'],
+  'no process for a connection': [
+    '** (SystemLimitError) a system limit has been reached\n    :erlang.spawn_opt(:inet_tcp_dist, :do_setup, [:inet_tcp, #PID<0.878.0>',
+    'process-limit-reached',
+  ],
   'no ports': ['** (SystemLimitError) a system limit has been reached', 'process-limit-reached', 'port-limit-reached'],
   'no memory for a binary': ['binary_alloc: Cannot allocate 10000000 bytes of memory (of type "binary").', 'node-out-of-memory'],
   'Mnesia overloaded': [

@@ -74,7 +74,10 @@ const noDescriptors: LogLine = {
   suggests: () => [certain('descriptors-exhausted')],
 };
 
-const noProcesses: LogLine = { forms: ['Too many processes'], suggests: () => [certain('process-limit-reached')] };
+const noProcesses: LogLine = {
+  forms: ['Too many processes', 'SystemLimitError) a system limit has been reached :erlang.spawn'],
+  suggests: () => [certain('process-limit-reached')],
+};
 
 /** Also raised for an atom or a binary that is too long. */
 const systemLimit: LogLine = {
