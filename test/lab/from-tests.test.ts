@@ -253,6 +253,50 @@ for (const [name, PATH, skip] of [
     assert.deepEqual((await run()).verdicts, ['Carts.create/1 with itself: passed', 'Carts.open/1 with itself: passed']);
   });
 
+test('crashes of a child do not add up over the schedules, so the application does not restart between them', async () => {
+  const starts = path.join(writeProject({}), 'starts');
+  const project = writeProject({
+    ...ectoFiles,
+    'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
+    'config/config.exs':
+      'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
+    'priv/repo/migrations/1_tables.exs': migration('Tables', 'CREATE TABLE items (stock int)', 'INSERT INTO items VALUES (5)'),
+    'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
+      defmodule Shop.Listener do
+        use GenServer
+        def start_link(name), do: GenServer.start_link(__MODULE__, nil, name: name)
+        def init(state), do: {:ok, state}
+        def handle_cast(:sold, state), do: {:stop, :crashed, state}
+      end
+      defmodule Shop do
+        def start(_type, _arguments) do
+          File.write!(${JSON.stringify(starts)}, System.get_env("NETSPLIT_NODE", ""), [:append])
+          limit = [strategy: :one_for_one, max_restarts: 2, max_seconds: 600]
+          children = [Shop.Repo, {Shop.Listener, :static}, {DynamicSupervisor, [name: Shop.Pool] ++ limit}]
+          started = Supervisor.start_link(children, limit)
+          DynamicSupervisor.start_child(Shop.Pool, {Shop.Listener, :dynamic})
+          started
+        end
+
+        def sell do
+          true = is_pid(Process.whereis(:dynamic))
+          [[stock]] = Shop.Repo.query!("SELECT stock FROM items").rows
+          Shop.Repo.query!("UPDATE items SET stock = $1", [stock - 1])
+          for name <- [:static, :dynamic], do: GenServer.cast(name, :sold)
+        end
+      end`,
+    'test/test_helper.exs': 'ExUnit.start()',
+    'test/shop_test.exs': 'defmodule ShopTest do\nuse ExUnit.Case\ntest "sells", do: Shop.sell()\nend',
+  });
+  const { status, stderr, report } = await race(project, '--from-tests');
+  assert.equal(status, 1, stderr);
+  assert.deepEqual(
+    report.findings.map(({ race: failure }: { race: Record<string, unknown> }) => [failure.line, failure.differences]),
+    [[21, ['items.stock: 4; in a serial order: 3']]],
+  );
+  assert.equal(readFileSync(starts, 'utf8'), 'ab');
+});
+
 test('what cannot be recorded gets a message', async () => {
   const plain = writeProject({ 'mix.exs': mixExs('plain'), 'a.race.exs': '' });
   const cases = [

@@ -3,7 +3,7 @@ defmodule Netsplit.Race do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Hooks, Pause, Probe, Program}
+  alias Netsplit.Race.{Hooks, Pause, Probe, Program, Supervisors}
 
   @spec init(map) :: nil
   def init(_) do
@@ -18,6 +18,7 @@ defmodule Netsplit.Race do
     Pause.begin(nil)
     Program.kill_leftovers()
     Hooks.undo()
+    Supervisors.expire_restarts()
     tap(Pause.get(:dirty, false), fn _ -> Pause.put(:dirty, false) end)
   end
 

@@ -1,0 +1,43 @@
+defmodule Netsplit.Race.Supervisors do
+  @moduledoc """
+  Keeps the crashes of one schedule from counting against the restart intensity in the next.
+
+  Schedules follow each other within milliseconds. A child that crashes once in each would stop its
+  supervisor in the middle of the fourth, which no single schedule does.
+  """
+
+  alias Netsplit.Race.Pause
+
+  # A supervisor that is starting or stopping a child does not reply.
+  @timeout 100
+
+  @doc "Moves the past restarts of each supervisor on this node out of its period."
+  @spec expire_restarts() :: :ok
+  def expire_restarts do
+    seen = Pause.get(:reductions, %{})
+    pids = Process.list()
+
+    # A supervisor that has not run since the last time has restarted nothing.
+    for pid <- pids, Process.info(pid, :reductions) != seen[pid], supervisor?(pid) do
+      try do
+        :sys.replace_state(pid, &expire/1, @timeout)
+      catch
+        :exit, _ -> :ok
+      end
+    end
+
+    Pause.put(:reductions, Map.new(pids, &{&1, Process.info(&1, :reductions)}))
+    :ok
+  end
+
+  defp supervisor?(pid), do: match?({:supervisor, _, _}, :proc_lib.translate_initial_call(pid))
+
+  defp expire(%DynamicSupervisor{} = state), do: %{state | restarts: []}
+
+  # The record of `:supervisor`. Since OTP 28 it also counts the restarts, so the list keeps its length.
+  defp expire(state)
+       when elem(state, 0) == :state and is_integer(elem(state, 6)) and is_list(elem(state, 7)),
+       do: put_elem(state, 7, Enum.map(elem(state, 7), &(&1 - elem(state, 6) - 1)))
+
+  defp expire(state), do: state
+end
