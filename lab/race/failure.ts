@@ -16,7 +16,10 @@ const nodeLocal: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term'
 export function describeFailure(oracle: 'nodes' | 'schedule', failed: Failed, scenario: Scenario, names: Names): RaceFailure {
   const { run, kind } = failed;
   const steps = run.steps.filter(isOperation);
-  const ranked = oracle === 'nodes' ? localWritesFirst(steps) : staleWritesFirst(steps);
+  // On two nodes a recorded scenario is judged by rows, so a broadcast or a restart that follows the write is not the culprit.
+  const statements = scenario.a.kind === 'recorded' && run.nodes === 2 ? steps.filter(({ store }) => store === 'sql') : [];
+  const ranked =
+    oracle === 'nodes' ? localWritesFirst(steps) : [...staleWritesFirst(statements).filter(isWrite), ...staleWritesFirst(steps)];
   const frames = ranked.flatMap(({ stack }) => stack);
   const frame = frames.find(({ own }) => own) ?? frames[0];
   const place = frame ? placeOf(frame) : (scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 });
