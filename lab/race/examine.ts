@@ -9,7 +9,7 @@ import { describeFailure } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
-import { firstSchedules, isOperation, type Schedule, sharesState, successors } from './search';
+import { firstSchedules, isMirrored, isOperation, type Schedule, sharesState, successors } from './search';
 
 export const defaultLimits: Limits = { steps: 500, schedules: 1000, rows: 10_000, callMs: 10_000 };
 
@@ -191,7 +191,9 @@ export class Examination {
   async #explore(nodes: NodeCount): Promise<void> {
     const { a, b, optional, switches: asked } = this.scenario;
     const serial = orders.flatMap((order) => this.#history.runs.find((run) => run.nodes === nodes && run.order === order) ?? []);
-    const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && (nodes === 1 || !this.#touchesMemory);
+    // A written setup fills the memory of the first node only. A recorded one only restores rows.
+    const areNodesAlike = nodes === 1 || !this.#touchesMemory || (a.kind === 'recorded' && isMirrored(serial));
+    const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && areNodesAlike;
     this.#explored.push(nodes);
     let level = firstSchedules(isSymmetric ? serial.slice(0, 1) : serial);
     let worst: Failed | undefined;

@@ -24,6 +24,13 @@ export function firstSchedules(serial: readonly Run[]): readonly Schedule[] {
   return serial.flatMap(({ steps }) => successors({ prefix: steps.slice(0, 1).map(({ actor }) => actor), switches: 0 }, steps));
 }
 
+/** Whether `ba` is `ab` with the calls and their nodes exchanged. It is not if one node has a role of its own, such as running a singleton. */
+export function isMirrored([ab, ba]: readonly Run[]): boolean {
+  const shapeOf = ({ steps }: Run) =>
+    JSON.stringify(steps.map(({ side, node, process, label }) => [side === steps[0]?.side, node === steps[0]?.node, process, label]));
+  return ab !== undefined && ba !== undefined && shapeOf(ab) === shapeOf(ba);
+}
+
 export const isOperation = ({ store }: Step): boolean => store !== 'none' && store !== 'time';
 
 /** Whether the two calls touch anything in common. A message to another node or a broadcast may reach anything. */

@@ -10,7 +10,7 @@ import { describeFailure } from '../../lab/race/failure';
 import { isInShard } from '../../lab/race/race';
 import { elixirString, raceFileOf } from '../../lab/race/race-file';
 import type { Scenario } from '../../lab/race/scenario';
-import { firstSchedules, type Schedule, sharesState, successors } from '../../lab/race/search';
+import { firstSchedules, isMirrored, type Schedule, sharesState, successors } from '../../lab/race/search';
 
 const startedAt = Date.UTC(2030, 0, 1);
 const atom = (name: string): Term => ({ atom: `:${name}` });
@@ -227,6 +227,20 @@ test('the search tries each interleaving once, those with fewer switches first',
     queue.push(...successors(schedule, steps));
   }
   assert.deepEqual([seen.length, new Set(seen).size], [35, 35]);
+});
+
+test('the serial orders mirror each other unless one node has a role of its own', () => {
+  const orders = (serverNode: (own: number) => number, label = (_side: Side) => 'SELECT items') =>
+    (['ab', 'ba'] as const).map((order) => {
+      const steps = ([...order] as Side[]).flatMap((side) => [
+        step(side, label(side), 'read', 1, { node: 'ab'.indexOf(side) }),
+        step(side, 'UPDATE items', 'write', 2, { node: serverNode('ab'.indexOf(side)), process: 'Shop.Server' }),
+      ]);
+      return run(order, ok, ok, {}, { steps });
+    });
+  assert.equal(isMirrored(orders((own) => own)), true);
+  assert.equal(isMirrored(orders(() => 0)), false);
+  assert.equal(isMirrored(orders(Number, (side) => `SELECT ${side}`)), false);
 });
 
 test('calls share state if they use one store and may use the same table of it', () => {
