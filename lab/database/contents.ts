@@ -14,7 +14,7 @@ export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
 }
 
 export class ScratchDatabases implements Database {
-  readonly #parts: { readonly database: Connected; catalog: Catalog }[];
+  readonly #parts: { readonly database: Connected; catalog: Catalog; isPrepared?: boolean }[];
   initial: Snapshot = {};
 
   private constructor(databases: readonly Connected[]) {
@@ -63,7 +63,7 @@ export class ScratchDatabases implements Database {
   async rows(): Promise<Readonly<Record<string, readonly Row[]>>> {
     const all = new Map<string, readonly Row[]>();
     for (const { database, catalog } of this.#parts) {
-      const found: Record<string, readonly Row[]> = JSON.parse((await database.query(rowsQuery(catalog)))[0] ?? '{}');
+      const found: Record<string, readonly Row[]> = JSON.parse((await database.query('EXECUTE netsplit_rows'))[0] ?? '{}');
       for (const table of catalog.tables) {
         const [name, rows] = [this.#qualified(database, table.name), found[table.sql]];
         if (rows) all.set(name, (all.get(name) ?? []).concat(rows));
@@ -91,6 +91,10 @@ export class ScratchDatabases implements Database {
     for (const part of this.#parts) {
       const [json = ''] = await part.database.query(catalogQuery(part.database.versionsTables));
       part.catalog = JSON.parse(json);
+      // The rows are read after each schedule, and planning that query takes longer than running it.
+      if (part.isPrepared) await part.database.query('DEALLOCATE netsplit_rows');
+      await part.database.query(`PREPARE netsplit_rows AS ${rowsQuery(part.catalog)}`);
+      part.isPrepared = true;
       const hidden = part.catalog.tables.find(({ restricted }) => restricted);
       if (hidden)
         throw new LabError(

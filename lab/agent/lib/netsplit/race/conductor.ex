@@ -159,7 +159,12 @@ defmodule Netsplit.Race.Conductor do
         last: entry,
         moved_at: now()
     }
+    |> await_next(entry)
   end
+
+  # A call nearly always pauses again or returns, and probing until then only slows it down.
+  defp await_next(state, %{process: nil}), do: await(state, 2)
+  defp await_next(state, _helper), do: state
 
   # As with a database lock, getting a `:global` lock after waiting for it is no step of its own.
   defp retry_locks({_settled?, state} = result) do

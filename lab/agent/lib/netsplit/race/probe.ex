@@ -71,13 +71,14 @@ defmodule Netsplit.Race.Probe do
   end
 
   defp state(ignored, caller) do
+    key = {caller, reductions_of_others(caller)}
+    alone? = :erlang.statistics(:total_active_tasks_all) == 1
+
+    # Asking each process takes most of a step's time, and is needless if none has run since.
     {waiting?, reductions} =
-      for pid <- Process.list(),
-          pid != self() and pid != caller,
-          not MapSet.member?(ignored, pid) or Pause.get_in_run(pid) != nil,
-          [status: status, reductions: count] <- [Process.info(pid, [:status, :reductions])],
-          reduce: {true, 0} do
-        {waiting?, sum} -> {waiting? and status == :waiting, sum + count}
+      case Process.get(:last_scan) do
+        {^key, ^ignored, {true, _} = last} when alone? -> last
+        _ -> tap(scan(ignored, caller), &Process.put(:last_scan, {key, ignored, &1}))
       end
 
     %{
@@ -86,6 +87,31 @@ defmodule Netsplit.Race.Probe do
       statements: Pause.get_in_run(:statements, 0),
       waits: Pause.get_in_run(:waits, 0)
     }
+  end
+
+  # The total counts a process up to when it was last scheduled out, so this must follow the yield.
+  # It may be off by one, which only costs a scan.
+  defp reductions_of_others(caller) do
+    own = reductions(self())
+    {total, _} = :erlang.statistics(:reductions)
+    total - own - reductions(caller)
+  end
+
+  defp reductions(pid) do
+    case node(pid) == node() and Process.info(pid, :reductions) do
+      {:reductions, count} -> count
+      _ -> 0
+    end
+  end
+
+  defp scan(ignored, caller) do
+    for pid <- Process.list(),
+        pid != self() and pid != caller,
+        not MapSet.member?(ignored, pid) or Pause.get_in_run(pid) != nil,
+        [status: status, reductions: count] <- [Process.info(pid, [:status, :reductions])],
+        reduce: {true, 0} do
+      {waiting?, sum} -> {waiting? and status == :waiting, sum + count}
+    end
   end
 
   defp busy do
