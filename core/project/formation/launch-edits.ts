@@ -97,7 +97,7 @@ export function editsFor(target: Target, change: Change): Edits {
     if (place) edits.push({ ...place, newText: mode });
     else added.mode = mode;
   }
-  if (isRenamed || dropsFlag) {
+  if (isRenamed || (dropsFlag && !node.start.variable('RELEASE_NODE'))) {
     const written = flag
       ? dropsFlag || !flag.valueRange
         ? undefined

@@ -116,8 +116,9 @@ function byDefault(subject: Subject): Problem['others'] {
 
 /** The mode, and whatever the name lacks to be the one that discovery connects to. */
 export function longNamesFor({ project, node }: Subject, dialer: Dialer | undefined): Change {
-  const name = node.distribution.value === 'none' ? undefined : node.name.value;
   const written = node.start.variable('RELEASE_NODE')?.value;
+  const isOverridden = node.distribution.value === 'none' || (written && node.start.flag('-sname'));
+  const name = isOverridden ? undefined : node.name.value;
   const host = name ? (name.isHostImplied ? undefined : name.host) : written && splitAtSign(written).host;
   const kind = host && hostKindOf(host);
   const wanted = dialer?.host?.host;
