@@ -1,0 +1,29 @@
+/** What a drill asks of the agent in a node. */
+import { event, type NoArgument, request } from '../nodes/protocol';
+import type { Place } from '../race/scenario';
+import type { DrillHistory, Invariant, Label, Look, Observation, Report } from './history';
+import type { DrillSpec } from './spec';
+
+export type Program = Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'>;
+
+export interface Prepared {
+  readonly landmarks: DrillHistory['landmarks'];
+  /** The user's function that each expression calls. */
+  readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;
+  readonly invariants: readonly Invariant[];
+}
+
+/** Before the application starts: compiles the expressions and starts to send `reported`. `labels` maps node names to labels. */
+export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, Prepared>('Netsplit.Drill', 'prepare');
+/** Returns within about two seconds even if a registry hangs; `observe` may take longer. */
+export const look = request<{ observe: boolean }, Look>('Netsplit.Drill', 'look');
+/** Runs in a process that lives on. Returns its variables, encoded for `bind` on every node. */
+export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
+export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
+export const observe = request<NoArgument, Observation>('Netsplit.Drill', 'observe');
+export const write = request<{ i: number; timeoutMs: number }, { acknowledged: boolean; answer?: string }>('Netsplit.Drill', 'write');
+/** Before the application starts: rewrites the reads of the wall clock. Returns notes on what it could not rewrite. */
+export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');
+export const shiftClock = request<{ offsetMs: number }, null>('Netsplit.Drill.Clock', 'shift');
+
+export const reported = event<Report>('drill_report');

@@ -1,0 +1,190 @@
+/** What a drill did and saw: plain data, from which the oracles, the reports and the picture are computed. Types only. */
+import type { Place } from '../race/scenario';
+
+export type ScenarioName =
+  | 'boot'
+  | 'boot-together'
+  | 'meet'
+  | 'console'
+  | 'cut'
+  | 'kill'
+  | 'kill-in-cut'
+  | 'freeze'
+  | 'clock'
+  | 'rolling'
+  | 'replace';
+
+/** `a`, `b`, …, or `console`. A restarted node keeps its label and its name. */
+export type Label = string;
+
+/** A process, the same on every node that sees it and never reused: `LABEL/…`. */
+export type Pid = string;
+
+export interface Process {
+  readonly module: string;
+  /** Where the module starts the process or names it. Only for the user's own modules. */
+  readonly place?: Place;
+  /** Set while it is in a call. `id` differs from call to call; `on` is the callee, if that is known. */
+  readonly waits?: { readonly id: string; readonly on?: Pid; readonly place?: Place };
+}
+
+export interface Holder {
+  /** `role` is an `at_most_one` invariant, and `oban` and `ra` are leaders. A node lists those only while it holds them. */
+  readonly registry: 'global' | 'horde' | 'syn' | 'swarm' | 'oban' | 'ra' | 'role';
+  /** As `inspect` prints it. */
+  readonly name: string;
+  /** For a role, the node's label. */
+  readonly pid: Pid;
+}
+
+/** What all nodes must agree on: a `:pg` group, Horde's members, a tracker, Mnesia's running nodes, a `:ra` cluster's members. */
+export interface View {
+  readonly kind: 'pg' | 'horde' | 'tracker' | 'mnesia' | 'ra';
+  readonly name: string;
+  /** Sorted. */
+  readonly members: readonly string[];
+}
+
+export type Observation =
+  /** `text` is shortened, and `digest` covers the whole value. */
+  | { readonly text: string; readonly digest: string }
+  /** With a workload: the stored counters, with their repeats. */
+  | { readonly values: readonly number[] }
+  | { readonly error: string };
+
+/** What one node sees at one moment. */
+export interface Look {
+  /** The nodes that it is connected to. */
+  readonly peers: readonly Label[];
+  /** A holder may be dead: it is alive if its own node lists it in `processes`. */
+  readonly names: readonly Holder[];
+  readonly views: readonly View[];
+  /** The local processes of the user's modules, and those that hold or held a name, or wait in a library that is watched. */
+  readonly processes: Readonly<Record<Pid, Process>>;
+  /** The names of the `always` invariants that returned `false` or `nil`. */
+  readonly broken: readonly string[];
+  /** What could not be read, such as an invariant that raised or a registry that did not answer. */
+  readonly unread: readonly string[];
+  /** Only while the drill waits for the cluster to settle. The workload is paused then. */
+  readonly observed?: Observation;
+}
+
+/** What OTP logged or a monitor saw on a node. */
+export type Report =
+  /** `place` is the innermost frame in the user's code, or else the place of the user's module that crashed. */
+  | { readonly kind: 'crash'; readonly module: string; readonly reason: string; readonly place?: Place }
+  /** `module` and `place` are those of the child whose restarts exhausted the supervisor. */
+  | { readonly kind: 'supervisor-gave-up'; readonly supervisor: string; readonly module: string; readonly place?: Place }
+  | { readonly kind: 'application-exit'; readonly application: string; readonly reason: string; readonly place?: Place }
+  | { readonly kind: 'mnesia-inconsistent' }
+  /** A process that held a name has ended. `reason` is `:normal` if it finished its work. */
+  | { readonly kind: 'holder-down'; readonly pid: Pid; readonly reason: string };
+
+export type NodeState =
+  | 'booting'
+  | 'up'
+  | 'frozen'
+  | 'stopping'
+  /** Gracefully, by the drill. */
+  | 'stopped'
+  /** By the drill, as a fault. */
+  | 'killed'
+  /** By itself, or because an application exited, which ends a release. */
+  | 'exited'
+  | 'boot-failed'
+  | 'boot-hung'
+  | 'stop-hung';
+
+/** `at` is in milliseconds since the cluster's start, on the driver's monotonic clock. Events are in the order of `at`. */
+export type DrillEvent = { readonly at: number } & (
+  | { readonly type: 'scenario'; readonly scenario: ScenarioName }
+  | { readonly type: 'scenario-end'; readonly scenario: ScenarioName; readonly aborted?: string }
+  /** What the drill does next, for people: `a is cut off from b and c`. */
+  | { readonly type: 'step'; readonly text: string }
+  /** `reason` and `place` say why a node exited or did not boot. */
+  | { readonly type: 'node'; readonly node: Label; readonly state: NodeState; readonly reason?: string; readonly place?: Place }
+  /** Links between `sides` hold their bytes, or are closed. `open` has no sides. */
+  | { readonly type: 'links'; readonly state: 'silent' | 'closed' | 'open'; readonly sides: readonly (readonly Label[])[] }
+  | { readonly type: 'clock'; readonly node: Label; readonly offsetMs: number }
+  /**
+   * The nodes that are up were asked at `since`, and had answered at `at`. `changed` has only the looks that differ from that node's
+   * previous one. `answered` lists all nodes that answered.
+   */
+  | {
+      readonly type: 'look';
+      readonly since: number;
+      readonly answered: readonly Label[];
+      readonly changed: Readonly<Record<Label, Look>>;
+    }
+  | { readonly type: 'report'; readonly node: Label; readonly report: Report }
+  /** `setup` has returned. `expected` is what `observe` returned once the nodes agreed; it comes later. */
+  | { readonly type: 'setup'; readonly node: Label }
+  | { readonly type: 'expected'; readonly observed: Observation }
+  /** A write began at `since`. Only `acknowledged` promises anything; `answer` is set for the others. */
+  | {
+      readonly type: 'write';
+      readonly since: number;
+      readonly node: Label;
+      readonly value: number;
+      readonly outcome: 'acknowledged' | 'indeterminate';
+      readonly answer?: string;
+    }
+  /** The drill waited from `since` for a connected cluster to settle. If it did not, what was wrong throughout the second half lasts. */
+  | { readonly type: 'judged'; readonly since: number; readonly settled: boolean }
+);
+
+/**
+ * The life of one cluster. It forms, which counts as part of its first scenario, and goes through scenarios one after the other until it
+ * is damaged.
+ */
+export interface Timeline {
+  /** Counts from 1, for `--repeat`. */
+  readonly repetition: number;
+  readonly events: readonly DrillEvent[];
+}
+
+export interface Invariant {
+  /** `at-most-one`: true on at most one node. `always`: true on each node. `unique-name`: this name has one holder even during a cut. */
+  readonly kind: 'at-most-one' | 'always' | 'unique-name';
+  readonly name: string;
+  readonly place?: Place;
+  /** The user's function that it calls. */
+  readonly target?: Place;
+}
+
+/** A drill without its code. */
+export interface Outline {
+  readonly id: string;
+  readonly name: string;
+  /** In its drill file. */
+  readonly place?: Place;
+  readonly nodes: number;
+  readonly split: readonly number[];
+  readonly scenarios: readonly ScenarioName[];
+  readonly repeat: number;
+  readonly invariants: readonly Invariant[];
+  /** Which expressions it has, as source text, each with the user's function that it calls. */
+  readonly expressions: Readonly<Partial<Record<'setup' | 'observe' | 'write', { readonly text: string; readonly target?: Place }>>>;
+}
+
+export interface DrillHistory {
+  readonly drill: Outline;
+  /** The longest wait for the cluster to settle, and the library or flag that it follows from. */
+  readonly settle: { readonly ms: number; readonly because: string };
+  /** Where to point when no process is to blame: the application's `start/2`, and the user's first call that sets up each library. */
+  readonly landmarks: { readonly application: Place } & Readonly<Partial<Record<View['kind'] | Holder['registry'], Place>>>;
+  /** One node alone, without faults. */
+  readonly control: Timeline;
+  readonly clusters: readonly Timeline[];
+  /** What qualifies the result, such as a library whose clock could not be stepped. */
+  readonly notes: readonly string[];
+  /** Why the drill ended before all its scenarios had run. */
+  readonly stopped?: { readonly why: 'interrupted' | 'time-budget' | 'error'; readonly message: string };
+}
+
+/** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
+export interface HistoryFile {
+  readonly format: 'netsplit-drill-history';
+  readonly version: 1;
+  readonly drills: readonly DrillHistory[];
+}

@@ -1,0 +1,28 @@
+/** A drill as the flags or a drill file give it. Types only. */
+import type { Place } from '../race/scenario';
+import type { Invariant, ScenarioName } from './history';
+
+/** Elixir source. `quoted` is its syntax tree as the agent encoded it, where it comes from a file. */
+export interface Expression {
+  readonly text: string;
+  readonly quoted?: string;
+  readonly place?: Place;
+}
+
+/** What is absent has a default. */
+export interface DrillSpec {
+  readonly name?: string;
+  readonly place?: Place;
+  readonly nodes?: number;
+  readonly split?: readonly number[];
+  readonly scenarios?: readonly ScenarioName[];
+  readonly repeat?: number;
+  readonly settleMs?: number;
+  /** The `alias`, `import`, `require` and `def` of its file. */
+  readonly prelude?: Expression;
+  readonly setup?: Expression;
+  readonly observe?: Expression;
+  readonly write?: Expression;
+  /** A `unique-name` has the name as its expression. */
+  readonly invariants?: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Expression })[];
+}
