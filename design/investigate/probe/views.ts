@@ -15,7 +15,7 @@ export function viewsOf(cluster: Cluster): readonly NodeView[] {
     const leads = member?.ra?.filter(({ state }) => state === 'leader').map((server) => server.name) ?? [];
     const notes = [
       ...(cluster.silent.has(name) ? ['does not answer'] : member ? [] : ['not probed']),
-      ...(member?.distribution.isHidden ? ['hidden'] : []),
+      ...(member?.distribution.isHidden ? ['hidden, so in no Node.list()'] : []),
       ...[...cluster.misnamed].filter(([, meant]) => meant === name).map(([dialled]) => `dialled as ${dialled}`),
       ...(leads.length > 0 ? [`leader of ${listOf(leads)}`] : []),
       ...skews.filter(({ node }) => node === name).map((skew) => `clock ${describeOffset(skew)}`),

@@ -75,13 +75,13 @@ export const distributionDoesNotStart: Symptom = {
     },
     {
       id: 'distribution-port-in-use',
-      cause: 'A second VM tries to listen on the fixed distribution port',
-      why: '`bin/app remote` and `rpc` start a VM of their own. If `inet_dist_listen_min` or `ERL_DIST_PORT` applies to it too, or to a second node on the host, it gets the port that the server holds.',
+      cause: 'The fixed distribution port is already in use',
+      why: 'Another program or node on the host holds it. Often that is the server itself: `bin/app remote` and `rpc` start a VM of their own, and `inet_dist_listen_min` or `ERL_DIST_PORT` may apply to it too.',
       rules: [],
-      look: 'epmd -names',
+      look: 'ss -ltnp',
       shell: true,
-      shows: 'A running node at the fixed port.',
-      fix: 'Fix the port for the server only, in `rel/vm.args.eex` and not in `ERL_AFLAGS` or `ELIXIR_ERL_OPTIONS`. Give nodes that share a host different ports or a range.',
+      shows: 'The program that listens on the fixed port; a node is `beam.smp`.',
+      fix: 'Give each program and node on the host its own port. If `remote` or `rpc` fails, fix the port for the server only: in `rel/vm.args.eex`, not in `ERL_AFLAGS` or `ELIXIR_ERL_OPTIONS`.',
     },
     {
       id: 'epmd-not-running',
