@@ -1,11 +1,11 @@
-/** From Elixir 1.19, `mix test` warns about each `.exs` file in `test` that it does not load, unless `mix.exs` ignores it. */
+/** The line that `mix.exs` needs for files in `test/netsplit`. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { ignoreFilterAdviceFor } from '../../../core/workspace/ignore-filter';
 
-export const ignoreFilter = 'test_ignore_filters: [&String.ends_with?(&1, [".race.exs", ".drill.exs"])]';
+export { ignoreFilter } from '../../../core/workspace/ignore-filter';
 
-/** What to tell the user after a file is saved in `root`, if anything. `mix test` does not read the `test` directory of an umbrella's root. */
-export function ignoreFilterAdvice(root: string): string | undefined {
-  if (/\bapps_path:|\.race\\?\./.test(readFileSync(path.join(root, 'mix.exs'), 'utf8'))) return undefined;
-  return `on Elixir 1.19 and later, \`mix test\` warns about files in test/netsplit unless project/0 in mix.exs has:\n  ${ignoreFilter}`;
+/** What to tell the user after a file is saved in `root`, if anything. */
+export function ignoreFilterAdvice(root: string, kind: 'race' | 'drill' = 'race'): string | undefined {
+  return ignoreFilterAdviceFor(readFileSync(path.join(root, 'mix.exs'), 'utf8'), kind);
 }
