@@ -1,4 +1,4 @@
-/** The entry of `dist/lab.js`, which only commands that run the user's application load: see `cli/src/lab.ts`. */
+/** The entry of `dist/lab.js`, which only commands that run the user's application load: see `cli/src/lab/load.ts`. */
 export { LabError } from './error';
 export { openLab } from './nodes/lab';
 export { findProjectRoot } from './nodes/project';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { ignoreFilter, ignoreFilterAdvice } from '../../cli/src/race/ignore-filter';
+import { ignoreFilter, ignoreFilterAdvice } from '../../cli/src/lab/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 

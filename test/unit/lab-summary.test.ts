@@ -1,7 +1,8 @@
 /** The progress and the summary of `netsplit race`. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { shownProgress } from '../../cli/src/race/progress';
+import { shownProgress } from '../../cli/src/lab/progress';
+import { raceNarration } from '../../cli/src/race/progress';
 import { coverage } from '../../cli/src/race/text';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
@@ -27,7 +28,7 @@ test('progress has an estimate: on a terminal in one line, in a log now and then
   const shown = (isTTY: boolean, isQuiet = false) => {
     const lines: string[] = [];
     const write = (text: string) => lines.push(text);
-    const progress = shownProgress({ stderr: { isTTY, write }, env: {}, note: write } as never, isQuiet);
+    const progress = shownProgress({ stderr: { isTTY, write }, env: {}, note: write } as never, raceNarration(), isQuiet);
     for (const [finished, remainingMs] of [300_000, 20_000].entries()) {
       now += 10_000;
       progress.event({ type: 'progress', finished, total: 9, schedules: 4, remainingMs });

@@ -1,32 +1,17 @@
 /** `netsplit race`: run two calls of the application in every interleaving, and report what no serial order does. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import path from 'node:path';
-import { labRules } from '../../../core/lint/lab-rules';
-import type { RaceFailure, RaceReport } from '../../../lab/race/result';
-import { reasonOf } from '../../../server/src/disk.node';
-import { choiceOf, describeFlags, type Parsed, parseArguments } from '../arguments';
-import { readBaseline } from '../baseline';
-import { folderOf } from '../cache';
-import { Failure } from '../failure';
-import { targetOf } from '../files';
-import { type FormatName, formats } from '../format/formats';
+import type { RaceFailure } from '../../../lab/race/result';
+import { describeFlags, type Parsed } from '../arguments';
 import type { ExitStatus, Host } from '../host';
-import { withLab } from '../lab';
-import { relativePath } from '../paths';
-import { findingsOfRace, isRaceFinding, type RaceFinding, shownFrom } from '../race/findings';
-import { ignoreFilterAdvice } from '../race/ignore-filter';
+import { labCommand, type Reporter } from '../lab/command';
+import { withLab } from '../lab/load';
+import { runInLab } from '../lab/run';
+import { saveFiles } from '../lab/save';
+import { occurrencesOf, problemsOf, type RaceFinding, raceFindingsOf } from '../race/findings';
 import { jsonRace } from '../race/json';
-import { flags, plannerOf, raceFormats, readRaceOptions } from '../race/options';
-import { type Progress, shownProgress, streamedProgress, writeEvent } from '../race/progress';
-import { conclusionOf, coverage, formatRace } from '../race/text';
-import { findingsOf, type Note, type Report } from '../report';
-import { compare, readReporting, reportOf, statusOf, writeOutputs } from '../reporting';
-import { parseLevels } from '../settings';
-import { type Colours, coloursFor, plain } from '../terminal';
-import { createWitness } from '../witness';
-import { openWorkspace } from '../workspace';
-import { placeOf, writeFile } from '../write';
-import type { Command } from './command';
+import { flags, plannerOf, readRaceOptions } from '../race/options';
+import { raceNarration } from '../race/progress';
+import { coverage, describeRun, formatRace } from '../race/text';
+import type { Report } from '../report';
 
 const help = `Run two calls of your application in many interleavings, on real nodes, and report outcomes that no serial order has.
 
@@ -53,135 +38,43 @@ Examples:
   netsplit race --shard 2/4 --time-budget 10m --format github
 `;
 
-export const race: Command = { summary: 'run the application on real nodes, and show races happening', help, run };
+export const race = labCommand({ summary: 'run the application on real nodes, and show races happening', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
-  const format = choiceOf(parsed, 'format', raceFormats, 'pretty');
-  try {
-    return await runAndReport(parsed, format, host);
-  } catch (error) {
-    if (format === 'events' && error instanceof Failure) writeEvent(host, { type: 'error', message: error.message });
-    throw error;
-  }
-}
-
-async function runAndReport(parsed: Parsed, format: FormatName | 'events', host: Host): Promise<ExitStatus> {
-  const start = performance.now();
-  const { cwd } = host;
-  const reporting = readReporting(parsed, host);
-  const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, cwd, createWitness());
-  const asked = { levels: parseLevels(parsed.values('rule'), labRules) };
-  const opened = await openWorkspace(cwd, [], { configuration: parsed.value('config') });
-  // An invalid configuration should not show only after a long run.
-  await targetOf({ file: path.join(cwd, 'mix.exs'), shown: 'mix.exs', named: true }, opened.workspace, asked, cwd);
-
-  const result = await runLab(parsed, format === 'events' ? streamedProgress(host) : shownProgress(host, parsed.has('no-progress')), host);
-  const shown = shownFrom(cwd, result.root);
-  const all = await findingsOfRace(result, opened, asked, cwd);
-  const notes = problemsOf(result, parsed.has('shard'));
-  if (reporting.writeBaseline !== undefined && result.stopped) throw new Failure('the run stopped early, so no baseline was written.');
-  // A run sees only its own scenarios, so it cannot say that a finding of the baseline is gone.
-  const compared = compare(all, new Map(), [], reporting, baseline, host);
-  const counts = { files: all.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
-  const located = notes.map((note) => ({ ...note, path: shown(note.path) }));
-  const counted = { ...reportOf(counts, compared, located, start, reporting, host), rules: labRules };
-  const report: Report = { ...counted, conclusion: conclusionOf(counted, result) };
-
-  const textOf = (name: FormatName, colours: Colours): string => {
-    if (name === 'json') return `${JSON.stringify(jsonRace(report, result, shown), null, 2)}\n`;
-    return name === 'pretty' ? formatRace(report, result, shown, colours) : formats[name](report, colours);
-  };
-  for (const { path: file, position, message } of located) host.note(position ? `${file}:${position.line}: ${message}` : message);
-  if (format === 'events') writeEvent(host, { type: 'report', ...jsonRace(report, result, shown) });
-  else host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
-  if (format !== 'pretty' && format !== 'events') host.note([report.conclusion, ...coverage(result, shown)].join('\n'));
-  writeOutputs(reporting, host, (name) => textOf(name, plain));
-  if (parsed.has('save')) save(report, result.root, host);
-  // A failure that was shown stands, whatever else could not run.
-  return statusOf({ ...report, notes: [] }, reporting.failOn) || (notes.length > 0 ? 2 : 0);
-}
-
-function runLab(parsed: Parsed, progress: Progress, host: Host): Promise<RaceReport> {
-  const options = readRaceOptions(parsed);
-  return withLab(host, async (lab) => {
+async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<ExitStatus> {
+  const asked = readRaceOptions(parsed);
+  const result = await withLab(host, (lab) => {
     const planner = plannerOf(parsed, lab, host.cwd);
-    const controller = new AbortController();
-    const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
-    // A second signal ends the process as usual; the nodes halt with it.
-    process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
-    // A parent with an IPC channel, such as the MCP server, has gone.
-    process.once('disconnect', interrupt);
-    if (process.connected === false) interrupt();
-    try {
-      const place = { cwd: host.cwd, env: host.env, cache: folderOf(host.env) };
-      return await lab.race(planner, {
-        ...options,
-        ...place,
-        signal: controller.signal,
-        progress: progress.message,
-        onEvent: progress.event,
-      });
-    } finally {
-      process.off('SIGINT', interrupt).off('SIGTERM', interrupt).off('disconnect', interrupt);
-      progress.clear();
-    }
+    return runInLab(parsed, host, raceNarration(), (options) => lab.race(planner, { ...asked, ...options }));
   });
-}
-
-/** Why the run cannot say that nothing was found. A recorded scenario that did not run is only counted. */
-function problemsOf({ results, stopped }: RaceReport, isShard: boolean): readonly Note[] {
-  const note = (message: string): Note => ({ path: 'mix.exs', message, fatal: true });
-  const inconclusive = results.flatMap(({ status, reason = '', scenario: { name, place } }): readonly Note[] => {
-    if (status !== 'inconclusive') return [];
-    const problem = note(results.length > 1 ? `${name}: ${reason}` : reason);
-    return [place ? { ...problem, path: place.path, position: { line: place.line, column: 1 } } : problem];
+  const { report, status } = await reporter({
+    root: result.root,
+    occurrences: occurrencesOf(result),
+    problems: problemsOf(result, parsed.has('shard')),
+    hasStopped: result.stopped !== undefined,
+    ran: describeRun(result),
+    coverage: (shown) => coverage(result, shown),
+    pretty: (found, shown, colours) => formatRace(found, result, shown, colours),
+    json: (found, shown) => jsonRace(found, result, shown),
   });
-  const missed = results.find(({ status, scenario }) => status === 'not-run' && (stopped !== 'time-budget' || !scenario.optional));
-  const problems = [...inconclusive, ...(missed ? [note(`not all scenarios ran: ${missed.reason}`)] : [])];
-  const isJudged = results.some(({ status }) => status === 'passed' || status === 'failed');
-  if (problems.length > 0 || isJudged || (isShard && !stopped)) return problems;
-  return [note(`no scenario could be judged${results[0] ? `: ${results[0].reason}` : '.'}`)];
+  if (parsed.has('save')) save(report, result.root, host);
+  return status;
 }
 
 /** One line can be at fault with several other calls, and a fix for one of them need not fix the others. */
-function pairsOf({ failure, scenarios }: RaceFinding): readonly RaceFailure[] {
-  const isHere = ({ rule, place }: RaceFailure) =>
-    rule === failure.rule && place.path === failure.place.path && place.line === failure.place.line;
-  const all = [failure, ...scenarios.flatMap(({ failures }) => failures.filter(isHere))];
+function pairsOf({ occurrences }: RaceFinding): readonly RaceFailure[] {
+  const all = occurrences.map(({ failure }) => failure);
   const pairOf = ({ calls }: RaceFailure) => [calls.a, calls.b].sort().join();
   return all.filter((one, index) => all.findIndex((other) => pairOf(other) === pairOf(one)) === index);
 }
 
-/** Writes a race file for each failing pair of calls. An existing file is never replaced. */
+/** Writes a race file for each failing pair of calls. */
 function save(report: Report, root: string, host: Host): void {
-  const unsaved = findingsOf(report).flatMap(({ path: at, finding }) =>
-    isRaceFinding(finding) && !finding.scenarios.some(({ scenario }) => scenario.place?.path.endsWith('.race.exs'))
-      ? pairsOf(finding).map((failure) => ({ at, ...failure }))
-      : [],
-  );
-  let hasSaved = false;
-  for (const { at, raceFile, place } of unsaved) {
-    if (!raceFile) {
-      host.note(`${at}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`);
-      continue;
-    }
-    const numbered = (n: number) => path.join(root, 'test', 'netsplit', n === 1 ? raceFile.name : raceFile.name.replace('.', `_${n}.`));
-    try {
-      let n = 1;
-      while (existsSync(numbered(n)) && readFileSync(numbered(n), 'utf8') !== raceFile.text) n++;
-      mkdirSync(path.dirname(placeOf(numbered(n), root)), { recursive: true });
-      if (!writeFile(numbered(n), raceFile.text, 'nothing', root)) continue;
-      host.note(`saved ${relativePath(host.cwd, numbered(n))}.`);
-      hasSaved = true;
-    } catch (error) {
-      throw new Failure(`the race file cannot be written to \`${relativePath(host.cwd, numbered(1))}\`: ${reasonOf(error)}.`);
-    }
-  }
-  const advice = hasSaved && ignoreFilterAdvice(root);
-  if (advice) host.note(advice);
+  const files = raceFindingsOf(report).flatMap(({ path, finding }) => {
+    if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
+    return pairsOf(finding).flatMap(({ raceFile, place }) => {
+      if (!raceFile) host.note(`${path}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`);
+      return raceFile ?? [];
+    });
+  });
+  saveFiles('race', files, root, host);
 }

@@ -1,32 +1,32 @@
 /** A run of `netsplit race` for people: each failure with its two columns of steps, then what was and was not covered. */
 import type { RaceFailure, RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
-import { frame } from '../format/frame';
-import { severityColour } from '../format/severityColour';
-import { count, findingsOf, type Report, regionOf, severities } from '../report';
+import type { Shown } from '../lab/findings';
+import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
+import { count, type Report } from '../report';
 import { type Colours, oneLine } from '../terminal';
-import { isRaceFinding, type RaceFinding, type Shown } from './findings';
+import { type RaceFinding, raceFindingsOf } from './findings';
 
 const mostSteps = 40;
 const mostListed = 10;
 
 export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours): string {
-  const findings = findingsOf(report).flatMap(({ path, finding }) => (isRaceFinding(finding) ? [{ path, finding }] : []));
-  const texts = findings
+  const texts = [...raceFindingsOf(report)]
     .sort((a, b) => a.finding.failure.rank - b.finding.failure.rank)
     .map(({ path, finding }) => `${findingText(report, path, finding, shown, colours)}\n\n`);
   return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverage(race, shown).map(oneLine)].join('\n')}\n`;
 }
 
 function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours): string {
-  const { rule, severity, message, range, failure, scenarios } = finding;
-  const colour = severityColour(colours, severity);
-  const { line, column } = regionOf(report, path, range).start;
-  const gutter = String(line + 1).length;
-  const names = scenarios.map(({ scenario: { name, place } }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name));
+  const { failure, occurrences } = finding;
+  const names = occurrences.map(
+    ({
+      source: {
+        scenario: { name, place },
+      },
+    }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name),
+  );
   return [
-    `${colour(colours.bold(`${severity}[${rule.id}]`))}${colours.bold(`: ${oneLine(message)}`)}`,
-    `${' '.repeat(gutter)}${colours.dim('-->')} ${oneLine(path)}:${line}:${column}`,
-    ...frame(report.documents.get(path) ?? { text: '', starts: [0] }, range, { gutter, context: 0, colours, mark: colour }),
+    ...findingHead(report, path, finding, colours),
     '',
     ...columns(failure, shown, colours),
     '',
@@ -42,15 +42,7 @@ export function columns({ steps, nodes }: Pick<RaceFailure, 'steps' | 'nodes'>, 
     const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);
     return { number: String(index + 1), side, what, where: place ? oneLine(`${shown(place.path)}:${place.line}`) : '' };
   });
-  const half = mostSteps / 2;
-  const kept =
-    rows.length > mostSteps
-      ? [
-          ...rows.slice(0, half),
-          { number: '', side: 'a', what: `… ${count(rows.length - mostSteps, 'step')}`, where: '' },
-          ...rows.slice(-half),
-        ]
-      : rows;
+  const kept = withoutMiddle(rows, mostSteps, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
   const widest = (side: string, part: 'what' | 'where') =>
     Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
   const [a, b] = ['a', 'b'].map((side) => (nodes === 2 ? `node ${side}` : `call ${side}, on one node`)) as [string, string];
@@ -67,25 +59,11 @@ export function columns({ steps, nodes }: Pick<RaceFailure, 'steps' | 'nodes'>, 
 
 export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
-/** `1 error. 3 scenarios: 1 failed, 2 passed (40 schedules).` */
-export function conclusionOf({ summary }: Report, { results }: RaceReport): string {
-  const found = severities
-    .filter((severity) => summary[severity] > 0)
-    .map((severity) => (severity === 'info' ? `${summary.info} info` : count(summary[severity], severity)));
-  const extras = [
-    ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
-    ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
-  ];
-  const amounts = statuses.flatMap((status) => {
-    const { length } = results.filter((result) => result.status === status);
-    return length > 0 ? [`${length} ${status.replace('-', ' ')}`] : [];
-  });
-  const schedules = count(
-    results.reduce((sum, result) => sum + result.schedules, 0),
-    'schedule',
-  );
-  const ran = results.length > 0 ? `${count(results.length, 'scenario')}, ${schedules}: ${amounts.join(', ')}.` : 'No scenario ran.';
-  return `${found.join(', ') || 'No findings'}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}. ${ran}`;
+/** `3 scenarios, 40 schedules: 1 failed, 2 passed.` */
+export function describeRun({ results }: RaceReport): string {
+  if (results.length === 0) return 'No scenario ran.';
+  const schedules = results.reduce((sum, result) => sum + result.schedules, 0);
+  return `${count(results.length, 'scenario')}, ${count(schedules, 'schedule')}: ${describeAmounts(amountsOf(statuses, results))}.`;
 }
 
 /** What the run covered and what it did not, a sentence a line. */

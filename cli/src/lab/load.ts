@@ -1,9 +1,9 @@
 /** Loads the lab, which is a bundle of its own so that other commands start without it. Import only types from `lab` elsewhere. */
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import type * as Lab from '../../lab/index';
-import { Failure } from './failure';
-import type { Host } from './host';
+import type * as Lab from '../../../lab/index';
+import { Failure } from '../failure';
+import type { Host } from '../host';
 
 /** A `LabError` becomes a `Failure`: its message, and exit status 2. */
 export async function withLab<T>(host: Pick<Host, 'bundles'>, use: (lab: typeof Lab) => Promise<T>): Promise<T> {

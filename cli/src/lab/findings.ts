@@ -1,0 +1,134 @@
+/** The failures of a run as ordinary findings: one for each rule and line, after the configuration and the suppression comments. */
+import path from 'node:path';
+import type { Asked } from '../../../core/lint/configuration';
+import { labRule } from '../../../core/lint/lab-rules';
+import type { LintFinding } from '../../../core/lint/linter';
+import type { Severity } from '../../../core/lint/rule';
+import { parseDirectives } from '../../../core/lint/suppression';
+import type { Range } from '../../../core/text/positions';
+import type { Place } from '../../../lab/race/scenario';
+import { targetOf } from '../files';
+import { byPath, type Findings } from '../lint';
+import { isWithin, relativePath } from '../paths';
+import { type Document, documentOf, findingsOf, type Report, type Suppressed } from '../report';
+import type { RunWorkspace } from '../workspace';
+
+export interface LabFailure {
+  readonly rule: string;
+  readonly severity: Severity;
+  readonly message: string;
+  readonly place: Place;
+}
+
+/** A failure, and the scenario or drill in which it showed. */
+export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
+  readonly failure: F;
+  readonly source: S;
+  /** Its steps that are in the user's code. */
+  readonly related: readonly { readonly message: string; readonly place: Place }[];
+}
+
+export interface LabFinding<F extends LabFailure, S> extends LintFinding {
+  /** The clearest of the failures at this line. */
+  readonly failure: F;
+  /** All of them, that one first. */
+  readonly occurrences: readonly Occurrence<F, S>[];
+}
+
+/** The findings of a report that was made from occurrences of these types. */
+export function labFindingsOf<F extends LabFailure, S>(report: Report) {
+  return findingsOf(report) as readonly { readonly path: string; readonly finding: LabFinding<F, S> }[];
+}
+
+/** A path of the lab as the report shows it. */
+export type Shown = (file: string) => string;
+
+export const shownFrom =
+  (cwd: string, root: string): Shown =>
+  (file) =>
+    relativePath(cwd, path.resolve(root, file));
+
+export function jsonPlace(place: Place | undefined, shown: Shown): object {
+  return place ? { path: shown(place.path), line: place.line } : {};
+}
+
+export interface Occurrences {
+  /** The root of the Mix project, to which all places are relative. */
+  readonly root: string;
+  /** The clearest first. */
+  readonly occurrences: readonly Occurrence[];
+  /** The places come from a file that anyone may have written, so no source outside `root` is read. */
+  readonly isSaved?: boolean;
+}
+
+export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWorkspace, asked: Asked, cwd: string): Promise<Findings> {
+  const { root, occurrences } = run;
+  const shown = shownFrom(cwd, root);
+  const documents = documentsOf(run, disk, shown);
+  const documentAt = (file: string): Document => documents.get(shown(file)) ?? documentOf('');
+  const rangeOf = ({ path: file, line }: Place): Range => lineRange(documentAt(file), line);
+  const settingsOf = async (file: string) =>
+    (await targetOf({ file: path.resolve(root, file), shown: shown(file), named: true }, workspace, asked, cwd)).settings;
+
+  const files = new Map<string, { path: string; findings: LintFinding[]; suppressed: Suppressed[] }>();
+  for (const group of grouped(occurrences)) {
+    const [{ failure, related: steps }] = group;
+    const { place, message } = failure;
+    const rule = labRule(failure.rule);
+    const own = await settingsOf(place.path);
+    // No rule of `check` runs in tests, but a failure that a race file or a drill file shows in its own code is still a failure.
+    const settings = /(?:^|\/)test\//.test(place.path) ? await settingsOf('lib/netsplit.ex') : own;
+    const level = rule && settings.isConfigured(rule) ? settings.levelOf(rule) : failure.severity;
+    if (!rule || level === 'off' || own.isExcluded) continue;
+    const related = steps.map((step) => ({ message: step.message, path: shown(step.place.path), range: rangeOf(step.place) }));
+    const range = rangeOf(place);
+    const finding: LabFinding<LabFailure, unknown> = { rule, severity: level, message, range, related, failure, occurrences: group };
+    const facts = workspace.projects.sourceOf(own.root, own.path, documentAt(place.path).text).facts();
+    const directive = parseDirectives(facts).find(({ rules, covers }) => covers(range.start) && rules.some(({ id }) => id === rule.id));
+    const file = files.get(place.path) ?? { path: shown(place.path), findings: [], suppressed: [] };
+    files.set(place.path, file);
+    if (directive) file.suppressed.push({ ...finding, ...(directive.reason !== undefined && { reason: directive.reason }) });
+    else file.findings.push(finding);
+  }
+  for (const { findings } of files.values()) findings.sort((a, b) => a.range.start - b.range.start || a.rule.id.localeCompare(b.rule.id));
+  return { results: [...files.values()].sort(byPath), documents };
+}
+
+function grouped(occurrences: readonly Occurrence[]): Iterable<readonly [Occurrence, ...Occurrence[]]> {
+  const groups = new Map<string, [Occurrence, ...Occurrence[]]>();
+  for (const occurrence of occurrences) {
+    const { rule, place } = occurrence.failure;
+    const key = [rule, place.path, place.line].join('\0');
+    if (!groups.get(key)?.push(occurrence)) groups.set(key, [occurrence]);
+  }
+  return groups.values();
+}
+
+const mostLines = 1_000_000;
+
+/** A source that is missing or too short is padded with empty lines, so that its places keep their line numbers. */
+function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorkspace['disk'], shown: Shown): Map<string, Document> {
+  const lastLines = new Map<string, number>();
+  for (const { failure, related } of occurrences) {
+    for (const { place } of [failure, ...related]) {
+      const file = path.resolve(root, place.path);
+      lastLines.set(file, Math.min(Math.max(lastLines.get(file) ?? 1, place.line), mostLines));
+    }
+  }
+  return new Map(
+    [...lastLines].map(([file, lastLine]) => {
+      const source = isSaved && !isWithin(root, file) ? undefined : disk.read(file);
+      const document = documentOf(source?.kind === 'text' ? source.text : '');
+      const missing = lastLine - document.starts.length;
+      return [shown(file), missing > 0 ? documentOf(document.text + '\n'.repeat(missing)) : document];
+    }),
+  );
+}
+
+/** The line without its indentation. */
+function lineRange({ text, starts }: Document, line: number): Range {
+  const from = starts[line - 1] ?? 0;
+  const content = text.slice(from, starts[line] ?? text.length);
+  const start = from + content.length - content.trimStart().length;
+  return content.trim() === '' ? { start: from, end: from } : { start, end: start + content.trim().length };
+}

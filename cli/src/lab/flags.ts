@@ -1,0 +1,108 @@
+/** The flags that `race` and `drill` share, and the kinds of value that their own flags take. */
+import { statSync } from 'node:fs';
+import path from 'node:path';
+import { type Flags, helpFlag, type Parsed } from '../arguments';
+import { Failure } from '../failure';
+import { formatNames } from '../format/formats';
+
+export const labFormats = [...formatNames, 'events'] as const;
+
+export type LabFormat = (typeof labFormats)[number];
+
+/** `parts` is what a shard is a part of. */
+export const budgetFlags = (parts: string): Flags => ({
+  shard: { value: 'I/N', help: `run only part I of N of the ${parts}` },
+  'time-budget': { value: 'DURATION', help: 'stop after this long, such as 90s or 10m, and report the results so far' },
+});
+
+export const bootFlags: Flags = {
+  'database-host': { value: 'HOST', repeatable: true, help: 'allow a scratch database on this server, which is not on this machine' },
+  'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
+};
+
+export const reportFlags: Flags = {
+  format: { value: 'FORMAT', help: `${labFormats.join(', ')}\n(default: pretty)` },
+  'output-file': { value: 'FORMAT:PATH', repeatable: true, help: 'also write the report to a file; may be repeated' },
+  'sarif-suppressed': { value: 'MODE', help: 'include or omit suppressed findings in SARIF, as for check' },
+  rule: { value: 'ID=LEVEL', repeatable: true, help: 'set the level of a rule: off, hint, info, warning, error; may be repeated' },
+  config: { value: 'PATH', help: 'use this configuration (default: the nearest .netsplit.json above each file)' },
+  baseline: { value: 'PATH', help: 'report only findings that are not in this file' },
+  'write-baseline': { value: 'PATH', help: 'write all findings to this file instead of reporting them' },
+  'fail-on': {
+    value: 'SEVERITY',
+    help: 'lowest severity that makes the exit status 1:\nerror, warning, info, hint, never (default: warning)',
+  },
+  'no-progress': { help: 'do not show progress' },
+  ...helpFlag,
+};
+
+/** What `budgetFlags` and `bootFlags` ask of the lab. */
+export function readRunOptions(parsed: Parsed) {
+  return {
+    shard: shardOf(parsed.value('shard')),
+    budgetMs: duration(parsed, 'time-budget'),
+    databaseHosts: parsed.values('database-host'),
+    nodeNames: parsed.values('node-name'),
+  };
+}
+
+export function wholeNumber(parsed: Parsed, flag: string, most = 1_000_000, least = 1): number | undefined {
+  const value = parsed.value(flag);
+  if (value === undefined) return undefined;
+  if (!/^[1-9]\d*$/.test(value) || Number(value) > most || Number(value) < least)
+    throw new Failure(`\`--${flag}\` must be a whole number from ${least} to ${most}; got \`${value}\`.`);
+  return Number(value);
+}
+
+const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+export function duration(parsed: Parsed, flag: string): number | undefined {
+  const value = parsed.value(flag);
+  if (value === undefined) return undefined;
+  const [, amount, unit = 's'] = /^(\d{1,6})(ms|s|m|h)?$/.exec(value) ?? [];
+  const ms = Number(amount) * (unitMs[unit] ?? 0);
+  if (!(ms > 0 && ms <= 86_400_000))
+    throw new Failure(`\`--${flag}\` must be a duration of up to 24h, such as 90s or 10m; got \`${value}\`.`);
+  return ms;
+}
+
+function shardOf(value: string | undefined): { readonly index: number; readonly count: number } | undefined {
+  if (value === undefined) return undefined;
+  const [index = 0, count = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(value)?.slice(1).map(Number) ?? [];
+  if (index < 1 || index > count) throw new Failure(`\`--shard\` must be I/N with I from 1 to N, such as 2/4; got \`${value}\`.`);
+  return { index, count };
+}
+
+/** A race file or a drill file, absolute, and the line of the one race or drill in it to run. */
+export interface FileArgument {
+  readonly file: string;
+  readonly line?: number;
+}
+
+interface FileKind {
+  readonly name: 'race' | 'drill';
+  filesIn(directory: string): readonly string[];
+  /** What to do about a file of another kind. */
+  adviceFor(file: string): string;
+}
+
+/** The files of `FILE[:LINE]` and `DIRECTORY` arguments. */
+export function namedFiles({ positionals }: Parsed, cwd: string, { name, filesIn, adviceFor }: FileKind): readonly FileArgument[] {
+  return positionals.flatMap((argument) => {
+    const line = /:(\d{1,9})$/.exec(argument);
+    const file = path.resolve(cwd, argument.slice(0, line?.index));
+    const stats = statsOf(file);
+    if (!stats) throw new Failure(`\`${argument}\`: no such file or directory.`);
+    if (stats.isDirectory()) return filesIn(file).map((found) => ({ file: found }));
+    if (!file.endsWith(`.${name}.exs`)) throw new Failure(`\`${argument}\` is not a ${name} file (*.${name}.exs).${adviceFor(file)}`);
+    return [{ file, ...(line && { line: Number(line[1]) }) }];
+  });
+}
+
+function statsOf(file: string) {
+  try {
+    return statSync(file);
+  } catch {
+    return undefined;
+  }
+}

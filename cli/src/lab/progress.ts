@@ -1,0 +1,89 @@
+/** What is shown while the lab runs: a status line on a terminal, an occasional line in a log, or events for a program. */
+import type { Host } from '../host';
+import { oneLine } from '../terminal';
+import { type Shown, shownFrom } from './findings';
+
+export type LabEvent =
+  | { readonly type: 'planned'; readonly root: string }
+  | { readonly type: 'started' | 'finished' }
+  | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly remainingMs: number };
+
+/** How a command shows its events. */
+export interface Narration<Event extends LabEvent> {
+  /** Progress comes many times a second, so most of it can be dropped. */
+  readonly isFrequent: boolean;
+  /** The fields of an event in `--format events`, besides `type`. */
+  json(event: Event, shown: Shown): object;
+  /** Is given every event. For `progress` it returns the middle of the status line. */
+  status(event: Event): readonly string[];
+}
+
+export interface Progress<Event> {
+  /** The notice of what will run, or a slow stage. */
+  message(text: string): void;
+  event(event: Event): void;
+  /** Removes the status line. */
+  clear(): void;
+}
+
+export function writeEvent(host: Pick<Host, 'stdout'>, event: object): void {
+  host.stdout.write(`${JSON.stringify(event)}\n`);
+}
+
+/** Says yes at most once in an interval, and not in the first. */
+function throttle(intervalMs: number): () => boolean {
+  let last = performance.now();
+  return () => {
+    if (performance.now() - last < intervalMs) return false;
+    last = performance.now();
+    return true;
+  };
+}
+
+export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequent, json }: Narration<Event>): Progress<Event> {
+  const isDue = throttle(isFrequent ? 250 : 0);
+  let shown: Shown = (file) => file;
+  return {
+    message: (text) => writeEvent(host, { type: 'message', text }),
+    event(event) {
+      const { type } = event;
+      if (event.type === 'planned') shown = shownFrom(host.cwd, event.root);
+      if (type !== 'progress' || isDue()) writeEvent(host, { type, ...(type === 'planned' && { version: 1 }), ...json(event, shown) });
+    },
+    clear() {},
+  };
+}
+
+/** The first message, which says what will run, is shown even if `isQuiet`. */
+export function shownProgress<Event extends LabEvent>(host: Host, narration: Narration<Event>, isQuiet: boolean): Progress<Event> {
+  const { stderr, env, note } = host;
+  const isTerminal = stderr.isTTY && env.TERM !== 'dumb';
+  const isDue = throttle(isTerminal ? (narration.isFrequent ? 100 : 0) : 15_000);
+  let [messages, hasLine] = [0, false];
+  const clear = () => {
+    if (hasLine) stderr.write('\r\x1b[K');
+    hasLine = false;
+  };
+  return {
+    clear,
+    message(text) {
+      clear();
+      if (messages++ === 0 || !isQuiet) note(text);
+    },
+    event(event) {
+      const middle = narration.status(event);
+      if (event.type !== 'progress' || isQuiet || !isDue()) return;
+      const { finished, total, remainingMs } = event;
+      const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
+      const parts = [
+        `Scenario ${Math.min(finished + 1, total)} of ${total}`,
+        ...middle,
+        ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
+      ];
+      const line = oneLine(parts.join(', '));
+      if (!isTerminal) return note(line);
+      stderr.write(`\r\x1b[K${line.slice(0, (stderr.columns || 80) - 1)}`);
+      hasLine = true;
+    },
+  };
+}

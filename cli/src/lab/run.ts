@@ -1,0 +1,31 @@
+/** Runs the user's application with progress, until it is done or interrupted. */
+import type { LabOptions } from '../../../lab/nodes/lab';
+import type { Parsed } from '../arguments';
+import { folderOf } from '../cache';
+import { Failure } from '../failure';
+import type { Host } from '../host';
+import { type LabEvent, type Narration, shownProgress, streamedProgress } from './progress';
+
+export async function runInLab<Event extends LabEvent, Result>(
+  parsed: Parsed,
+  host: Host,
+  narration: Narration<Event>,
+  run: (options: LabOptions & { onEvent(event: Event): void }) => Promise<Result>,
+): Promise<Result> {
+  const progress =
+    parsed.value('format') === 'events' ? streamedProgress(host, narration) : shownProgress(host, narration, parsed.has('no-progress'));
+  const controller = new AbortController();
+  const interrupt = () => controller.abort(new Failure('interrupted before any scenario ran.'));
+  // A second signal ends the process as usual; the nodes halt with it.
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  // A parent with an IPC channel, such as the MCP server, has gone.
+  process.once('disconnect', interrupt);
+  if (process.connected === false) interrupt();
+  try {
+    const { cwd, env } = host;
+    return await run({ cwd, env, cache: folderOf(env), signal: controller.signal, progress: progress.message, onEvent: progress.event });
+  } finally {
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt).off('disconnect', interrupt);
+    progress.clear();
+  }
+}

@@ -1,0 +1,49 @@
+/** The parts of the text that `race` and `drill` have in common. */
+import type { LintFinding } from '../../../core/lint/linter';
+import { frame } from '../format/frame';
+import { severityColour } from '../format/severityColour';
+import { count, type Report, regionOf, severities } from '../report';
+import { type Colours, oneLine } from '../terminal';
+
+/** The message and the place as `check` frames them. Without the source there is no code to show. */
+export function findingHead(report: Report, path: string, { rule, severity, message, range }: LintFinding, colours: Colours): string[] {
+  const colour = severityColour(colours, severity);
+  const { line, column } = regionOf(report, path, range).start;
+  const gutter = String(line + 1).length;
+  const document = report.documents.get(path);
+  return [
+    `${colour(colours.bold(`${severity}[${rule.id}]`))}${colours.bold(`: ${oneLine(message)}`)}`,
+    `${' '.repeat(gutter)}${colours.dim('-->')} ${oneLine(path)}:${line}:${column}`,
+    ...(document && range.end > range.start ? frame(document, range, { gutter, context: 0, colours, mark: colour }) : []),
+  ];
+}
+
+/** `1 error, 2 warnings (1 suppressed).` */
+export function describeFindings({ summary }: Report): string {
+  const found = severities
+    .filter((severity) => summary[severity] > 0)
+    .map((severity) => (severity === 'info' ? `${summary.info} info` : count(summary[severity], severity)));
+  const extras = [
+    ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
+    ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
+  ];
+  return `${found.join(', ') || 'No findings'}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
+}
+
+/** How many results have each status. */
+export function amountsOf<Status extends string>(statuses: readonly Status[], results: readonly { readonly status: Status }[]) {
+  return Object.fromEntries(statuses.map((status) => [status, results.filter((result) => result.status === status).length]));
+}
+
+/** `1 failed, 2 not run`. */
+export function describeAmounts(amounts: Readonly<Record<string, number>>): string {
+  return Object.entries(amounts)
+    .flatMap(([status, amount]) => (amount > 0 ? [`${amount} ${status.replace('-', ' ')}`] : []))
+    .join(', ');
+}
+
+/** The first and the last steps of a long list, and what `gap` makes of `… 12 steps` between them. */
+export function withoutMiddle<Step>(steps: readonly Step[], most: number, gap: (text: string) => Step): readonly Step[] {
+  if (steps.length <= most) return steps;
+  return [...steps.slice(0, most / 2), gap(`… ${count(steps.length - most, 'step')}`), ...steps.slice(-most / 2)];
+}
