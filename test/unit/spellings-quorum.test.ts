@@ -398,3 +398,30 @@ test('a quorum of the peers and this node keeps this node', () => {
   const fix = findingsIn(text)[0]?.fix;
   assert.equal(applyEdits(text, fix?.edits ?? []), text.replace('+ 1, 2)', '+ 1, 2) + 1'));
 });
+
+test('a leader that a helper sets steps down: on :nodedown, or else on the timer that runs the election', () => {
+  const election = (tick: string, more = '') => `defmodule Shop.Leader do
+  def handle_info(:tick, state) do
+    ${tick}
+  end
+${more}
+  defp elect(state), do: if(leader_dead?(), do: become_leader(state), else: state)
+  defp become_leader(state), do: %{state | role: :leader}
+end
+`;
+  const stepsDownOn = (text: string) => {
+    const [suggestion] =
+      findingsIn(text)
+        .find(({ rule }) => rule.id === 'election-without-quorum')
+        ?.suggestions?.() ?? [];
+    const fixed = applyEdits(text, suggestion?.edits ?? []);
+    assert.match(fixed, /may_lead\?/);
+    return [...fixed.matchAll(/handle_info\((.*), state\)[, ]+do:?\s+state = step_down_without_quorum\(state\)/g)].map(([, on]) => on);
+  };
+  const polls = 'Process.send_after(self(), :tick, 500)\n    {:noreply, elect(state)}';
+  const nodedown = '  def handle_info({:nodedown, _}, state) do\n    {:noreply, state}\n  end\n';
+  assert.deepEqual(stepsDownOn(election(polls)), [':tick']);
+  assert.deepEqual(stepsDownOn(election(polls, nodedown)), ['{:nodedown, _}']);
+  const followersOnly = 'if state.role != :leader, do: Process.send_after(self(), :tick, 500)\n    {:noreply, elect(state)}';
+  assert.deepEqual(stepsDownOn(election(followersOnly)), []);
+});

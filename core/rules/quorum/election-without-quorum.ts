@@ -26,10 +26,12 @@ export default {
 
     The first suggestion requires a majority of the configured nodes and lets only the lowest of them take over, since a majority check alone passes
     on every node of the larger side. Where the code already ranks nodes, the majority check is enough. A leader must also step down when it loses its
-    majority: the suggestion adds that where the role is a field of the state and the module handles \`:nodedown\`. A two-node cluster has no majority
-    once either node is down, so it needs a third node or an external lock. Every visible node counts, so connect remote shells as hidden nodes.
+    majority: the suggestion adds that where the role is a field of the state and the module handles \`:nodedown\` or polls on a timer. A two-node
+    cluster has no majority once either node is down, so it needs a third node or an external lock. Every visible node counts, so connect remote shells
+    as hidden nodes.
 
-    Even with a majority, two nodes on the same side can elect themselves at the same moment. Work that must never run twice needs consensus (\`:ra\`),
+    Even with a majority, two nodes on the same side can elect themselves at the same moment, and the old leader may notice a partition later than
+    the other side does. Work that must never run twice needs consensus (\`:ra\`),
     or a database lock with a fencing token.`,
   references: ['https://raft.github.io/raft.pdf', 'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html'],
   examples: [
@@ -153,13 +155,9 @@ export default {
             length(nodes) >= div(cluster_size, 2) + 1
           end
 
-          # The majority may have elected another leader by now.
+          # Without a majority there is no leader: the other side may have elected one by now.
           defp step_down_without_quorum(state) do
-            if state.leader == node() and not quorum?([node() | Node.list()]) do
-              %{state | leader: nil}
-            else
-              state
-            end
+            if quorum?([node() | Node.list()]), do: state, else: %{state | leader: nil}
           end
         end`,
         `
@@ -182,13 +180,9 @@ export default {
             length(Node.list()) + 1 >= div(cluster_size, 2) + 1
           end
 
-          # The majority may have elected another leader by now.
+          # Without a majority there is no leader: the other side may have elected one by now.
           defp step_down_without_quorum(state) do
-            if state.leader == node() and not quorum?() do
-              %{state | leader: nil}
-            else
-              state
-            end
+            if quorum?(), do: state, else: %{state | leader: nil}
           end
         end`,
       ],
