@@ -98,7 +98,7 @@ export function documentOf(text: string): Document {
 }
 
 /** Where `range` is in the file at `path`. */
-export function regionOf(report: Report, path: string, range: Range): Region {
+export function regionOf(report: Pick<Report, 'documents'>, path: string, range: Range): Region {
   const starts = report.documents.get(path)?.starts ?? [0];
   return { start: positionAt(starts, range.start), end: positionAt(starts, range.end) };
 }
@@ -166,7 +166,9 @@ export function describeFixes(report: Report): string | undefined {
   const suggested = findingsOf(report).filter(({ finding }) => !finding.fix && suggestionsOf(finding).length > 0).length;
   const sentences = [
     ...(parts.length > 0 ? [`${parts.join('; ')}.`] : []),
-    ...(suggested > 0 ? [`${suggested} ${suggested === 1 ? 'has' : 'have'} a suggestion to apply in an editor.`] : []),
+    ...(suggested > 0
+      ? [`${suggested} ${suggested === 1 ? 'has' : 'have'} a suggestion to apply in an editor, or with \`--apply-suggestion PATH:LINE\`.`]
+      : []),
   ];
   return sentences.length > 0 ? sentences.join(' ') : undefined;
 }

@@ -19,10 +19,10 @@ import { type LintRequest, lintTargets, placeOfRelated } from './lint';
 import { relativePath } from './paths';
 
 /** `lib/a.ex:12` as a path and a line. */
-export function readLine(value: string): { readonly file: string; readonly line: number } {
+export function readLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {
   const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(value) ?? [];
   if (file === undefined || Number(line) < 1)
-    throw new Failure(`\`--why ${value}\`: expected PATH:LINE, such as \`lib/my_app/cache.ex:12\`.`);
+    throw new Failure(`\`${flag} ${value}\`: expected PATH:LINE, such as \`lib/my_app/cache.ex:12\`.`);
   return { file, line: Number(line) };
 }
 

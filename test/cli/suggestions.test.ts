@@ -89,3 +89,38 @@ test('`cluster` that is no boolean is an error with its place', async (t) => {
   assert.equal(status, 2);
   assert.match(stderr, /\.netsplit\.json:1:14.*`cluster` must be `true` or `false`, not a string/);
 });
+
+test('--apply-suggestion writes the chosen suggestion, with the line ends of the file', async (t) => {
+  const election = fixture('four-bugs/lib/depot/election.ex').replaceAll('\n', '\r\n');
+  for (const [flags, condition] of [
+    [[], 'may_lead?()'],
+    [['--choice', '2'], 'quorum?()'],
+  ] as const) {
+    const cwd = directory(t, { ...application, 'lib/election.ex': election });
+    const { status, stdout, stderr } = await netsplit(['check', '--apply-suggestion', 'lib/election.ex:3', ...flags], { cwd });
+    assert.equal(status, 0, stderr);
+    assert.ok(stdout.includes(`+    if leader_dead?() and ${condition} do\n`), stdout);
+    assert.match(stderr, /applied: Require a majority.*set :cluster_size in config/);
+    const text = readFileSync(path.join(cwd, 'lib/election.ex'), 'utf8');
+    assert.ok(text.includes(`    if leader_dead?() and ${condition} do\r\n`), text);
+    assert.doesNotMatch(text, /[^\r]\n|[\uFDD0-\uFDD2]/);
+  }
+});
+
+test('--apply-suggestion writes nothing where it cannot tell what is meant', async (t) => {
+  const cwd = directory(t, { 'counter.ex': counter });
+  const mistakes: readonly (readonly [string, RegExp])[] = [
+    ['counter.ex:1', /no finding at counter\.ex:1 has a suggestion\. Lines of this file that have one: \d/],
+    ['counter.ex', /`--apply-suggestion counter\.ex`: expected PATH:LINE/],
+    ['counter.ex:6 --choice 3', /has only 2 suggestions/],
+    ['counter.ex:6 --fix', /cannot be used with `--fix`/],
+  ];
+  await Promise.all(
+    mistakes.map(async ([args, message]) => {
+      const { status, stderr } = await netsplit(['check', '--apply-suggestion', ...args.split(' ')], { cwd });
+      assert.equal(status, 2);
+      assert.match(stderr, message);
+    }),
+  );
+  assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
+});

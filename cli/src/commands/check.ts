@@ -5,6 +5,7 @@ import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { rules } from '../../../core/rules/index';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
 import { decode, slashed } from '../../../server/src/disk.node';
+import { applySuggestion, readChoice } from '../apply-suggestion';
 import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed, parseArguments } from '../arguments';
 import { readBaseline } from '../baseline';
 import { openCache } from '../cache';
@@ -42,6 +43,8 @@ const flags: Flags = {
   fix: { help: 'apply safe fixes, and report what remains' },
   'unsafe-fixes': { help: 'with --fix or --diff: include fixes that need review' },
   diff: { help: 'show what --fix would change, without writing it' },
+  'apply-suggestion': { value: 'PATH:LINE', help: 'apply a suggestion of the finding on this line, and show the change' },
+  choice: { value: 'N', help: 'with --apply-suggestion: which suggestion, in the order of the report (default: 1)' },
   strict: { help: 'also report findings that are correct but rarely worth a change' },
   rule: { value: 'ID=LEVEL', repeatable: true, help: 'set the level of a rule: off, hint, info, warning, error; may be repeated' },
   config: { value: 'PATH', help: 'use this configuration for all files\n(default: the nearest .netsplit.json above each file)' },
@@ -85,6 +88,7 @@ Examples:
   netsplit check
   netsplit check lib --fix
   netsplit check --diff --unsafe-fixes lib/my_app/lock.ex
+  netsplit check --apply-suggestion lib/my_app/leader.ex:54
   netsplit check --format sarif > netsplit.sarif
   netsplit check --rule rpc-infinite-timeout=error --fail-on error
   netsplit check --changed-since origin/main
@@ -145,6 +149,14 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
     host.stdout.write(`${printableLines(await explainLine({ ...request, past: undefined, fixing: 'none', targets }, line, host.note))}\n`);
     return 0;
   }
+  if (parsed.has('apply-suggestion')) {
+    if (paths.length > 0) throw new Failure('`--apply-suggestion` already specifies the file. Remove the other paths.');
+    const { file, line } = readLine(parsed.value('apply-suggestion') ?? '', '--apply-suggestion');
+    const { targets } = await findTargets([file], workspace, asked, host.cwd);
+    if (targets.length !== 1) throw new Failure(`\`--apply-suggestion\` needs one file; got \`${file}\`.`);
+    await applySuggestion({ ...request, targets }, line, readChoice(parsed), host);
+    return 0;
+  }
   const input = await readInput(parsed, host, disk);
   const found: Found = input
     ? { targets: [await targetOf(input, workspace, asked, host.cwd)], excluded: 0, notes: [] }
@@ -191,6 +203,9 @@ function readOptions(parsed: Parsed, host: Host): Options {
     throw new Failure('`--changed-since` cannot be used with standard input.');
   if (parsed.has('changed-since') && parsed.has('write-baseline'))
     throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
+  if (parsed.has('choice') && !parsed.has('apply-suggestion')) throw new Failure('`--choice` requires `--apply-suggestion`.');
+  const rival = parsed.has('apply-suggestion') && ['fix', 'diff', 'why', 'changed-since', 'format'].find((flag) => parsed.has(flag));
+  if (rival) throw new Failure(`\`--apply-suggestion\` cannot be used with \`--${rival}\`.`);
   const unsafe = parsed.has('unsafe-fixes');
   return {
     ...readReporting(parsed, host),
