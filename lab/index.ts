@@ -1,4 +1,7 @@
 /** The entry of `dist/lab.js`, which only commands that run the user's application load: see `cli/src/lab/load.ts`. */
+
+export { htmlOf } from './drill/picture/document';
+export { pictureOf } from './drill/picture/picture';
 export { LabError } from './error';
 export { openLab } from './nodes/lab';
 export { findProjectRoot } from './nodes/project';

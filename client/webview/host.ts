@@ -1,6 +1,7 @@
 /** The page's end of the line to the extension, and the state that VS Code keeps for the page while it is not shown. */
 import { createInbox } from './delivery';
 import type { DiagnosisRequest } from './diagnosis/messages';
+import type { DrillRequest } from './drill/messages';
 import { isToPage, type ToExtension, type ToPage } from './messages';
 import type { RaceRequest } from './race/messages';
 
@@ -14,7 +15,7 @@ declare function acquireVsCodeApi(): WebviewApi;
 
 /** The line to the extension. */
 export interface Line {
-  say(message: ToExtension | DiagnosisRequest | RaceRequest): void;
+  say(message: ToExtension | DiagnosisRequest | RaceRequest | DrillRequest): void;
   /** What was kept; undefined the first time. It comes from outside: check it. */
   kept(): unknown;
   keep(state: unknown): void;

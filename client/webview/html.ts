@@ -1,13 +1,14 @@
 /** The document that the page lives in. */
 
-/** The design page, the simulator by itself, or the page of a diagnosis or a race. */
-export type PageKind = 'design' | 'simulator' | 'diagnosis' | 'race';
+/** The design page, the simulator by itself, or the page of a diagnosis, a race or a drill. */
+export type PageKind = 'design' | 'simulator' | 'diagnosis' | 'race' | 'drill';
 
 const titles: Readonly<Record<PageKind, string>> = {
   design: 'Design',
   simulator: 'Partition simulator',
   diagnosis: 'Diagnosis',
   race: 'Race',
+  drill: 'Drill',
 };
 
 /** Nothing but the one script may run or be loaded; styles come with it as style sheets that it constructs. */

@@ -20,7 +20,9 @@ export type ToPage =
   /** For the diagnosis page: a `ShownInvestigation`. */
   | { readonly type: 'investigation'; readonly shown: unknown }
   /** For the race page: a `ShownRace`. */
-  | { readonly type: 'race'; readonly shown: unknown };
+  | { readonly type: 'race'; readonly shown: unknown }
+  /** For the drill page: a `ShownDrill`. */
+  | { readonly type: 'drill'; readonly shown: unknown };
 
 const toExtension: Readonly<Record<ToExtension['type'], 'text' | 'answers' | undefined>> = {
   ready: undefined,
@@ -41,7 +43,7 @@ export function isToExtension(value: unknown): value is ToExtension {
 /** Whether the value is something that the extension may tell a page; other scripts send messages, too. */
 export function isToPage(value: unknown): value is ToPage {
   if (!isRecord(value)) return false;
-  const needed = { project: 'project', answers: 'answers', simulation: 'scenario', investigation: 'shown', race: 'shown' }[
+  const needed = { project: 'project', answers: 'answers', simulation: 'scenario', investigation: 'shown', race: 'shown', drill: 'shown' }[
     String(value.type)
   ];
   return needed !== undefined && isRecord(value[needed]);

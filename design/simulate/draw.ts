@@ -1,4 +1,5 @@
 /** A run as SVG: the cluster at one instant, and the whole run as a timeline. What a colour says, a shape or a word says too. */
+import { clockFace, escaped, group, round, text, widthOf } from '../../core/text/svg';
 import { describeAnswer, describeClock, describeRequest, seconds } from './describe';
 import { describeCuts, isBlocked, isCut } from './links';
 import { titleOf } from './text';
@@ -59,11 +60,6 @@ function blockedArrow(from: Point, to: Point): string {
   const angle = round((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
   const middle = `${round((from.x + to.x) / 2)} ${round((from.y + to.y) / 2)}`;
   return `<path class="blocked" transform="translate(${middle}) rotate(${angle})" d="M-8 -6l11 6l-11 6zM4 -8h3v16h-3z"/>`;
-}
-
-/** Marks a node whose clock is wrong. */
-function clockFace(x: number, y: number): string {
-  return `<circle class="clock" cx="${x}" cy="${y}" r="8"/><path class="clock" d="M${x} ${y - 5}v5h4"/>`;
 }
 
 /** `leader, term 2 · the last socks: Bob`. */
@@ -144,11 +140,6 @@ export function timelineFile(scenario: Scenario, trace: Trace): string {
   return `${timelineSvg(scenario, trace, 1000).replace('</desc>', `</desc>\n${prologue}`)}\n`;
 }
 
-/** About how wide a small text is; a little more, so that none is cut off. */
-function widthOf(content: string): number {
-  return 7 * content.length + 6;
-}
-
 interface Stretch {
   readonly from: number;
   readonly to: number;
@@ -213,20 +204,4 @@ function svg(width: number, height: number, title: string, description: string, 
     ...content,
     '</svg>',
   ].join('\n');
-}
-
-function group(title: string, content: readonly string[]): string {
-  return `<g><title>${escaped(title)}</title>${content.join('')}</g>`;
-}
-
-function text(x: number, y: number, content: string, classes: string, anchor = 'start'): string {
-  return `<text class="${classes}" x="${x}" y="${y}" text-anchor="${anchor}">${escaped(content)}</text>`;
-}
-
-function escaped(content: string): string {
-  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
-}
-
-function round(value: number): number {
-  return Math.round(value * 10) / 10;
 }

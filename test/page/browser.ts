@@ -5,6 +5,7 @@ import path from 'node:path';
 import type { AxeResults } from 'axe-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import type { DiagnosisRequest } from '../../client/webview/diagnosis/messages';
+import type { DrillRequest } from '../../client/webview/drill/messages';
 import { documentOf, type PageKind } from '../../client/webview/html';
 import type { ToExtension, ToPage } from '../../client/webview/messages';
 import type { RaceRequest } from '../../client/webview/race/messages';
@@ -19,7 +20,7 @@ export const themeNames = Object.keys(themes) as ThemeName[];
 /** Where pictures are kept that a run leaves for people to look at; not in the repository. */
 const pictures = path.resolve('out/screenshots');
 
-type Request = ToExtension | DiagnosisRequest | RaceRequest;
+type Request = ToExtension | DiagnosisRequest | RaceRequest | DrillRequest;
 
 /** A page that is open. */
 export interface DesignPage {

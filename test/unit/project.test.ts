@@ -72,7 +72,7 @@ test('only the parser, the lowering, the layout and the highlighter know the tre
 });
 
 test('no folder of core imports one that stands above it', () => {
-  const order = ['text', 'libraries', 'elixir', 'analysis', 'project', 'lint', 'teach', 'review', 'workspace', 'rules'];
+  const order = ['text', 'picture', 'libraries', 'elixir', 'analysis', 'project', 'lint', 'teach', 'review', 'workspace', 'rules'];
   const level = (file: string) => order.indexOf(file.split('/')[1] ?? '');
   assert.deepEqual(
     sources('core').filter((file) => level(file) < 0),

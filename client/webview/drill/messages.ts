@@ -1,0 +1,35 @@
+/** What the drill page and the extension say to each other. */
+import type { Picture, Place } from '../../../core/picture/types';
+
+export type { Picture };
+
+/** The page keeps it over a reload of the window. */
+export interface ShownDrill {
+  readonly format: typeof shownFormat;
+  /** URI of the project's folder. */
+  readonly root: string;
+  /** The id of its item in the Testing view. */
+  readonly item: string;
+  readonly picture: Picture;
+  /** A later run of the drill passed. */
+  readonly hasPassed?: true;
+}
+
+/** Raise it when `ShownDrill` changes: a page that was kept in another format is closed. */
+export const shownFormat = 1;
+
+export type DrillRequest =
+  | ({ readonly type: 'open-place' } & Place)
+  | { readonly type: 'run-drill' }
+  | { readonly type: 'explain-drill'; readonly rule: string };
+
+export function isDrillRequest(value: unknown): value is DrillRequest {
+  const { type, path, line, rule } = Object(value) as Readonly<Record<string, unknown>>;
+  if (type === 'open-place') return typeof path === 'string' && typeof line === 'number' && Number.isInteger(line) && line >= 1;
+  return type === 'run-drill' || (type === 'explain-drill' && typeof rule === 'string');
+}
+
+export function isShownDrill(value: unknown): value is ShownDrill {
+  const { format, picture } = Object(value) as Partial<ShownDrill>;
+  return format === shownFormat && Array.isArray(picture?.scenes);
+}

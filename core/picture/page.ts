@@ -1,0 +1,118 @@
+/** The picture of a drill as HTML, for the editor's page and for the file. All text from the drill is escaped. */
+import { escaped } from '../text/svg';
+import type { NumberedStep } from './chart';
+import { figureOf } from './figure';
+import style from './picture.css';
+import { seconds } from './scale';
+import type { Failure, Picture, Place, Scenario, Status } from './types';
+
+/** It expects the colours `--ink`, `--paper`, `--quiet`, `--line`, `--good`, `--bad`, `--caution` and `--cp`. */
+export const pictureStyle: string = style;
+
+/** What differs between the editor and the file. Each returns HTML. */
+export interface Host {
+  place(place: Place): string;
+  rule(id: string): string;
+}
+
+const statuses: Readonly<Record<Status, { readonly sign: string; readonly word: string }>> = {
+  failed: { sign: '✕', word: 'failed' },
+  passed: { sign: '✓', word: 'passed' },
+  survived: { sign: '?', word: 'survived, unchecked' },
+  inconclusive: { sign: '!', word: 'inconclusive' },
+  'not-run': { sign: '–', word: 'not run' },
+};
+
+/** Further failures have their drawing folded. */
+const openFailures = 3;
+
+export function signOf(status: Status): string {
+  return `<span class="status ${status}" aria-hidden="true">${statuses[status].sign}</span>`;
+}
+
+export function verdictOf({ status, failures, scenarios }: Picture): string {
+  const having = (wanted: Status): string =>
+    `${scenarios.filter((each) => each.status === wanted).length} of ${counted(scenarios.length, 'scenario')}`;
+  return {
+    failed: `${counted(failures.length, 'failure')} in ${having('failed')}`,
+    passed: `${having('passed')} passed`,
+    survived: 'Not a pass: the nodes survived, but there was nothing to check',
+    inconclusive: 'Inconclusive: the drill could not tell',
+    'not-run': 'Not run',
+  }[status];
+}
+
+export function headerOf(picture: Picture, host: Host): string {
+  const { name, status, nodes, place, stopped } = picture;
+  const facts = [`<strong>${verdictOf(picture)}</strong>`, counted(nodes, 'node'), ...(place ? [host.place(place)] : [])];
+  return `<h1 tabindex="-1">${signOf(status)}<span>${escaped(name)}</span></h1><p class="verdict ${status}">${facts.join(' · ')}</p>${
+    stopped === undefined ? '' : `<p class="warning">${prose(stopped)}</p>`
+  }`;
+}
+
+export function bodyOf(picture: Picture, host: Host): string {
+  const { failures, scenarios, coverage, status } = picture;
+  const watched = coverage.length > 0 ? `<section><h2>What was and was not watched</h2>${bullets(coverage)}</section>` : '';
+  const parts = [
+    ...failures.map((failure, index) => failureView(picture, failure, index < openFailures, host)),
+    `<section><h2>Scenarios</h2>${scenarios.map((scenario) => scenarioView(picture, scenario)).join('')}</section>`,
+  ];
+  return (status === 'survived' ? [watched, ...parts] : [...parts, watched]).join('\n');
+}
+
+function failureView({ scenes }: Picture, failure: Failure, isOpen: boolean, host: Host): string {
+  const { message, place, source, rule, scenario, runs, details } = failure;
+  const [scene, before] = [scenes[failure.scene ?? -1], scenes[failure.sceneBefore ?? -1]];
+  const steps = failure.steps.map((step, index) => ({ ...step, number: index + 1 }));
+  const earlier = steps.filter(({ at }) => scene && before && at < scene.from);
+  const own = steps.filter((step) => !earlier.includes(step));
+  const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
+  const story = [
+    scene ? figureOf(scene, own, `The nodes during ${scenario}`) : '',
+    stepList(own, host),
+    details.length > 0 ? `<ul class="details">${details.map((line) => `<li><samp>${escaped(line)}</samp></li>`).join('')}</ul>` : '',
+    before
+      ? fold(
+          `Earlier on this cluster: ${counted(earlier.length, 'step')}`,
+          figureOf(before, earlier, `The nodes before ${scenario}`) + stepList(earlier, host),
+        )
+      : '',
+  ].join('');
+  return `<section class="failure"><div class="headline"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>${
+    source === undefined ? '' : `<p class="source"><span>${Number(place.line)}</span><samp>${escaped(source)}</samp></p>`
+  }</div>${isOpen ? story : fold('Timeline and steps', story)}</section>`;
+}
+
+function stepList(steps: readonly NumberedStep[], host: Host): string {
+  const items = steps.map(
+    ({ number, at, text, place }) =>
+      `<li><span class="number">${number}</span> <span class="time">${seconds(at)}</span> <span>${prose(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
+  );
+  return items.length > 0 ? `<ol class="story" aria-label="Steps">${items.join('')}</ol>` : '';
+}
+
+function scenarioView({ scenes }: Picture, { name, status, runs, notes, durationMs, scene: index }: Scenario): string {
+  const scene = scenes[index ?? -1];
+  const times = runs.of < 2 ? '' : status === 'failed' ? ` in ${runs.failed} of ${runs.of} runs` : ` in ${runs.of} runs`;
+  const outcome = `${statuses[status].word}${times}${status === 'not-run' ? '' : ` · ${seconds(durationMs)}`}`;
+  const summary = `${signOf(status)}<strong>${escaped(name)}</strong> <span class="outcome">${outcome}${notes.map((note) => `<br>${prose(note)}`).join('')}</span>`;
+  return scene ? fold(summary, figureOf(scene, [], `The nodes during ${name}`)) : `<div class="unfolded">${summary}</div>`;
+}
+
+function fold(summary: string, content: string): string {
+  return `<details class="fold"><summary>${summary}</summary>${content}</details>`;
+}
+
+function bullets(items: readonly string[]): string {
+  return `<ul>${items.map((item) => `<li>${prose(item)}</li>`).join('')}</ul>`;
+}
+
+/** What stands between backticks is code. */
+function prose(sentence: string): string {
+  const parts = escaped(sentence).split('`');
+  return parts.length % 2 === 0 ? parts.join('`') : parts.map((part, index) => (index % 2 === 1 ? `<code>${part}</code>` : part)).join('');
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

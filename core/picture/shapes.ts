@@ -1,0 +1,45 @@
+/** How each span and mark looks and what it means, for the chart and its legend. What a colour says, a shape or a word says too. */
+import { clockFace } from '../text/svg';
+import type { Mark, SpanKind } from './types';
+
+/** In the order of the legend. `glyph` is written on a span that has no room for its label. */
+export const spanKinds: Readonly<Record<SpanKind, { readonly meaning: string; readonly height: number; readonly glyph?: string }>> = {
+  up: { meaning: 'up', height: 2 },
+  changing: { meaning: 'booting or stopping', height: 6 },
+  down: { meaning: 'down', height: 16 },
+  frozen: { meaning: 'frozen', height: 16, glyph: 'II' },
+  broken: { meaning: 'exited or hung', height: 16, glyph: '!' },
+  silent: { meaning: 'links silent', height: 18 },
+  closed: { meaning: 'links closed', height: 18 },
+  holds: { meaning: 'holds the name or role', height: 14 },
+  shares: { meaning: 'holds it, and so does another node', height: 14, glyph: '!' },
+  twin: { meaning: 'runs on without its name', height: 14, glyph: '?' },
+  one: { meaning: 'one holder', height: 4 },
+  many: { meaning: 'several holders', height: 18, glyph: '2+' },
+  none: { meaning: 'no holder', height: 18, glyph: '0' },
+  acknowledged: { meaning: 'write acknowledged', height: 6 },
+  indeterminate: { meaning: 'write indeterminate', height: 6 },
+  lost: { meaning: 'acknowledged, then lost', height: 14, glyph: '✕' },
+  duplicated: { meaning: 'write duplicated', height: 14, glyph: '×2' },
+};
+
+/** Each shape is drawn around the origin. */
+export const markKinds: Readonly<Record<Mark['kind'], { readonly meaning: string; readonly shape: string }>> = {
+  kill: {
+    meaning: 'killed',
+    shape: '<path class="halo" d="M-5 -5l10 10m0 -10l-10 10"/><path class="kill" d="M-5 -5l10 10m0 -10l-10 10"/>',
+  },
+  crash: { meaning: 'crash', shape: '<path class="crash" d="M0 -8l8 14h-16z"/><path class="on-crash" d="M0 -3v4m0 1.5v1.5"/>' },
+  clock: { meaning: 'clock stepped', shape: clockFace(0, 0) },
+};
+
+/** `y` is its middle. */
+export function bar(kind: SpanKind, x: number | string, width: number | string, y: number): string {
+  const { height } = spanKinds[kind];
+  return `<rect class="${kind}" x="${x}" y="${y - height / 2}" width="${width}" height="${height}" rx="2"/>`;
+}
+
+/** Puts shapes in pixels at a position that may be a percentage. */
+export function pinned(x: number | string, y: number, content: string): string {
+  return `<svg x="${x}" y="${y}">${content}</svg>`;
+}

@@ -1,0 +1,128 @@
+/** The picture of a drill as plain data. The lab computes it; the editor's page and the HTML file draw it. Times are milliseconds since the cluster's start. */
+
+/** The path is relative to the root of the Mix project, and the line counts from 1. */
+export interface Place {
+  readonly path: string;
+  readonly line: number;
+}
+
+export type Status = 'failed' | 'passed' | 'survived' | 'inconclusive' | 'not-run';
+
+export type SpanKind =
+  | 'silent'
+  | 'closed'
+  | 'up'
+  | 'changing'
+  | 'frozen'
+  | 'down'
+  | 'broken'
+  | 'holds'
+  | 'shares'
+  | 'twin'
+  | 'one'
+  | 'many'
+  | 'none'
+  | 'acknowledged'
+  | 'indeterminate'
+  | 'lost'
+  | 'duplicated';
+
+export interface Stretch {
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Span extends Stretch {
+  readonly kind: SpanKind;
+  /** Written on it. What follows a colon is left out where there is no room. */
+  readonly label?: string;
+  /** For the tooltip and the text alternative, in place of the label. */
+  readonly detail?: string;
+}
+
+export interface Cut extends Span {
+  readonly sides: readonly (readonly string[])[];
+}
+
+export interface Mark {
+  readonly at: number;
+  readonly kind: 'crash' | 'kill' | 'clock';
+  readonly label?: string;
+  readonly detail: string;
+}
+
+export interface Row {
+  readonly title: string;
+  readonly spans: readonly Span[];
+  /** A failure is about it. */
+  readonly isBlamed?: true;
+}
+
+export interface Lane {
+  readonly node: string;
+  readonly states: readonly Span[];
+  readonly marks: readonly Mark[];
+  /** The names that it held, and its writes. */
+  readonly rows: readonly Row[];
+}
+
+/** A stretch of one cluster's life. */
+export interface Scene extends Stretch {
+  readonly cuts: readonly Cut[];
+  readonly lanes: readonly Lane[];
+  /** For each name, or module with many names: how many holders it had in the whole cluster. */
+  readonly holders: readonly Row[];
+  /** How many more names there were. */
+  readonly namesNotDrawn: number;
+}
+
+export interface Step {
+  readonly at: number;
+  readonly text: string;
+  readonly node?: string;
+  readonly place?: Place;
+}
+
+export interface Runs {
+  readonly failed: number;
+  readonly of: number;
+}
+
+export interface Failure {
+  readonly rule: string;
+  readonly message: string;
+  readonly place: Place;
+  /** The text of that line, if it could be read. */
+  readonly source?: string;
+  readonly scenario: string;
+  readonly runs: Runs;
+  readonly steps: readonly Step[];
+  readonly details: readonly string[];
+  /** Indexes into `scenes`: its scenario, and what the same cluster went through before, if a step lies there. */
+  readonly scene?: number;
+  readonly sceneBefore?: number;
+}
+
+export interface Scenario {
+  readonly name: string;
+  readonly status: Status;
+  readonly runs: Runs;
+  readonly notes: readonly string[];
+  readonly durationMs: number;
+  /** An index into `scenes`: its first run. A scenario with a failure is drawn there. */
+  readonly scene?: number;
+}
+
+export interface Picture {
+  readonly name: string;
+  readonly place?: Place;
+  readonly nodes: number;
+  readonly status: Status;
+  /** Why the drill ended early. */
+  readonly stopped?: string;
+  readonly failures: readonly Failure[];
+  readonly scenarios: readonly Scenario[];
+  readonly scenes: readonly Scene[];
+  /** Sentences on what was watched and what was not. */
+  readonly coverage: readonly string[];
+}

@@ -1,0 +1,31 @@
+/** What the simulator's drawings and the picture of a drill are made of. All text is escaped. */
+
+/** Pixels, or a percentage. */
+type Coordinate = number | string;
+
+/** `title` is the tooltip. */
+export function group(title: string, content: readonly string[]): string {
+  return `<g><title>${escaped(title)}</title>${content.join('')}</g>`;
+}
+
+export function text(x: Coordinate, y: number, content: string, classes: string, anchor = 'start'): string {
+  return `<text class="${classes}" x="${x}" y="${y}" text-anchor="${anchor}">${escaped(content)}</text>`;
+}
+
+/** Marks a node whose clock is wrong. */
+export function clockFace(x: number, y: number): string {
+  return `<circle class="clock" cx="${x}" cy="${y}" r="8"/><path class="clock" d="M${x} ${y - 5}v5h4"/>`;
+}
+
+/** About how wide a small text is; a little more, so that none is cut off. */
+export function widthOf(content: string): number {
+  return 7 * content.length + 6;
+}
+
+export function escaped(content: string): string {
+  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;');
+}
+
+export function round(value: number): number {
+  return Math.round(value * 10) / 10;
+}

@@ -1,0 +1,38 @@
+/** The pictures of drills as one HTML file, which loads nothing and has no script. */
+import { bodyOf, type Host, headerOf, pictureStyle, signOf, verdictOf } from '../../../core/picture/page';
+import type { Picture } from '../../../core/picture/types';
+import { escaped } from '../../../core/text/svg';
+import documentStyle from './document.css';
+
+const host: Host = {
+  place: ({ path, line }) => `<samp>${escaped(`${path}:${line}`)}</samp>`,
+  rule: (id) => `<samp>${escaped(id)}</samp>`,
+};
+
+/** Drills that failed come first. */
+export function htmlOf(pictures: readonly Picture[]): string {
+  const sorted = [...pictures].sort((a, b) => Number(b.status === 'failed') - Number(a.status === 'failed'));
+  const contents = sorted.map(
+    (picture, index) =>
+      `<p>${signOf(picture.status)}<span><a href="#drill-${index + 1}">${escaped(picture.name)}</a> · ${verdictOf(picture)}</span></p>`,
+  );
+  const articles = sorted.map(
+    (picture, index) => `<article id="drill-${index + 1}"><header>${headerOf(picture, host)}</header>\n${bodyOf(picture, host)}</article>`,
+  );
+  const title = sorted.length === 1 ? sorted[0]?.name : `${sorted.length} drills`;
+  return `<!DOCTYPE html>
+<html lang="en">
+<head>
+<meta charset="UTF-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${escaped(`netsplit drill: ${title}`)}</title>
+<style>${(documentStyle + pictureStyle).replace(/\s+/g, ' ')}</style>
+</head>
+<body><main class="drill">
+${sorted.length > 1 ? `<nav aria-label="Drills">${contents.join('')}</nav>` : ''}
+${articles.join('\n') || '<h1>No drill ran</h1>'}
+</main></body>
+</html>
+`;
+}

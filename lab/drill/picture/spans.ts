@@ -1,0 +1,48 @@
+/** Values that change over time, as spans that can be drawn. */
+import type { Span, SpanKind, Stretch } from '../../../core/picture/types';
+
+export type Value = Omit<Span, 'from' | 'to'>;
+
+/** `value` holds from `at` until the next change. */
+export interface Change<Held = Value> {
+  readonly at: number;
+  readonly value: Held | undefined;
+}
+
+/** What is finer than one of so many slots of a window is joined. */
+export const slots = 48;
+
+/** Adds the value if it differs from the last one. */
+export function record(changes: Change[], at: number, value: Value | undefined): void {
+  const last = changes.at(-1)?.value;
+  if (last?.kind !== value?.kind || last?.label !== value?.label || last?.detail !== value?.detail) changes.push({ at, value });
+}
+
+export function spansIn<Held>(changes: readonly Change<Held>[], window: Stretch): readonly (Held & Stretch)[] {
+  return changes.flatMap(({ at, value }, index) => {
+    const [from, to] = [Math.max(at, window.from), Math.min(changes[index + 1]?.at ?? window.to, window.to)];
+    return value !== undefined && (from < to || at === window.to) ? [{ ...value, from: Math.round(from), to: Math.round(to) }] : [];
+  });
+}
+
+export function slotOf(at: number, { from, to }: Stretch): number {
+  return Math.max(0, Math.min(slots - 1, Math.floor((slots * (at - from)) / Math.max(1, to - from))));
+}
+
+const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin'];
+
+export function isAlarming({ kind }: Value): boolean {
+  return alarming.includes(kind);
+}
+
+/** Joins spans that lie in the same slot of the window, if there are too many. What is wrong is never covered by what is right. */
+export function thinned(spans: readonly Span[], window: Stretch): readonly Span[] {
+  if (spans.length <= slots) return spans;
+  const result: Span[] = [];
+  for (const span of spans) {
+    const last = result.at(-1);
+    if (!last || slotOf(last.from, window) !== slotOf(span.to, window)) result.push(span);
+    else result[result.length - 1] = { ...(isAlarming(last) ? last : span), from: last.from, to: span.to };
+  }
+  return result;
+}
