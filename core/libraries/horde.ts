@@ -54,6 +54,17 @@ export const functions: Functions = [
 
 export const packages: Packages = { horde: { cluster: true, version: '0.10.0', requirement: '~> 0.10' } };
 
+/** What sets the members after the start. */
+export const joining = ['set_members', 'join_hordes', 'NodeListener'];
+
+const withoutMembers: PartKind['cases'] = [
+  {
+    when: { omits: 'members', orSetBy: joining },
+    note: 'It has no `members`, so each node has its own, also without a partition.',
+    heal: ['Without `members`, nothing is merged and duplicates keep running.', 'Duplicates remain without `members`'],
+  },
+];
+
 const withQuorum: PartKind = {
   ...hordeQuorum,
   ...copyPerSide,
@@ -61,6 +72,7 @@ const withQuorum: PartKind = {
   heading: 'Horde supervisors with a quorum',
   glance: ['Starts the missing children', 'Keeps its children, starts none', 'One copy is stopped'],
   rules: /^horde-quorum/,
+  cases: withoutMembers,
 };
 
 const supervisors: PartKind = {
@@ -70,6 +82,7 @@ const supervisors: PartKind = {
   heading: 'Horde supervisors',
   rules: /^horde-(?!name|quorum)/,
   found: [{ child: 'Horde.DynamicSupervisor', isSetup: true }],
+  cases: withoutMembers,
   variants: [{ ...withQuorum, when: { given: 'distribution_strategy', is: quorumStrategy } }],
 };
 
@@ -94,6 +107,7 @@ export const parts: readonly PartKind[] = [
     heading: 'Horde registries',
     partition: { ...horde.partition, majority: 'Registers names on its side.', minority: 'Registers the same names on its side.' },
     rules: /^horde-name/,
+    cases: withoutMembers,
     found: [{ child: 'Horde.Registry', isSetup: true }, { registry: 'Horde.Registry' }],
   },
 ];
@@ -121,6 +135,3 @@ export const instead = { 'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_m
 export const replacements: Replacements = [['Horde.Cluster.join_hordes/2', 'Horde.Cluster.set_members($1, [$1, $2])', 'list all members']];
 
 export const hordeRegistry = 'Horde.Registry';
-
-/** What sets the members after the start. */
-export const joining = ['set_members', 'join_hordes', 'NodeListener'];

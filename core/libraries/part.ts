@@ -88,6 +88,7 @@ export type Condition = { readonly is?: string; readonly isNot?: string } & (
   | { readonly mentions: string }
   | { readonly defines: string }
   | { readonly underSingleton: true }
+  | { readonly omits: string; readonly orSetBy: readonly string[] }
 );
 
 const usual = (purpose: PartKind['purpose'], consistency: Consistency | undefined, ...glance: AtAGlance) => ({
@@ -102,7 +103,13 @@ const reachable = 'Available if the database is reachable';
 export const copyPerSide = usual('one holder', 'one-per-side', 'Runs its own copy', 'Runs its own copy', 'One copy is stopped');
 /** The library only keeps names: each side lets the project register the same one. */
 export const namePerSide = usual('one holder', 'one-per-side', 'Registers the name', 'Registers the same name', 'One process is stopped');
-export const needsMajority = usual('consensus', 'majority', 'Available', 'Unavailable', 'Catches up');
+export const needsMajority = usual(
+  'consensus',
+  'majority',
+  'Commits if most of its members are here',
+  'Cannot commit unless most of its members are here',
+  'Catches up',
+);
 export const needsDatabase = usual('database', 'outside', reachable, reachable, 'Continues from the database');
 export const merges = usual('merged data', 'merged', 'Accepts writes', 'Accepts writes', 'Merges both sides');
 export const delivers = usual('messages', undefined, 'Delivers on its own side', 'Delivers on its own side', 'Missed messages are lost');

@@ -172,3 +172,19 @@ export const trackedMembers: PartKind = {
   glance: ['Can change members', 'Cannot change members', 'Removed members must be added again'],
   needs: ['Remove a member only when it is gone for good: a partition looks the same as a crash.'],
 };
+
+/** They return when the command has committed. */
+export const commands = [':ra.process_command'];
+
+export const unawaitedCommands: PartKind = {
+  id: 'raft-unawaited',
+  heading: 'Raft commands sent in the background',
+  purpose: 'consensus',
+  partition: {
+    majority: 'The caller continues before the command commits.',
+    minority: 'The caller continues, and is not told that the command timed out.',
+    heal: 'What the caller stored or acknowledged may be missing from the Raft log.',
+  },
+  glance: ['The caller continues', 'The caller continues without a commit', 'Commands may be missing from the log'],
+  needs: ['Wait for the result of a command before acknowledging the write.'],
+};

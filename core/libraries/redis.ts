@@ -35,6 +35,14 @@ export const packages: Packages = {
 /** In the text of a project that talks to Redis: a client, a wrapper or a script. */
 export const redisClients = /[Rr]edix|eredis|[Ee]xredis|\b(?:Redis|Valkey)\w{0,30}\.[a-z]|redis\.p?call/;
 
+/** The modules of the clients, and those of them that only encode and parse the protocol. */
+export const redisModules = {
+  words: /Redix|eredis|Exredis/,
+  all: /^(?:Redix|Exredis)\b|^:eredis/,
+  codecs: /^Redix\.(?:Protocol|Error)\b|^:eredis_parser$/,
+  packages: ['redix'],
+};
+
 const competes = 'Competes if Redis is reachable';
 
 export const redisLock: PartKind = {

@@ -68,6 +68,8 @@ function constantsFor(condition: Condition, site: Site, { project }: Around): re
     const holding = named.flatMap(({ app, keys }) => settingOf(config, app, keys) ?? []);
     return holding.length > 0 ? holding.flatMap(({ value }) => constantsOf(value)) : undefined;
   }
+  if ('omits' in condition)
+    return site.hasAllOptions && !site.given[condition.omits] && !condition.orSetBy.some((word) => code.mentions(word)) ? [] : undefined;
   if ('calls' in condition) return code.mayCall(condition.calls) ? [] : undefined;
   if ('mentions' in condition) return code.names(condition.mentions) ? [] : undefined;
   if ('defines' in condition) return definerOf(condition.defines, code) ? [] : undefined;

@@ -64,6 +64,8 @@ export interface Site extends Place {
   readonly within: string;
   /** Arguments by their index, options by their key. */
   readonly given: Readonly<Record<string, Given>>;
+  /** The options that it runs with are all in `given`: those of the start, or of `init` in a callback module. */
+  readonly hasAllOptions?: boolean;
 }
 
 export function siteOf(file: FileFacts, what: string, range: Range, args: readonly Expr[], options = args.at(-1)): Site {
@@ -127,17 +129,21 @@ export interface StartSite extends Site {
   readonly isComplete: boolean;
   /** `{Module, :atom}` and `{Module, variable}` are a start only among children. */
   readonly mayBeData?: boolean;
+  readonly isInit?: boolean;
 }
 
 export function startSiteOf(file: FileFacts, { module, whole, at, args, options, callback }: Start): StartSite {
   const list = definitionOf(file, options);
   const isWritten = list.kind === 'list' && !list.tail && list.items.every((item) => item.kind === 'pair' && item.key.kind === 'atom');
   const mayBeData = whole.kind === 'tuple' && whole.items.length === 2 && /^(?:atom|variable)$/.test(list.kind);
+  const isComplete = isWritten && args.length === 1 && list.items.length > 0;
   return {
     ...siteOf(file, module, at, args, options),
     callback,
     mayBeData,
-    isComplete: isWritten && args.length === 1 && list.items.length > 0,
+    isComplete,
+    hasAllOptions: isComplete,
+    isInit: whole.kind === 'call' && whole.name === 'init',
   };
 }
 
@@ -161,7 +167,9 @@ export function startsOf(module: string, around: Around): readonly StartSite[] {
   const merged = users.map((user): StartSite => {
     const own = starts.filter(({ callback }) => callback === user.within);
     const given = Object.assign({}, ...[...written(user.within), ...own].reverse().map((start) => start.given));
-    return { ...(own[0] ?? user), given, callback: user.within, isComplete: false };
+    const inits = own.filter(({ isInit }) => isInit);
+    const hasAllOptions = inits.length > 0 && inits.every(({ isComplete }) => isComplete);
+    return { ...(own[0] ?? user), given, callback: user.within, isComplete: false, hasAllOptions };
   });
   return [...starts.filter(({ callback }) => !users.some(({ within }) => within === callback)), ...merged];
 }

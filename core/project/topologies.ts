@@ -151,12 +151,13 @@ function named(to: Collector): void {
 
 /** Options with a strategy of libcluster, or of a package for it. */
 function strategies(to: Collector): void {
+  const known = new Set([...to.topologies.values()].map(({ strategy }) => strategy));
   for (const e of to.file.exprs) {
     if (e.kind !== 'list') continue;
     const strategy = e.items.find(
       (item): item is Pair => item.kind === 'pair' && item.key.kind === 'atom' && item.key.value === 'strategy',
     );
-    if (!strategy || to.topologies.has(e.id)) continue;
+    if (!strategy || to.topologies.has(e.id) || known.has(strategy)) continue;
     const value = evaluate(to.file, strategy.value);
     if (!optionsOf(value).some((v) => v.kind === 'module' && libcluster.isStrategy(v.name))) continue;
     if (!e.items.every(isOption)) continue;
@@ -204,11 +205,28 @@ function addAll(to: Collector, topologies: Value, reached: Environments, unsure:
       for (const options of optionsOf(entry.value)) {
         if (options.kind !== 'list' || !entriesOf(options)) continue;
         if (unsure && !options.items.some((item) => isStrategyEntry(item))) continue;
+        const branches = branchesOf(to.file, options);
+        for (const branch of branches) add(to, { name: entry.name, range: branch.expr.range }, branch, reached);
+        if (branches.length > 0) continue;
         const range = entry.expr.kind === 'pair' || entry.expr.kind === 'tuple' ? entry.expr.range : options.expr.range;
         add(to, { name: entry.name, nameRange: entry.key.expr.range, range }, options, reached);
       }
     }
   }
+}
+
+/** The lists that branches choose among, which evaluation merges into one. Each is a topology; their union is none. */
+function branchesOf(file: FileFacts, options: ListValue): readonly ListValue[] {
+  const strategies = options.items.filter(isStrategyEntry);
+  const isChosen = strategies.length > 1 || /^(?:if|case|cond|with|try)$/.test(options.expr.kind);
+  if (options.expr.kind === 'list' || !options.open || !isChosen) return [];
+  return strategies.flatMap(({ expr }) => {
+    const written = parentOf(file, expr);
+    const value = written && evaluate(file, written);
+    // A list that is an operand or argument may get more options.
+    const isPart = written !== undefined && /^(?:binary|call|match|attribute-write)$/.test(parentOf(file, written)?.kind ?? '');
+    return value?.kind === 'list' ? { ...value, open: value.open || isPart } : [];
+  });
 }
 
 /** `strategy: Module`: the strategy of a supervisor, `strategy: :one_for_one`, is none of a topology. */

@@ -26,14 +26,20 @@ export function deploymentsOf(project: ProjectFacts, discovery: readonly FoundDi
     const origin = dependency === undefined ? (note ?? 'its settings were not read') : `the path dependency ${code(dependency)}`;
     return state === 'not started' ? [] : [{ label: 'Discovery', value: code(library), kind: 'known', note: origin, at: { path, line } }];
   });
+  const idle = discovery.flatMap(({ library, state, note, path, line }): ReviewedDeployment['rows'] =>
+    state === 'not started'
+      ? [{ label: 'Discovery', value: `${code(library)}, not started`, kind: 'known', note: note ?? '', at: { path, line } }]
+      : [],
+  );
+  const others = found.length > 0 ? found : idle;
   const shown = shownDeployments(formationOf(project));
   const isOnlyCompose = shown.every(({ platform }) => platform.kind === 'known' && platform.value === 'compose');
   const caveat = isOnlyCompose && { note: 'the only kind of deployment found; production may be deployed otherwise' };
   return shown.map((deployment) => ({
     title: titleOf(deployment),
     rows: rowsOf(deployment).flatMap(({ place, ...row }) =>
-      row.label === 'Discovery' && deployment.discovery.length === 0 && found.length > 0
-        ? found
+      row.label === 'Discovery' && deployment.discovery.length === 0 && others.length > 0
+        ? others
         : { ...row, ...(row.label === 'Platform' && caveat), ...(place && { at: spotOf(place) }) },
     ),
   }));

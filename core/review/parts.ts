@@ -139,7 +139,9 @@ function itemsOf(components: readonly Component[]): ReviewedPart['items'] {
 function inPartition({ partition, glance }: PartKind, components: readonly Component[]): Pick<PartKind, 'partition' | 'glance'> {
   const [heal, brief] = components.find((each) => each.heal)?.heal ?? [];
   if (heal === undefined || brief === undefined) return { partition, glance };
-  const isForAll = components.every((each) => each.heal?.[0] === heal);
+  // The names in a registry behave as the registry does.
+  const deciding = components.some((each) => each.isSetup && each.heal) ? components.filter(({ isSetup }) => isSetup) : components;
+  const isForAll = deciding.every((each) => each.heal?.[0] === heal);
   return {
     partition: { ...partition, heal: isForAll ? heal : `${heal} For the others: ${partition.heal}` },
     glance: [glance[0], glance[1], isForAll ? brief : `${brief}, or ${continued(glance[2])}`],

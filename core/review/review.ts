@@ -13,6 +13,7 @@ import { clusterOf } from './cluster';
 import type { GuardKind } from './custom/guards';
 import type { FoundDiscovery } from './discovery';
 import { checksOf, deploymentsOf, type ReviewedCheck, type ReviewedDeployment } from './formation';
+import { isOnlyLogged } from './logged';
 import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { type Answer, bySeverity } from './points';
 import { type Reading, spotsIn } from './reading';
@@ -71,6 +72,8 @@ export interface ReviewFinding extends Spot {
   readonly inCluster?: Severity;
   /** Why its code or component does not count for the risk. */
   readonly unused?: Unused;
+  /** The duration that it is about only goes into logs or metrics. */
+  readonly isOnlyLogged?: true;
 }
 
 export interface ReviewedPart {
@@ -266,5 +269,6 @@ function reviewed(finding: ProjectFinding, reading: Reading): ReviewFinding {
     message,
     ...(loweredFrom && { inCluster: loweredFrom }),
     ...(unused && { unused }),
+    ...(rule.id.startsWith('clock-wall-elapsed') && isOnlyLogged(finding, reading) && { isOnlyLogged: true }),
   };
 }

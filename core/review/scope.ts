@@ -3,7 +3,9 @@
 import { groupBy } from '../elixir/facts';
 import { packageOf } from '../libraries/functions';
 import { coordinating } from '../libraries/others';
+import { redisModules } from '../libraries/redis';
 import { code } from '../text/markdown';
+import { hasRedisClient, onlyParsesRedis } from './custom/redis-use';
 import { type Answer, type Point, placeOf } from './points';
 import { enumerated } from './prose';
 import { type Reading, runningDependencies } from './reading';
@@ -35,6 +37,10 @@ export function scopeOf(
   const local = new Set(known.pathDependencies.map(({ name }) => name));
   const all = runningDependencies(readings).filter(({ name }) => !local.has(name));
   const named = (holds: (name: string) => unknown) => all.flatMap(({ name, at }) => (holds(name) ? { name, ...at } : []));
+  const isOnlyParser = (name: string): boolean =>
+    redisModules.packages.includes(name) &&
+    readings.some(({ project }) => onlyParsesRedis(project.code)) &&
+    !readings.some(({ project }) => hasRedisClient(project.code));
   return {
     ...known,
     uncovered: named((name) => !isModelled(name) && (packageOf(name)?.cluster ?? coordinating.test(name))),
@@ -42,7 +48,7 @@ export function scopeOf(
       const { cluster, file } = packageOf(name) ?? {};
       return cluster && file?.parts?.every((kind) => [kind, ...(kind.variants ?? [])].every(({ id }) => !present.has(id)));
     }),
-    services: named((name) => (packageOf(name)?.service ?? 'postgres') !== 'postgres' && !isModelled(name)),
+    services: named((name) => (packageOf(name)?.service ?? 'postgres') !== 'postgres' && !isModelled(name) && !isOnlyParser(name)),
   };
 }
 
@@ -101,7 +107,7 @@ export function scopeAnswer({ wrappers, uncovered, unrecognised, services, pathD
       ...about(uncovered, (names) => `Not covered: ${names}.`),
       ...wrapperPoints(wrappers),
       ...about(unrecognised, (names) => `Dependencies whose use was not recognised: ${names}.`),
-      ...about(services, (names) => `Not rated: data and messages behind ${names}.`),
+      ...about(services, (names) => `Not rated: any data or messages behind ${names}.`),
       ...about(read, (names) => `Path dependencies searched for discovery and components, but not checked by the rules: ${names}.`),
       ...about(unread, (names) => `Path dependencies that are missing or outside the repository: ${names}.`),
       ...(stopped.length > 0 ? [{ text: `The code is too complex for the search for ${enumerated(stopped)}.` }] : []),

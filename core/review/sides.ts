@@ -32,6 +32,7 @@ const byKind: Readonly<Record<string, Sides>> = {
   'mnesia-local': both('not concerned'),
   'pubsub-adapter': both('up to the adapter'),
   'raft-tracked-members': byConsistency.majority,
+  'raft-unawaited': both('goes on'),
   quantum: both('goes on'),
   tracker: both('only within itself'),
 };

@@ -42,7 +42,11 @@ test('the example: its cluster, each part that is spread over nodes with its pla
   assert.ok(
     machine?.findings.some(({ rule, path: file }) => rule === 'ra-machine-side-effect' && file === 'lib/inventory/stock_machine.ex'),
   );
-  assert.deepEqual(machine?.glance, ['Available', 'Unavailable', 'Catches up']);
+  assert.deepEqual(machine?.glance, [
+    'Commits if most of its members are here',
+    'Cannot commit unless most of its members are here',
+    'Catches up',
+  ]);
   const kinds = parts.map(({ kind }) => kind);
   for (const kind of ['decision', 'global-lock', 'mnesia', 'delta-crdt', 'pubsub', 'remote-call', 'node-events', 'ets'] as const)
     assert.ok(kinds.includes(kind), kind);
@@ -68,7 +72,10 @@ test('the five answers come first, then what each side of a partition has', asyn
     markdown,
     /## Split-brain risk\n\nHigh: .*\n\n- \*\*\w+\*\* Quorum too small: half of `cluster_size` is not a majority.* \(`lib\/inventory\/quorum\.ex:9`\) `quorum-half-is-not-majority`/,
   );
-  assert.match(markdown, /\| `:ra` state machines \| Available \| Unavailable \| Catches up \|/);
+  assert.match(
+    markdown,
+    /\| `:ra` state machines \| Commits if most of its members are here \| Cannot commit unless [^|]+ \| Catches up \|/,
+  );
   // The five answers stay short.
   assert.ok((markdown.split(/## (?:Things to check|Scope)/)[0] ?? '').split(/\s+/).length < 550, markdown);
 });
@@ -226,7 +233,7 @@ test('the drawing has both sides, and an even split no majority', async (t) => {
   assert.match(drawing, /majority x--x\|partition\| minority/);
   const odd = await review(repository, '--format', 'mermaid', 'examples/inventory');
   assert.match(odd, /subgraph majority\["inventory, majority: 3 of 5 nodes"\]/);
-  assert.match(odd, /a\d+\[":ra state machines: available"\].*b\d+\[":ra state machines: unavailable"\]/s);
+  assert.match(odd, /a\d+\[":ra state machines: commits if [^"]+"\].*b\d+\[":ra state machines: cannot commit [^"]+"\]/s);
 });
 
 test('any path of a project stands for the whole of it, seen from anywhere', async (t) => {
@@ -311,4 +318,25 @@ test('with the evidence, no place or finding is only counted', async () => {
   const counts = [...markdown.matchAll(/^- (\d+) (?:more|informational) findings?\.\n((?: {2}- .*\n)*)/gm)];
   assert.ok(counts.length > 1);
   for (const [, count, items = ''] of counts) assert.equal(items.trimEnd().split('\n').length, Number(count));
+});
+
+test('above the projects, the only one is reviewed and several are listed', async (t) => {
+  const one = { 'backend/mix.exs': mix, 'backend/test/fixtures/app/mix.exs': mix, 'deps/other/mix.exs': mix };
+  const cwd = directory(t, one);
+  const { status, stdout, stderr } = await netsplit(['review'], { cwd });
+  assert.deepEqual([status, stdout], [0, await review(cwd, 'backend')]);
+  assert.match(stderr, /reviewing the Mix project in `backend`/);
+  const several = await netsplit(['review'], { cwd: directory(t, { ...one, 'services/mail/mix.exs': mix }) });
+  assert.deepEqual([several.status, several.stdout], [2, '']);
+  assert.match(several.stderr, /Pass one of them:\n {2}backend\n {2}services\/mail\n/);
+});
+
+test('a duration that is only logged is no failure mode', async (t) => {
+  const timed = (use: string) =>
+    `defmodule A do\n  def f do\n    start = Time.utc_now()\n    Node.connect(:a@b)\n    took = Time.diff(Time.utc_now(), start)\n    ${use}\n  end\nend\n`;
+  const said = (use: string) => review(directory(t, { 'mix.exs': mix, 'lib/a.ex': timed(use) }));
+  const [logged, used] = await Promise.all([said('Logger.info("took #{took}")'), said('if took > 5, do: exit(:slow)')]);
+  assert.match(logged, /clock-wall-elapsed/);
+  assert.doesNotMatch(logged, /Clock jump/);
+  assert.match(used, /Clock jump/);
 });

@@ -592,3 +592,55 @@ test('an empty variable stops the boot only if it is the whole basename or host'
   for (const name of ['shop@a.$PART.local', 'shop-$PART@10.0.0.1']) assert.match(said(name), /may not reach this one/, name);
   assert.equal(said(`shop@\${PART:-$(hostname -i)}`), '');
 });
+
+test('options that a branch chooses are a topology for each branch, and no further one', () => {
+  const [a, b] = ['[strategy: Cluster.Strategy.Gossip]', '[strategy: Cluster.Strategy.LocalEpmd]'];
+  for (const chosen of [`case System.get_env("T") do\n"a" -> ${a}\n_ -> ${b}\nend`, `if System.get_env("T"), do: ${a}, else: ${b}`]) {
+    const rows = rowsIn(configured(`options = ${chosen}\nconfig :libcluster, topologies: [main: options]`), 'Discovery');
+    assert.deepEqual(
+      rows.map((row) => /\.(\w+)` .*may be off/.exec(row)?.[1]),
+      ['Gossip', 'LocalEpmd'],
+    );
+  }
+  assert.equal(rowsIn(configured(`config :libcluster, topologies: [main: ${a} ++ [config: []]]`), 'Discovery').length, 1);
+});
+
+test('a filter that drops only placeholders is no condition', () => {
+  const row = (filter: string) => {
+    const text = application('{DNSCluster, query: "shop.internal"}').replace('}]', () => `}] |> Enum.${filter}`);
+    return rowsIn({ 'lib/shop/application.ex': text }, 'Discovery').join();
+  };
+  const harmless = [
+    'filter(& &1)',
+    'filter(fn c -> c end)',
+    'reject(&is_nil/1)',
+    'filter(&(not is_nil(&1)))',
+    'reject(&(&1 == nil))',
+    'filter(&(&1 not in [nil, false]))',
+    'filter(fn nil -> false; _ -> true end)',
+  ];
+  for (const filter of harmless) assert.equal(row(filter), '`DNSCluster` (dns_cluster)', filter);
+  for (const filter of ['filter(&enabled?/1)', 'reject(& &1)', 'filter(fn {m, _} -> m != DNSCluster end)'])
+    assert.match(row(filter), /only if a filter/, filter);
+});
+
+test('an option that is absent or empty is not called computed', () => {
+  assert.deepEqual(rowsIn(topology('DNSPoll', 'query: "shop.local"'), 'Connects to'), [
+    'unknown (did not find the option `node_basename`)',
+  ]);
+  assert.deepEqual(rowsIn(topology('DNSPoll', 'node_basename: "shop"'), 'Looks up'), ['unknown (did not find the option `query`)']);
+  assert.deepEqual(rowsIn(topology('Epmd', 'hosts: []'), 'Connects to'), ['no node (`hosts` is empty)']);
+  assert.deepEqual(rowsIn(topology('Epmd', 'hosts: Shop.hosts()'), 'Connects to'), ['unknown (`hosts` is computed at run time)']);
+});
+
+test('a row says if its value is only a default, and why a setting does not apply', () => {
+  assert.match(rowsIn({ Dockerfile: `${image}ENV RELEASE_NODE=shop@127.0.0.1\n` }, 'Node name').join(), /the platform may override/);
+  assert.match(rowsIn(named(`\${RELEASE_NODE:-shop@127.0.0.1}`), 'Node name').join(), /unless the platform sets it/);
+  const ports = '-kernel inet_dist_listen_min 9001 inet_dist_listen_max 9001';
+  for (const files of [script(`export ELIXIR_ERL_OPTIONS="${ports}"`), { 'rel/vm.args.eex': ports }]) {
+    assert.deepEqual(rowsIn(files, 'Distribution port'), ['9001 (a flag of the VM)']);
+    const partial = { ...files, Dockerfile: image.replace('COPY . .', 'COPY mix.exs ./\nCOPY lib lib') };
+    assert.match(rowsIn(partial, 'Distribution port').join(), /^random .*`rel\/.*` has one, but `Dockerfile` does not copy that file/);
+  }
+  assert.match(rowsIn({}, 'Platform').join(), /CI workflows are not read/);
+});

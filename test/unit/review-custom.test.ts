@@ -50,6 +50,28 @@ const cases: readonly (readonly [title: string, modules: Modules, ...found: stri
   ['SET NX in a sigil', { A: 'def acquire(c), do: Redix.command(c, ~w(SET k v NX EX 9))' }, 'redis-lock A.acquire/1'],
   ['SET NX in Lua', { Lock: `@script "return redis.call('set', KEYS[1], ARGV[1], 'nx')"` }, 'redis-lock Lock'],
   ['SETNX without a telling name', { A: 'def f(c), do: Redix.command(c, ["SETNX", "k", 1])' }, 'redis-claim A.f/1'],
+  [
+    'SETNX in a table of commands',
+    { A: '@served ~w(GET SETNX DEL)\n@writes ["SET", "SETNX"]\n@old ~w(SETNX GETSET)\ndef f, do: Redix.stop(1)' },
+  ],
+  ['SETNX as a key and in a sentence', { A: 'def f, do: {Redix.stop(1), %{"SETNX" => 3}, "wrong arguments for SETNX"}' }],
+  ['SETNX in a sigil', { A: 'def f(c, k), do: Redix.command(c, ~w(SETNX #{k} 1))' }, 'redis-claim A.f/2'],
+  ['SET NX where only the protocol is parsed', { A: 'def f(b), do: {Redix.Protocol.parse(b), run(["SET", "k", "v", "NX"])}' }],
+  [
+    'a Raft command in a task that nothing awaits',
+    {
+      Log: 'def append(c), do: :ra.process_command(:kv, c)',
+      A: 'def put(c), do: Task.start(fn -> Log.append(c) end)\ndef drop(c), do: spawn(Log, :append, [c])',
+    },
+    'raft-unawaited A.put/1',
+    'raft-unawaited A.drop/1',
+  ],
+  [
+    'a Raft command whose result reaches the caller',
+    {
+      A: 'def f(c, from), do: spawn(fn -> GenServer.reply(from, :ra.process_command(:kv, c)) end)\ndef g(c), do: Task.await(Task.async(fn -> :ra.process_command(:kv, c) end))',
+    },
+  ],
   ['NX of another command', { A: 'def f(c), do: Redix.command(c, ["EXPIRE", "k", 9, "NX"])' }],
   ['SET NX without a Redis client', { A: 'def f(k), do: encode(["SET", k, "v", "NX"])' }],
   [
@@ -300,4 +322,17 @@ test('what a library does is not stated of the project', () => {
   const repo = 'use Ecto.Repo, adapter: Ecto.Adapters.Postgres';
   const [consistency] = review({ Local: repo, Repo: 'use Fly.Repo, local_repo: Local' }).answers;
   assert.match(consistency?.points.at(-1)?.text ?? '', /read a replica.*write by RPC/);
+});
+
+test('what Raft guarantees is said of the writes that go through it', () => {
+  const machine = '@behaviour :ra_machine';
+  const said = review({ A: machine })
+    .answers.flatMap(({ summary, points }) => [summary, ...points.map(({ text }) => text)])
+    .join('\n');
+  assert.match(said, /which writes go through them, were not traced/);
+  assert.match(said, /stops only the writes that wait for them/);
+  assert.match(said, /Writes that bypass them are not rated/);
+  const background = { A: machine, B: 'def f(c), do: spawn(fn -> :ra.process_command(:kv, c) end)' };
+  assert.match(summaryOf('consistency-model', background), /^Mixed.* writes that do not wait for their commit/);
+  assert.match(summaryOf('split-brain-risk', background), /^Moderate/);
 });

@@ -162,3 +162,34 @@ test('a locked library that nothing asks for may come from a Git dependency', ()
 test('a wrapping dependency may use a registry that the project starts', () => {
   assert.deepEqual(unused(`[${registry}]`, locked('{:acme, "~> 1.0"}', hex('acme', 'horde'))), ['used']);
 });
+
+test('discovery that is configured and never started is not called unknown', () => {
+  const config = { 'config/config.exs': 'import Config\nconfig :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]\n' };
+  assert.match(said('[]', config), /\| Discovery \| `libcluster`, not started \| No code that starts/);
+});
+
+test('Horde without members merges nothing after a partition', () => {
+  const pool = (init: string): Files => ({
+    ...web('def f(c), do: Horde.DynamicSupervisor.start_child(App.Pool, c)'),
+    'lib/pool.ex': module(
+      'App.Pool',
+      `use Horde.DynamicSupervisor\ndef start_link(o), do: Horde.DynamicSupervisor.start_link(__MODULE__, o, name: __MODULE__)\ndef init(o), do: Horde.DynamicSupervisor.init(${init})`,
+    ),
+  });
+  const after = (children: string, files: Files) => review(children, files).parts.map(({ glance }) => glance[2]);
+  const [alone, merged] = [['Duplicates remain without `members`'], ['One copy is stopped']];
+  assert.deepEqual(after('[App.Pool]', pool('strategy: :one_for_one')), alone);
+  assert.deepEqual(after('[App.Pool]', pool('strategy: :one_for_one, members: :auto')), merged);
+  assert.deepEqual(after('[App.Pool]', pool('[strategy: :one_for_one] ++ o')), merged);
+  const joins = { 'lib/join.ex': module('App.Join', 'def f(all), do: Horde.Cluster.set_members(App.Pool, all)') };
+  assert.deepEqual(after('[App.Pool]', { ...pool('strategy: :one_for_one'), ...joins }), merged);
+  const named = web('def f, do: GenServer.start_link(A, [], name: {:via, Horde.Registry, {App.Names, 1}})');
+  assert.deepEqual(after('[{Horde.Registry, name: App.Names, keys: :unique}]', named), alone);
+});
+
+test('a client library of which only the parser is used has no data behind it', () => {
+  const services = (body: string) =>
+    review('[]', { 'mix.exs': mix('{:redix, "~> 1.1"}'), ...web(body) }).scope.services.map(({ name }) => name);
+  assert.deepEqual(services('def f(b), do: Redix.Protocol.parse(b)'), []);
+  assert.deepEqual(services('def f(b), do: Redix.command(:r, Redix.Protocol.parse(b))'), ['redix']);
+});

@@ -33,6 +33,7 @@ recommendations, how the nodes meet, things to check, and the behaviour on each 
 Usage: netsplit review [FLAG…] [PATH]
 
 PATH is a directory or file of a Mix project (default: the working directory); the whole project is reviewed.
+It may also be a directory with exactly one Mix project below it.
 
 Flags:
 ${describeFlags(flags)}
@@ -53,9 +54,28 @@ async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
     throw new Failure(`\`netsplit review\` takes one path, got the extra argument \`${extra}\`. Review one project at a time.`);
   const format = choiceOf(parsed, 'format', formatNames, 'markdown');
   const run = await openWorkspace(host.cwd, parsed.positionals);
-  const root = await projectAt(given, host.cwd, run);
+  const root = (await projectBelow(given, host, run)) ?? (await projectAt(given, host.cwd, run));
   host.stdout.write(rendered(await reviewOf(root, host, run), format, parsed.has('evidence')));
   return 0;
+}
+
+/** So that a run in a home directory ends soon. */
+const searchLimit = 50_000;
+
+/** The only project below a directory that is in none. Several are a Failure that lists them. */
+async function projectBelow(given: string, host: Host, { workspace }: RunWorkspace): Promise<string | undefined> {
+  const directory = slashed(path.resolve(host.cwd, given));
+  if ((await workspace.projects.rootOf(directory)) !== undefined) return undefined;
+  const { files, complete } = await workspace.filesBelow(directory, { limit: searchLimit });
+  const folders = files.flatMap(({ file }) => (path.basename(file) === 'mix.exs' ? path.dirname(file) : []));
+  // The apps of an umbrella and the fixtures of tests are inside another project.
+  const roots = folders.filter((folder) => !folders.some((outer) => folder.startsWith(`${outer}/`)));
+  const shown = roots.map((root) => relativePath(host.cwd, root)).sort();
+  if (roots.length > 1)
+    throw new Failure(`there are several Mix projects here. Pass one of them:\n${shown.map((each) => `  ${each}`).join('\n')}`);
+  if (!complete || roots.length === 0) return undefined;
+  host.note(`reviewing the Mix project in \`${shown[0]}\`. Paths are relative to it.`);
+  return roots[0];
 }
 
 /** The root of the project that the path belongs to. */

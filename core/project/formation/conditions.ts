@@ -5,7 +5,7 @@ import { textOf as literalOf, type Value } from '../../analysis/evaluation/value
 import { isBeside } from '../../analysis/role';
 import { callSitesOf, definitionsOf } from '../../analysis/values';
 import { ancestorsOf, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
-import { descendants, type Expr } from '../../elixir/ir';
+import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { code } from '../../text/markdown';
 import { bitOf, environmentsAt } from '../environment';
@@ -69,7 +69,7 @@ function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undef
   }
   if (parent.kind === 'binary' && child === parent.right && /^(?:&&|and)$/.test(parent.operator))
     return only(`${shown(parent.left)} holds`, parent.left);
-  if (parent.kind === 'call' && /^(?:filter|reject)$/.test(parent.name) && child === parent.args[0])
+  if (parent.kind === 'call' && /^(?:filter|reject)$/.test(parent.name) && child === parent.args[0] && !dropsOnlyNil(parent))
     return only('a filter in the code keeps it');
   const pattern = child.kind === 'clause' ? child.patterns[0] : undefined;
   if (!pattern) return undefined;
@@ -81,6 +81,38 @@ function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undef
       ? `no earlier clause matches ${shown(parent.subject)}`
       : `${shown(parent.subject)} matches ${shown(pattern)}`;
   return only(text, parent.subject, pattern.kind === 'string');
+}
+
+/** `Enum.filter(& &1)`, `Enum.reject(&is_nil/1)` and their like keep every child specification and topology. */
+function dropsOnlyNil({ name, args: [, test] }: Call): boolean {
+  const keeps = name === 'filter';
+  if (test?.kind === 'capture') return test.name === (keeps ? 'identity' : 'is_nil');
+  if (test?.kind !== 'fn' || !/^(?:filter|reject)$/.test(name)) return false;
+  const clause = test.clauses.find(({ patterns: [pattern] }) => !pattern || !isPlaceholder(pattern));
+  const [parameter] = clause?.patterns ?? [];
+  if (!clause || clause.guard || (parameter && parameter.kind !== 'variable')) return false;
+  return truthFor(parameter?.name ?? '&1', clause.body) === keeps;
+}
+
+/** What stands in a list for a child that is left out: `nil`, `false`, another atom or `[]`. */
+const isPlaceholder = (e: Expr): boolean => e.kind === 'atom' || (e.kind === 'list' && e.items.length === 0);
+
+/** Whether a test holds if the variable is no placeholder; undefined if that depends on more. */
+function truthFor(variable: string, e: Expr): boolean | undefined {
+  const isItem = (each: Expr | undefined): boolean => each?.kind === 'variable' && each.name === variable;
+  const [only, other] = e.kind === 'block' ? e.body : [];
+  if (only && !other) return truthFor(variable, only);
+  if (e.kind === 'atom') return !/^(?:nil|false)$/.test(e.value);
+  if (e.kind === 'call') return e.name === 'is_nil' && isItem(e.args[0]) ? false : undefined;
+  if (e.kind === 'unary' && /^(?:!|not)$/.test(e.operator)) {
+    const inner = truthFor(variable, e.operand);
+    return inner === undefined ? undefined : !inner;
+  }
+  if (e.kind !== 'binary') return isItem(e) || undefined;
+  const compared = isItem(e.left) ? e.right : isItem(e.right) ? e.left : undefined;
+  if (/^[!=]==?$/.test(e.operator)) return compared && isPlaceholder(compared) ? e.operator.startsWith('!') : undefined;
+  const isAmongPlaceholders = /^(?:not )?in$/.test(e.operator) && compared?.kind === 'list' && compared.items.every(isPlaceholder);
+  return isAmongPlaceholders ? e.operator !== 'in' : undefined;
 }
 
 function variableIn(file: FileFacts, subject: Expr): { readonly name: string; readonly fallback?: string } | undefined {
@@ -100,7 +132,7 @@ export const startConditionsIn = (file: FileFacts): readonly { readonly conditio
     if (!(environmentsAt(file, e) & bitOf('prod'))) return [];
     const first = argument?.kind === 'list' ? argument.items[0] : undefined;
     const isFiltered = (first ? [first, ...definitionsOf(file, first)] : []).some(
-      (each) => each.kind === 'call' && /^(?:filter|reject|take|drop)$/.test(each.name),
+      (each) => each.kind === 'call' && /^(?:filter|reject|take|drop)$/.test(each.name) && !dropsOnlyNil(each),
     );
     const condition = isFiltered ? { text: `it runs only if a filter in ${code(file.path)} keeps it` } : conditionOf(file, e);
     return condition ? { condition } : {};

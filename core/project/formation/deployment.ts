@@ -1,4 +1,5 @@
 /** A node → its plain description in the model. */
+import { code } from '../../text/markdown';
 import type { Place } from '../../text/positions';
 import { holesIn, show, type Text } from '../platforms/values';
 import type { Container } from '../platforms/workload';
@@ -19,6 +20,18 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       : { ...setting, origin: `${setting.origin}, unless a script that \`${loaded.place.path}\` loads overrides it` };
   }
 
+  /** Says if a value is only the image's default, or is a default because the image leaves out the file that has one of the `words`. */
+  function qualified<Value>(setting: Setting<Value>, words: RegExp): Setting<Value> {
+    const { image, container, ignoredTemplates } = node;
+    if ('reason' in setting || !image) return setting;
+    if (setting.place?.path === image.path && !container?.isSure)
+      return { ...setting, origin: `${setting.origin}; the image’s default, which the platform may override` };
+    const ignored = setting.place ? undefined : ignoredTemplates.find(({ text }) => words.test(text.replace(/(?<=^|\s)#.*/g, '')));
+    if (!ignored) return setting;
+    const cause = `${code(image.path)} does not copy that file before \`mix release\``;
+    return { ...setting, origin: `did not find a setting in the release: ${code(ignored.path)} has one, but ${cause}` };
+  }
+
   function fact<Value>(setting: Setting<Value>): Fact<Value> {
     const place = setting.place && locate(setting.place);
     if ('reason' in setting) return { kind: 'unknown', reason: setting.reason, ...(place && { place }) };
@@ -37,7 +50,9 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
       enabled: fact<boolean>(dialer.enabled.value && dialer.condition ? { reason: dialer.condition, place: site } : dialer.enabled),
       ...(finder.query && {
         query: fact<string>(
-          query && isTelling(query) ? { value: show(query), origin: `\`${finder.query}\``, place } : unknownOf(query ?? [], place),
+          query && isTelling(query)
+            ? { value: show(query), origin: `\`${finder.query}\``, place }
+            : (missing(site, finder.query) ?? unknownOf(query ?? [], place)),
         ),
       }),
       dials: fact(dialledBy(node, dialer)),
@@ -47,6 +62,15 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
   }
 
   const { container, release, name, environment } = node;
+  const isFallback =
+    !node.isNameCertain && holesIn(node.start.lookUp('RELEASE_NODE')).some((hole) => hole.variable === 'RELEASE_NODE' && hole.fallback);
+  const nodeName: Setting<NodeName> = name.value
+    ? {
+        ...name,
+        value: nodeNameOf(name.value),
+        ...(isFallback && name.origin === '`RELEASE_NODE`' && { origin: `${name.origin}, unless the platform sets it` }),
+      }
+    : name;
   const hasTwin = nodes.some((other) => other !== node && other.environment === environment && other.release === release);
   const { min = 0, max, ...replicas } = servicesLike(node, nodes) ?? container?.replicas ?? {};
   return {
@@ -56,16 +80,19 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
     platform: fact(
       container
         ? { value: container.platform, origin: 'its deployment file', place: container.place }
-        : { reason: 'did not find a deployment file that runs this project in production' },
+        : {
+            reason:
+              'did not find a Kubernetes, Compose, Fly.io or ECS manifest that runs this project in production; CI workflows are not read',
+          },
     ),
-    nodeName: fact(overridable(name.value ? { ...name, value: nodeNameOf(name.value) } : name)),
-    distribution: fact(overridable(node.distribution)),
+    nodeName: fact(qualified(overridable(nodeName), /RELEASE_NODE|-s?name\b/)),
+    distribution: fact(qualified(overridable(node.distribution), /RELEASE_DISTRIBUTION|-s?name\b/)),
     discovery: node.dialers.map(discoveryOf),
-    addressFamily: fact(node.family),
-    cookie: fact(overridable(node.cookie)),
-    epmdPort: fact(node.epmdPort),
-    distributionPorts: fact(node.ports),
-    tickTime: fact(node.tickTime),
+    addressFamily: fact(qualified(node.family, /proto_dist/)),
+    cookie: fact(qualified(overridable(node.cookie), /RELEASE_COOKIE|setcookie/)),
+    epmdPort: fact(qualified(node.epmdPort, /ERL_EPMD_PORT|start_epmd/)),
+    distributionPorts: fact(qualified(node.ports, /inet_dist_listen_m|erl_epmd_port/)),
+    tickTime: fact(qualified(node.tickTime, /net_ticktime/)),
     replicas: fact(
       'origin' in replicas && (min > 0 || max !== undefined)
         ? { ...replicas, value: { min, ...(max !== undefined && { max }) } }
@@ -103,12 +130,20 @@ function nodeNameOf({ base, host }: Name): NodeName {
   return { text: `${show(base)}@${show(host)}`, basename: show(base), host: show(host), hostKind: hostKindOf(host) };
 }
 
+/** Undefined if the option is given, or may be. */
+const missing = (site: Dialer['site'], option: string | undefined): Setting<never> | undefined =>
+  option === undefined || site.isOpen || site.options[option]
+    ? undefined
+    : { reason: `did not find the option ${code(option)}`, place: site };
+
 function dialledBy(node: Node, { site, finder, basename, host }: Dialer): Setting<NodeName> {
   const [first] = site.hosts?.nodes ?? [];
   if (first !== undefined) {
     const [base = '', rest = ''] = first.split('@');
     return { value: nodeNameOf({ base: [base], host: [rest.includes('#{') ? { label: rest } : rest] }), origin: '`hosts`', place: site };
   }
+  if (site.hosts) return { reason: '`hosts` is empty', place: site };
+  if (finder.mechanism === 'hosts' && site.options.hosts) return { reason: '`hosts` is computed at run time', place: site.options.hosts };
   if (!host)
     return {
       reason: finder.mechanism === 'multicast' ? 'each node announces its own name' : 'the strategy decides at run time',
@@ -116,7 +151,8 @@ function dialledBy(node: Node, { site, finder, basename, host }: Dialer): Settin
     };
   const base = basename ?? (finder.basename ? undefined : node.name.value?.base);
   const place = site.options[finder.basename ?? ''] ?? site;
-  if (!base || !(isTelling(base) || holesIn(base).every((hole) => hole.variable))) return unknownOf(base ?? [], place);
+  if (!base || !(isTelling(base) || holesIn(base).every((hole) => hole.variable)))
+    return missing(site, finder.basename) ?? unknownOf(base ?? [], place);
   return {
     value: nodeNameOf({ base, host: [host] }),
     origin: finder.basename ? `\`${finder.basename}\`` : 'the basename of its own node',

@@ -21,6 +21,8 @@ export interface Launch {
   readonly script: TextFile | undefined;
   /** The `env.sh.eex` that the image leaves out. */
   readonly ignoredScript: TextFile | undefined;
+  /** All templates that the image leaves out. */
+  readonly ignoredTemplates: readonly TextFile[];
   /** The files show every variable of the container. */
   readonly isComplete: boolean;
   /** For `bin/app start`. */
@@ -236,6 +238,7 @@ function launchOf(
     image,
     script,
     ignoredScript: isCopied ? undefined : template('env.sh'),
+    ignoredTemplates: isCopied ? [] : ['env.sh', 'vm.args'].flatMap((name) => template(name) ?? []),
     isComplete,
     start,
     rpc,

@@ -68,7 +68,9 @@ function discoveryRows({ strategy, library, place, enabled, query, dials, hosts 
   return [
     own,
     ...(query ? [rowOf('Looks up', query, (text) => `\`${text}\``)] : []),
-    rowOf('Connects to', dials, ({ text }) => namesText(hosts ?? [text])),
+    hosts?.length === 0
+      ? { label: 'Connects to', value: 'no node', kind: 'known', note: '`hosts` is empty', place }
+      : rowOf('Connects to', dials, ({ text }) => namesText(hosts ?? [text])),
   ];
 }
 

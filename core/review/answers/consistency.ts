@@ -1,14 +1,18 @@
 /** What keeps each component consistent. */
 
 import type { Consistency } from '../../libraries/part';
-import { type Answer, headingsOf, type Point } from '../points';
+import { unawaitedCommands } from '../../libraries/ra';
+import { type Answer, headingsOf, type Point, placesOf } from '../points';
 import { continued, enumerated } from '../prose';
 import type { ReviewFacts } from '../review';
 import { gapOf } from '../scope';
 import { mayHoldState } from '../wrapped';
 
 const models: Readonly<Record<Consistency, { readonly name: string; readonly why: string }>> = {
-  majority: { name: 'Strong (CP)', why: 'They commit only with a majority.' },
+  majority: {
+    name: 'Strong (CP)',
+    why: 'A write that goes through them commits only with a majority of their members. Their members, and which writes go through them, were not traced.',
+  },
   outside: { name: 'Strong (CP)', why: 'This holds for transactions on one primary, not for replicas or caches.' },
   lease: { name: 'External locks', why: 'If used as a lock, one can be lost without its holder noticing.' },
   merged: { name: 'Eventual (AP)', why: 'They accept writes on both sides and merge them afterwards.' },
@@ -25,7 +29,15 @@ export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   const caveats = parts.flatMap(({ items }) =>
     items.flatMap(({ name, note, isCaveat, places }): Point[] => (isCaveat ? [{ text: `${name}. ${note}`, at: places }] : [])),
   );
-  const names = [...new Set(ids.map((id) => models[id].name))];
+  const unawaited = parts
+    .filter(({ kind }) => kind === unawaitedCommands.id)
+    .map(
+      (part): Point => ({
+        text: `${part.heading}: the caller continues before they commit, so it has no such guarantee.`,
+        at: placesOf(part),
+      }),
+    );
+  const names = [...new Set(ids.map((id) => models[id].name)), ...unawaited.map(() => 'Writes that do not wait for their commit')];
   const found =
     names.length > 1
       ? `Mixed, for the components found: ${enumerated(names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)))}.`
@@ -36,5 +48,5 @@ export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   const summary = facts.scope.wrappers.some((wrapper) => mayHoldState(wrapper) && !wrapper.isPresumed)
     ? `${gap}${found ? ` Otherwise ${continued(found)}` : ''}`
     : `${found ?? `Unknown: did not find ${none}`} ${gap}`.trim();
-  return { id: 'consistency-model', title: 'Consistency model', summary, points: [...points, ...caveats] };
+  return { id: 'consistency-model', title: 'Consistency model', summary, points: [...points, ...unawaited, ...caveats] };
 }

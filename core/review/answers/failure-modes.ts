@@ -12,7 +12,7 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
   const { size } = cluster;
   const voting = parts.filter((part) => part.consistency === 'majority');
   const hasQuorum = voting.length > 0 || parts.some(({ kind }) => /^(?:decision|guarded-election|horde-quorum)$/.test(kind));
-  const clocks = findings.filter(({ rule }) => rule.startsWith('clock-wall-'));
+  const clocks = findings.filter(({ rule, isOnlyLogged }) => rule.startsWith('clock-wall-') && !isOnlyLogged);
   const split =
     size && size.nodes > 1 && `${size.split.join(' and ')} leaves ${size.decides ? 'a majority on one side' : 'no side with a majority'}`;
   return {
@@ -20,7 +20,13 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
     title: 'Failure modes',
     summary: summaryOf(cluster, hasQuorum, gapOf(facts)),
     points: [
-      ...(voting.length > 0 ? [{ text: `Cannot commit without a majority: ${headingsOf(voting)}.` }] : []),
+      ...(voting.length > 0
+        ? [
+            {
+              text: `Cannot commit without a majority of their members: ${headingsOf(voting)}. This stops only the writes that wait for them.`,
+            },
+          ]
+        : []),
       ...(size && split ? [{ text: `Partition: a split into ${split}.`, at: [placeOf(size)] }] : []),
       packetLoss(cluster),
       ...(clocks.length > 0 ? [clockJump(clocks)] : []),
@@ -37,7 +43,7 @@ function summaryOf({ size, scale }: ReviewedCluster, hasQuorum: boolean, gap: st
 }
 
 const clockJump = (findings: readonly ReviewFinding[]): Point => ({
-  text: `Clock jump: the rules report uses of the wall clock (${countedFindings(findings)}).`,
+  text: `Clock jump: the rules report uses of the wall clock (${countedFindings(findings)}). What depends on them was not traced.`,
   at: findings.map(placeOf),
   items: findings.map(pointOf),
 });

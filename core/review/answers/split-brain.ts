@@ -64,23 +64,28 @@ export function splitBrain(
   const caveats = rest
     .filter(({ kind }) => kind !== 'repo' && kind !== 'remote-write')
     .flatMap(({ items }) => items.flatMap(({ note, isCaveat, places }) => (isCaveat && note ? { text: note, at: places } : [])));
-  const moderate = [
+  const allowing = [
     ...listed('Allows a holder on each side', having('one-per-side')),
     ...listed('Can diverge unless reconciled', having('unmerged')),
-    ...briefly(possible),
-    ...caveats,
+    ...listed(
+      'Can diverge if the caller also stores or acknowledges the write',
+      rest.filter(({ kind }) => kind === 'raft-unawaited'),
+    ),
   ];
+  const moderate = [...allowing, ...briefly(possible), ...caveats];
   const gap = gapOf(facts);
   const unused = unusedPoints(found);
   const summary = (): string => {
     if (causes.length > 0) return 'High: the rules report what can let two nodes lead, own or write at once.';
     if (dangerous.length > 0) return 'High: the components found allow two leaders or writers, unless the project’s own code prevents it.';
-    if (moderate.length > 0)
+    if (allowing.length > 0 || caveats.length > 0)
       return `Moderate: the components found allow each side its own holder or data, unless the project’s own code prevents it. ${gap}`;
+    if (possible.length > 0) return `Moderate: informational findings point to code that may allow two holders. ${gap}`;
     if (leases.length > 0) return `Depends on the locks: a node that loses one unnoticed may keep working beside the next holder. ${gap}`;
     if (unsure.length > 0 || gap) return gap || 'Unknown: the files do not show how these components behave.';
     const voting = having('majority');
-    if (voting.length > 0) return `Low for the components found: only a majority can commit to ${headingsOf(voting)}.`;
+    if (voting.length > 0)
+      return `Low for the components found: only a majority of their members can commit to ${headingsOf(voting)}. Writes that bypass them are not rated.`;
     if (unused.length > 0)
       return `Not rated: the components below hold nothing unless they are used.${hazardsIn(found).length > 0 ? ' If they are, the risk is high.' : ''}`;
     const coordinated = having('outside').filter(({ kind }) => kind !== 'repo');

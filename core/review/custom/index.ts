@@ -4,6 +4,7 @@ import type { Code } from '../../analysis/code';
 import { roleOf } from '../../analysis/role';
 import { OutOfSteps, withBudget } from '../../elixir/step-budget';
 import type { PartKind } from '../../libraries/part';
+import { unawaitedCommands } from '../../libraries/ra';
 import type { Place } from '../../text/positions';
 import { builtNamesOf } from './built-names';
 import { copiesOf, syncedCopy } from './copies';
@@ -11,11 +12,12 @@ import { electionKinds, electionsOf } from './elections';
 import { groupOwner, groupOwnersOf } from './group-owners';
 import { type Guard, guardsOf } from './guards';
 import { lockKinds, locksOf } from './locks';
+import { unawaitedCommandsOf } from './raft-commands';
 import { raftKinds, raftMembersOf } from './raft-members';
 import { remoteWritesOf } from './remote-writes';
 import type { Sighting } from './sighting';
 
-export const customKinds: readonly PartKind[] = [...electionKinds, groupOwner, ...lockKinds, ...raftKinds, syncedCopy];
+export const customKinds: readonly PartKind[] = [...electionKinds, groupOwner, ...lockKinds, ...raftKinds, unawaitedCommands, syncedCopy];
 
 const searches: readonly (readonly [what: string, find: (code: Code) => readonly Sighting[]])[] = [
   ['elections among the visible nodes', electionsOf],
@@ -24,6 +26,7 @@ const searches: readonly (readonly [what: string, find: (code: Code) => readonly
   ['locks outside the cluster', locksOf],
   ['names built by helpers', builtNamesOf],
   ['changes of Raft membership', raftMembersOf],
+  ['Raft commands sent in the background', unawaitedCommandsOf],
   ['caches updated by messages', copiesOf],
 ];
 

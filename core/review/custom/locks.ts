@@ -9,8 +9,9 @@ import { lockCalls, lockRequests, serviceLease } from '../../libraries/etcd';
 import { doesAny } from '../../libraries/functions';
 import type { PartKind } from '../../libraries/part';
 import { rowLease, sessionLock, transactionLock } from '../../libraries/postgres';
-import { redisClaim, redisClients, redisLock } from '../../libraries/redis';
+import { redisClaim, redisLock } from '../../libraries/redis';
 import type { Place } from '../../text/positions';
+import { hasRedisClient } from './redis-use';
 import { namesAround, ownerOf, type Sighting } from './sighting';
 
 const kinds = { sessionLock, transactionLock, rowLease, redisLock, redisClaim, serviceLease };
@@ -18,7 +19,7 @@ const kinds = { sessionLock, transactionLock, rowLease, redisLock, redisClaim, s
 export const lockKinds: readonly PartKind[] = Object.values(kinds);
 
 export function locksOf(code: Code): readonly Sighting[] {
-  const hasRedis = code.filesWith([redisClients]).length > 0;
+  const hasRedis = hasRedisClient(code);
   return code
     .gather([/(?<![bc])lock|(?<!p|re)lease|leader|(?<!s)elect|nx\b|acquire|campaign|mutex|Session\.create/i], locksIn)
     .filter(({ kind }) => hasRedis || !kind.startsWith('redis'))
@@ -98,7 +99,7 @@ const setsAfterCheck = (script: string): boolean =>
 
 /** `SETNX` and `SET … NX`, as a list, a `~w` sigil, one string or a Lua script. */
 function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
-  if (e.kind === 'atom') return false;
+  if (e.kind === 'atom' || !/NX\b/i.test(text) || isOnlyNamed(file, e)) return false;
   if (/\bSETNX\b/i.test(text)) return true;
   if (!/\bNX\b/i.test(text)) return false;
   if (stringValue(e)?.toUpperCase() !== 'NX') return /\bSET\b/i.test(text) && /\bNX\b/.test(text.replace(/['"]nx['"]/g, ' NX '));
@@ -106,6 +107,21 @@ function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
   const parent = parentOf(file, e);
   const verb = parent?.kind === 'list' ? stringValue(parent.items[0])?.toUpperCase() : undefined;
   return verb === 'SET' || ((verb === undefined || /^(?:NX|EX|PX)$/.test(verb)) && /"SET"/i.test(file.text));
+}
+
+/** A command that a table of commands, a key of a map or a sentence names is not sent. */
+function isOnlyNamed(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'pair' && parent.key === e) return true;
+  const own = e.kind === 'sigil' ? e.text : (stringValue(e) ?? textOf(file, e.range).replace(/^["']+/, ''));
+  if (/\.p?call\(/.test(own)) return false;
+  const words = own.trim().split(/\s+/);
+  const isItem = words.length === 1 && parent?.kind === 'list';
+  // Options may be appended to a command that is built elsewhere.
+  if (words.length === 1 && /^NX$/i.test(words[0] ?? '')) return false;
+  if (isItem && parent.items[0] !== e) return true;
+  const [verb = '', ...args] = isItem ? parent.items.map((item) => stringValue(item) ?? '') : words;
+  return !/^SET(?:NX)?$/i.test(verb) || (args.length > 0 && args.every((word) => /^[A-Z]{3,}$/.test(word)));
 }
 
 function kindOfCall(file: FileFacts, call: Call): Kind | undefined {

@@ -1,0 +1,44 @@
+/** Raft commands that another process sends and whose result is discarded, so that nothing waits for the commit. */
+
+import type { Code } from '../../analysis/code';
+import { resultsOf } from '../../analysis/values';
+import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { commands, membership, unawaitedCommands } from '../../libraries/ra';
+import { code as quoted } from '../../text/markdown';
+import { ownerOf, type Sighting } from './sighting';
+
+export function unawaitedCommandsOf(code: Code): readonly Sighting[] {
+  const wrappers = code.gather([membership.words], wrappersIn);
+  if (wrappers.length === 0) return [];
+  const senders = new Set([...commands, ...wrappers]);
+  return code
+    .gather([/Task|spawn/], discardedCallsIn)
+    .filter(({ callee }) => senders.has(callee))
+    .map(({ callee, ...at }) => ({ ...at, kind: unawaitedCommands, note: `Calls ${quoted(callee)} in a process that nothing awaits.` }));
+}
+
+/** The functions that send a command. */
+const wrappersIn = (file: FileFacts): readonly string[] =>
+  callsTo(file, commands).flatMap((call) => {
+    const def = functionClauseOf(file, call)?.def;
+    return def ? `${def.module.name}.${def.name}` : [];
+  });
+
+const detaching = ['Task.start', 'Task.start_link', 'Task.Supervisor.start_child', 'Kernel.spawn', 'Kernel.spawn_link'];
+
+function discardedCallsIn(file: FileFacts) {
+  return callsTo(file, detaching).flatMap((start) =>
+    calleesOf(start.args).map((callee) => ({ callee, name: ownerOf(file, start), path: file.path, range: start.callee })),
+  );
+}
+
+/** What the new process calls last: after an earlier call it may still reply. */
+function calleesOf(args: readonly Expr[]): readonly string[] {
+  return args.flatMap((arg, index) => {
+    const next = args[index + 1];
+    if (arg.kind === 'alias' && next?.kind === 'atom') return `${arg.name}.${next.value}`;
+    const ends = arg.kind === 'fn' ? arg.clauses.flatMap(({ body }) => resultsOf(body)) : arg.kind === 'capture' ? [arg] : [];
+    return ends.flatMap((e) => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : []));
+  });
+}
