@@ -84,7 +84,7 @@ test('the locked version chooses the row, for the review and for the rules', () 
 
 // Not syn: the code of the design brings a resolver, with which a partition ends otherwise.
 for (const [option, name, body] of [
-  ['horde', 'horde', '{Horde.DynamicSupervisor, name: Jobs}'],
+  ['horde', 'horde', '{Horde.DynamicSupervisor, name: Jobs, members: :auto}'],
   ['delta-crdt', 'delta_crdt', 'DeltaCrdt.start_link(DeltaCrdt.AWLWWMap)'],
   ['ra', 'ra', ':ra.start_server(:default, x)'],
   ['khepri', 'khepri', ':khepri.put(:khepri.start(), x)'],

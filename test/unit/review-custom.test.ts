@@ -329,8 +329,8 @@ test('what Raft guarantees is said of the writes that go through it', () => {
   const said = review({ A: machine })
     .answers.flatMap(({ summary, points }) => [summary, ...points.map(({ text }) => text)])
     .join('\n');
-  assert.match(said, /which writes go through them, were not traced/);
-  assert.match(said, /stops only the writes that wait for them/);
+  assert.match(said, /This holds for the writes that go through them, which were not traced/);
+  assert.match(said, /Commits need most of their own members/);
   assert.match(said, /Writes that bypass them are not rated/);
   const background = { A: machine, B: 'def f(c), do: spawn(fn -> :ra.process_command(:kv, c) end)' };
   assert.match(summaryOf('consistency-model', background), /^Mixed.* writes that do not wait for their commit/);

@@ -11,7 +11,7 @@ import { mayHoldState } from '../wrapped';
 const models: Readonly<Record<Consistency, { readonly name: string; readonly why: string }>> = {
   majority: {
     name: 'Strong (CP)',
-    why: 'A write that goes through them commits only with a majority of their members. Their members, and which writes go through them, were not traced.',
+    why: 'This holds for the writes that go through them, which were not traced.',
   },
   outside: { name: 'Strong (CP)', why: 'This holds for transactions on one primary, not for replicas or caches.' },
   lease: { name: 'External locks', why: 'If used as a lock, one can be lost without its holder noticing.' },

@@ -23,7 +23,7 @@ export function failureModes(facts: ReviewFacts, findings: readonly ReviewFindin
       ...(voting.length > 0
         ? [
             {
-              text: `Cannot commit without a majority of their members: ${headingsOf(voting)}. This stops only the writes that wait for them.`,
+              text: `Commits need most of their own members: ${headingsOf(voting)}.`,
             },
           ]
         : []),
@@ -43,7 +43,7 @@ function summaryOf({ size, scale }: ReviewedCluster, hasQuorum: boolean, gap: st
 }
 
 const clockJump = (findings: readonly ReviewFinding[]): Point => ({
-  text: `Clock jump: the rules report uses of the wall clock (${countedFindings(findings)}). What depends on them was not traced.`,
+  text: `Clock jump: the rules report wall-clock uses (${countedFindings(findings)}); effects not traced.`,
   at: findings.map(placeOf),
   items: findings.map(pointOf),
 });
