@@ -24,6 +24,8 @@ export interface Process {
   readonly module: string;
   /** Where the module starts the process or names it. Only for the user's own modules. */
   readonly place?: Place;
+  /** Its module declares `restart: :temporary`, so nothing is meant to start it again. */
+  readonly temporary?: boolean;
   /** Set while it is in a call. `id` differs from call to call; `on` is the callee, if that is known. */
   readonly waits?: { readonly id: string; readonly on?: Pid; readonly place?: Place };
 }

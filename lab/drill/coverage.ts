@@ -1,0 +1,95 @@
+/** What a drill watched, and what it did not. */
+import { type Baseline, viewKey } from '../oracles/drill/baseline';
+import type { Examination } from '../oracles/drill/index';
+import { subjectOf } from '../oracles/drill/names';
+import { mustSurvive } from '../oracles/drill/observed';
+import { stateOf } from '../oracles/drill/state';
+import { counted, listOf, shortened } from '../oracles/drill/text';
+import { viewText } from '../oracles/drill/views';
+import type { DrillHistory, Look } from './history';
+import type { DrillResult } from './result';
+
+export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage'> {
+  /** Whether there was anything to check but that the application stays up. */
+  readonly checked: boolean;
+  /** Why a check that the user asked for could not be made. */
+  readonly doubt: string | undefined;
+}
+
+export function coverageOf(history: DrillHistory, baseline: Baseline, examinations: readonly Examination[]): Coverage {
+  const { expressions, invariants } = history.drill;
+  const states = history.clusters.map(stateOf);
+  const looks = history.clusters.flatMap(({ events }) =>
+    events.flatMap((event) => (event.type === 'look' ? Object.values(event.changed) : [])),
+  );
+  const records = states.flatMap((state) => [...state.names.values()]);
+  const names = unique([...records.filter(({ registry }) => registry !== 'role').map(subjectOf), ...baseline.singletons.keys()]);
+  const allViews = looks.flatMap((look) => look.views);
+  const isShared = (view: Look['views'][number]) =>
+    view.kind === 'pg' || view.kind === 'tracker' ? view.members.length > 0 : baseline.sharedViews.has(viewKey(view));
+  const views = unique(allViews.filter(isShared).map(viewText));
+  const unshared = unique(allViews.filter((view) => view.kind !== 'pg' && view.kind !== 'tracker' && !isShared(view)).map(viewText));
+  const attempts = states.flatMap((state) => state.writes);
+  const acknowledged = attempts.filter(({ outcome }) => outcome === 'acknowledged').length;
+  const total = (kind: 'lost' | 'duplicated') => examinations.reduce((sum, examination) => sum + examination[kind].size, 0);
+  const writes = { acknowledged, indeterminate: attempts.length - acknowledged, lost: total('lost'), duplicated: total('duplicated') };
+  const unread = unique(looks.flatMap((look) => look.unread));
+  const wasRead = looks.some(({ observed }) => observed && (expressions.write ? 'values' in observed : !('error' in observed)));
+  const survives = states.some(({ expected }) => mustSurvive({ history, baseline }, expected));
+
+  const doubts: string[] = [];
+  for (const { kind, name } of invariants) {
+    const isNamed = records.some((record) => record.name === name && (record.registry === 'role') === (kind === 'at-most-one'));
+    if (kind === 'at-most-one' && !isNamed) doubts.push(`"${name}" was never true on any node, so it was not tested.`);
+    if (kind === 'unique-name' && !isNamed) doubts.push(`No process was ever registered as ${name}, so it was not tested.`);
+    if (kind === 'always' && looks.length > 0 && looks.every((look) => look.unread.some((what) => what.includes(name)))) {
+      doubts.push(`"${name}" could never be evaluated.`);
+    }
+  }
+  if (expressions.write && acknowledged === 0) {
+    const answer = attempts.find((write) => write.answer)?.answer;
+    doubts.push(`No write was acknowledged, so none could be checked${answer ? `. The first answer was ${shortened(answer, 200)}` : ''}.`);
+  } else if (expressions.write && !wasRead) doubts.push('The writes were never read back: --observe must return the stored counters.');
+  else if (expressions.observe && !wasRead) doubts.push(`${expressions.observe.text} never returned a value.`);
+  else if (expressions.observe && baseline.observationDrifts) {
+    doubts.push(`What ${expressions.observe.text} returns changes without a fault, so it was not compared. Leave out times and counters.`);
+  }
+
+  const some = (items: readonly string[]) =>
+    listOf(
+      items.map((item) => shortened(item, 60)),
+      4,
+    );
+  const coverage = [
+    'Watched: boots, exits and shutdowns, connections, deadlocks, and crashes that a single node does not have.',
+    names.length > 0 && `Watched ${counted(names.length, 'cluster-wide name')}: ${some(names)}.`,
+    views.length > 0 && `Compared across nodes: ${some(views)}.`,
+    invariants.length > 0 && `Checked at every look: ${some(invariants.map(({ name }) => `"${name}"`))}.`,
+    expressions.write &&
+      attempts.length > 0 &&
+      `Writes: ${acknowledged} acknowledged, ${writes.indeterminate} indeterminate, ${writes.lost} lost, ${writes.duplicated} duplicated.`,
+    !expressions.write &&
+      wasRead &&
+      !baseline.observationDrifts &&
+      (survives
+        ? 'The observed state was compared across nodes, and with its value after the setup.'
+        : `The observed value was only compared across nodes: ${expressions.setup ? 'it names a node or a process' : 'there is no --setup'}.`),
+    names.length === 0 &&
+      !expressions.setup &&
+      'Not watched: no cluster-wide name was registered. If processes start on demand, start some with --setup.',
+    !expressions.observe && 'Not watched: state and writes. Check them with --observe and --write.',
+    unshared.length > 0 && `Not compared, because they never spanned nodes: ${some(unshared)}.`,
+    unread.length > 0 && `Could not be read at times: ${some(unread)}.`,
+    ...doubts,
+    ...history.notes,
+  ].filter((line) => typeof line === 'string');
+
+  return {
+    watched: { names, views, ...(expressions.write && { writes }) },
+    coverage,
+    checked: names.length + views.length + invariants.length > 0 || wasRead,
+    doubt: doubts[0],
+  };
+}
+
+const unique = (items: readonly string[]): readonly string[] => [...new Set(items)].sort();

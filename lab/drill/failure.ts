@@ -1,0 +1,169 @@
+/** A cause as it is reported: its rule, its message, its place and the steps that led to it. */
+import { type Cause, ruleOf } from '../oracles/drill/causes';
+import type { Problem, Sighting } from '../oracles/drill/index';
+import { cascadeMs } from '../oracles/drill/lifecycle';
+import { consoleLabel } from '../oracles/drill/state';
+import { counted, nodesText, shortened } from '../oracles/drill/text';
+import type { DrillEvent, DrillHistory, Report, Timeline } from './history';
+import type { DrillFailure, DrillStep } from './result';
+
+const mostDetails = 12;
+const mostReports = 8;
+const longestMessage = 160;
+
+export function describeFailure(history: DrillHistory, timeline: Timeline, cause: Cause): Omit<DrillFailure, 'runs' | 'cluster'> {
+  const [first] = cause.sightings;
+  const all = [...cause.sightings, ...cause.consequences];
+  const problems = cause.sightings.map(({ problem }) => problem);
+  const { kind } = first.problem;
+  const place =
+    first.problem.place ?? cause.consequences.find(({ problem }) => problem.place)?.problem.place ?? history.landmarks.application;
+  const details = [...new Set(all.flatMap(({ problem }) => problem.details))];
+  const sameKind = problems.filter((problem) => problem.kind === kind);
+  const nodes = [...new Set(sameKind.flatMap(({ nodes }) => nodes))].sort();
+  return {
+    rule: kind === 'unknown' ? '' : ruleOf[kind],
+    severity: kind === 'crash' || problems.every(({ doubtful }) => doubtful) ? 'warning' : 'error',
+    message: messageOf({ ...first.problem, nodes }, new Set(sameKind.map(({ subject }) => subject)).size, occasionOf(first)),
+    place,
+    scenario: first.scenario,
+    at: first.at,
+    nodes,
+    steps: stepsOf(timeline, cause),
+    details:
+      details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details,
+  };
+}
+
+/** The fault, as the end of a sentence. */
+function occasionOf({ fault, scenario }: Sighting): string {
+  if (!fault) return scenario === 'boot-together' ? 'when the nodes boot together' : 'when the cluster forms';
+  if (fault.type === 'clock') return `after the clock of node ${fault.node} is stepped`;
+  if (fault.type === 'links') {
+    if (scenario === 'meet') return fault.state === 'open' ? 'after nodes that started apart connect' : 'while the nodes start apart';
+    if (fault.state === 'open') return scenario === 'kill-in-cut' ? 'after a partition and a kill' : 'after a partition heals';
+    return fault.state === 'silent' ? 'while a peer is silent' : 'during a partition';
+  }
+  if (fault.node === consoleLabel)
+    return `when a node without the application ${['booting', 'up'].includes(fault.state) ? 'joins' : 'leaves'}`;
+  const node = `node ${fault.node}`;
+  if (fault.state === 'killed') return scenario === 'kill-in-cut' ? `after ${node} is killed in a partition` : `after ${node} is killed`;
+  if (fault.state === 'frozen') return `while ${node} is frozen`;
+  if (fault.state === 'up') return `after frozen ${node} wakes up`;
+  if (fault.state === 'booting') return scenario === 'replace' ? `when new ${node} joins` : `when ${node} restarts`;
+  return `after ${node} stops gracefully`;
+}
+
+/** Shortens the names until the message fits. */
+function messageOf(problem: Problem, subjects: number, occasion: string): string {
+  let message = '';
+  for (let room = 90; room >= 10; room -= 4) {
+    const module = problem.module === undefined ? undefined : shortened(problem.module, room);
+    message = sentenceOf({ ...problem, module, subject: shortened(problem.subject, room) }, subjects, occasion);
+    if (message.length <= longestMessage) break;
+  }
+  return shortened(message.replace(/^the /, 'The '), longestMessage);
+}
+
+function sentenceOf({ kind, subject, module, nodes, count = 0 }: Problem, subjects: number, occasion: string): string {
+  const on = nodesText(nodes);
+  const many = subjects > 1;
+  const name = many ? `${subjects} names${module ? ` of ${module}` : ''}` : subject;
+  const has = many ? 'have' : 'has';
+  const writes = `${counted(count, 'acknowledged write')} of ${subject} ${count === 1 ? 'is' : 'are'}`;
+  const application = subject ? `Application ${subject}` : 'The application';
+  switch (kind) {
+    case 'boot-fails':
+      return `${application} does not start on ${on} ${occasion}${module ? `: ${module} fails` : ''}, although it starts on a single node.`;
+    case 'boot-hangs':
+      return `The application never finishes starting on ${on} ${occasion}, although it starts on a single node.`;
+    case 'application-exits':
+      return `${application} exits on ${on} ${occasion}${module ? `: ${module} exceeds its restart limit` : ', which stops a release'}.`;
+    case 'stop-hangs':
+      return `Graceful shutdown hangs on ${on}: a deploy has to kill the node, and the rest of its cleanup never runs.`;
+    case 'no-mesh':
+      return `The cluster is not fully connected ${occasion}: ${on} cannot reach all the others.`;
+    case 'deadlock':
+      return `Deadlock ${occasion}: ${subject} is in a cycle of calls on ${on}, so none of them returns.`;
+    case 'stuck':
+      return `${subject} is blocked ${occasion}: its call on ${on} never returns.`;
+    case 'mnesia-split':
+      return `Mnesia stays partitioned ${occasion}: the nodes are connected, but run as separate databases.`;
+    case 'overlap':
+      return `Split brain ${occasion}: ${subject} is held on ${on} at the same time.`;
+    case 'always-false':
+      return `Invariant ${subject} is false on ${on} ${occasion}.`;
+    case 'no-holder':
+      return `${name} ${has} no registered process ${occasion}: no node takes over, so calls to ${many ? 'them' : 'it'} fail.`;
+    case 'no-leader':
+      return `No node takes over as ${subject} ${occasion}, so the leader's work stops.`;
+    case 'runs-nowhere':
+      return `${subject} runs on no node ${occasion}: no node takes over, so its work stops.`;
+    case 'two-holders':
+      return `${name} still ${has} more than one holder ${occasion}, on ${on}: the conflict is never resolved.`;
+    case 'twin':
+      return `${module ?? subject} runs twice ${occasion}: the process that lost ${many ? 'its name' : `the name`} keeps running, so its work is done twice.`;
+    case 'runs-twice':
+      return `${subject} runs on ${on} ${occasion}, but only once in a healthy cluster: its work is done twice.`;
+    case 'name-unknown':
+      return `${name} cannot be found from ${on} ${occasion}: the registry does not converge.`;
+    case 'views-differ':
+      return `Nodes disagree about ${subject}${many ? ` and ${subjects - 1} more` : ''} ${occasion}, and do not converge.`;
+    case 'write-lost':
+      return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
+    case 'write-missing':
+      return `${writes} missing on ${on} ${occasion}: the replicas do not converge.`;
+    case 'write-duplicated':
+      return `${counted(count, 'write')} of ${subject} ${count === 1 ? 'is' : 'are'} applied more than once ${occasion}.`;
+    case 'state-lost':
+      return `State is lost ${occasion}: on ${on}, ${subject} no longer returns what the setup created.`;
+    case 'state-unreadable':
+      return `State is unavailable ${occasion}: ${subject} keeps failing on ${on}.`;
+    case 'state-differs':
+      return `Nodes disagree ${occasion}: ${subject} returns different values on them, and they do not converge.`;
+    case 'crash':
+      return `${subject} crashes ${occasion}, but not on a single node without faults.`;
+    case 'unknown':
+      return subject;
+  }
+}
+
+/** What the drill did up to the failure, and the reports that belong to it. */
+function stepsOf({ events }: Timeline, { sightings, consequences }: Cause): readonly DrillStep[] {
+  const [first] = sightings;
+  const related = [...sightings, ...consequences].map(({ problem }) => problem);
+  const past = events.filter(({ at }) => at <= first.at);
+  const began = past.filter(({ type }) => type === 'scenario').at(-1)?.at ?? 0;
+  const isExit = ['application-exits', 'boot-fails', 'boot-hangs'].includes(first.problem.kind);
+  const belongs = ({ node, report, at }: Extract<DrillEvent, { type: 'report' }>) => {
+    if (at < began || report.kind === 'holder-down') return false;
+    if (report.kind === 'mnesia-inconsistent') return first.problem.kind === 'mnesia-split';
+    if (report.kind === 'crash') return related.some(({ module }) => module === report.module);
+    return isExit ? first.problem.nodes.includes(node) && first.at - at <= cascadeMs : first.lasting;
+  };
+  const reports = new Map<string, DrillStep>();
+  for (const event of past) {
+    if (event.type !== 'report' || !belongs(event)) continue;
+    const place = 'place' in event.report ? event.report.place : undefined;
+    const step = { at: event.at, text: reportText(event.report), node: event.node, ...(place && { place }) };
+    const key = `${event.node} ${event.report.kind === 'crash' ? event.report.module : step.text}`;
+    if (!reports.has(key)) reports.set(key, step);
+  }
+  const done = past.flatMap((event) => (event.type === 'step' ? [{ at: event.at, text: event.text }] : []));
+  return [...done, ...[...reports.values()].slice(-mostReports)].sort((one, other) => one.at - other.at);
+}
+
+function reportText(report: Report): string {
+  switch (report.kind) {
+    case 'crash':
+      return `${report.module} crashes: ${shortened(report.reason, 120)}`;
+    case 'supervisor-gave-up':
+      return `${report.supervisor} shuts down after too many restarts of ${report.module}`;
+    case 'application-exit':
+      return `application ${report.application} exits`;
+    case 'mnesia-inconsistent':
+      return 'Mnesia reports inconsistent_database';
+    case 'holder-down':
+      return `a registered process exits with ${shortened(report.reason, 120)}`;
+  }
+}

@@ -1,0 +1,145 @@
+/** Reads a saved history. Every field is checked, so that the oracles and the picture can trust the types. */
+import { LabError } from '../error';
+import type { Place } from '../race/scenario';
+import type { DrillEvent, DrillHistory, HistoryFile, Invariant, Look, Observation, Outline, Process, Report, Timeline } from './history';
+import { array, boolean, type Check, either, Mismatch, number, object, oneOf, optional, record, string, tagged, where } from './shape';
+
+const version = 1;
+
+const count = where(number, Number.isSafeInteger, 'an integer');
+const positive = where(count, (value) => value > 0, 'a positive integer');
+const time = where(number, (value) => value >= 0 && value < 1e10, 'a time in milliseconds');
+const place: Check<Place> = object({ path: string, line: count });
+const somewhere = optional(place);
+const strings = array(string);
+const scenario = oneOf('boot', 'boot-together', 'meet', 'console', 'cut', 'kill', 'kill-in-cut', 'freeze', 'clock', 'rolling', 'replace');
+
+const observation: Check<Observation> = either<Observation>({
+  digest: object({ text: string, digest: string }),
+  values: object({ values: array(number) }),
+  error: object({ error: string }),
+});
+
+const process: Check<Process> = object({
+  module: string,
+  place: somewhere,
+  temporary: optional(boolean),
+  waits: optional(object({ id: string, on: optional(string), place: somewhere })),
+});
+
+const look: Check<Look> = object({
+  peers: strings,
+  names: array(object({ registry: oneOf('global', 'horde', 'syn', 'swarm', 'oban', 'ra', 'role'), name: string, pid: string })),
+  views: array(object({ kind: oneOf('pg', 'horde', 'tracker', 'mnesia', 'ra'), name: string, members: strings })),
+  processes: record(process),
+  broken: strings,
+  unread: strings,
+  observed: optional(observation),
+});
+
+const report = tagged<Report, 'kind'>('kind', {
+  crash: object({ module: string, reason: string, place: somewhere }),
+  'supervisor-gave-up': object({ supervisor: string, module: string, place: somewhere }),
+  'application-exit': object({ application: string, reason: string, place: somewhere }),
+  'mnesia-inconsistent': object({}),
+  'holder-down': object({ pid: string, reason: string }),
+});
+
+const nodeState = oneOf('booting', 'up', 'frozen', 'stopping', 'stopped', 'killed', 'exited', 'boot-failed', 'boot-hung', 'stop-hung');
+
+const event = tagged<DrillEvent, 'type'>('type', {
+  scenario: object({ at: time, scenario }),
+  'scenario-end': object({ at: time, scenario, aborted: optional(string) }),
+  step: object({ at: time, text: string }),
+  node: object({ at: time, node: string, state: nodeState, reason: optional(string), place: somewhere }),
+  links: object({ at: time, state: oneOf('silent', 'closed', 'open'), sides: array(strings) }),
+  clock: object({ at: time, node: string, offsetMs: number }),
+  look: object({ at: time, since: time, answered: strings, changed: record(look) }),
+  report: object({ at: time, node: string, report }),
+  setup: object({ at: time, node: string }),
+  expected: object({ at: time, observed: observation }),
+  write: object({
+    at: time,
+    since: time,
+    node: string,
+    value: number,
+    outcome: oneOf('acknowledged', 'indeterminate'),
+    answer: optional(string),
+  }),
+  judged: object({ at: time, since: time, settled: boolean }),
+});
+
+const timeline: Check<Timeline> = object({
+  repetition: count,
+  events: where(array(event), (events) => events.every(({ at }, index) => at >= (events[index - 1]?.at ?? 0)), 'in the order of time'),
+});
+
+const invariant: Check<Invariant> = object({
+  kind: oneOf('at-most-one', 'always', 'unique-name'),
+  name: string,
+  place: somewhere,
+  target: somewhere,
+});
+const expression = optional(object({ text: string, target: somewhere }));
+
+const outline: Check<Outline> = object({
+  id: string,
+  name: string,
+  place: somewhere,
+  nodes: where(positive, (nodes) => nodes <= 1000, 'a number of nodes'),
+  split: array(positive),
+  scenarios: array(scenario),
+  repeat: positive,
+  invariants: array(invariant),
+  expressions: object({ setup: expression, observe: expression, write: expression }),
+});
+
+const history: Check<DrillHistory> = object({
+  drill: outline,
+  settle: object({ ms: time, because: string }),
+  landmarks: object({
+    application: place,
+    pg: somewhere,
+    horde: somewhere,
+    tracker: somewhere,
+    mnesia: somewhere,
+    ra: somewhere,
+    global: somewhere,
+    syn: somewhere,
+    swarm: somewhere,
+    oban: somewhere,
+    role: somewhere,
+  }),
+  control: timeline,
+  clusters: array(timeline),
+  notes: strings,
+  stopped: optional(object({ why: oneOf('interrupted', 'time-budget', 'error'), message: string })),
+});
+
+const file: Check<HistoryFile> = object({ format: oneOf('netsplit-drill-history'), version: oneOf(version), drills: array(history) });
+
+/** Throws a `LabError` that says what is wrong. */
+export function parseHistoryFile(text: string): HistoryFile {
+  const json = parseJson(text);
+  const head: { format?: unknown; version?: unknown } = typeof json === 'object' && json !== null ? json : {};
+  if (head.format !== 'netsplit-drill-history')
+    throw new LabError('This is not a drill history. `netsplit drill --history PATH` writes one.');
+  if (typeof head.version === 'number' && head.version > version) {
+    throw new LabError(`This drill history has version ${head.version}, and this Netsplit reads version ${version}. Update Netsplit.`);
+  }
+  try {
+    return file(json);
+  } catch (error) {
+    if (!(error instanceof Mismatch)) throw error;
+    throw new LabError(`This drill history is damaged: ${error.path.replace(/^\./, '')} must be ${error.message}. Run the drill again.`);
+  }
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text.replace(/^\uFEFF/, ''));
+  } catch {
+    const what = text.includes('netsplit-drill-history') ? 'This drill history is damaged or incomplete' : 'This is not a drill history';
+    throw new LabError(`${what}: it is not valid JSON. \`netsplit drill --history PATH\` writes one.`);
+  }
+}

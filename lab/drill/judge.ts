@@ -1,0 +1,108 @@
+/** From a drill's history to its result. A pure function, so that a saved history gives the same result again. */
+import { baselineOf } from '../oracles/drill/baseline';
+import { causesOf } from '../oracles/drill/causes';
+import { type Examination, examine } from '../oracles/drill/index';
+import { type Coverage, coverageOf } from './coverage';
+import { describeFailure } from './failure';
+import type { DrillHistory, ScenarioName, Timeline } from './history';
+import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
+
+/** One scenario on one cluster. */
+interface Run {
+  readonly scenario: ScenarioName;
+  readonly durationMs: number;
+  /** Why it did not get to its end, or nothing can be concluded from it. */
+  readonly doubt: string | undefined;
+  readonly failures: readonly Omit<DrillFailure, 'runs'>[];
+  readonly notes: readonly string[];
+}
+
+export function judge(history: DrillHistory): DrillResult {
+  const baseline = baselineOf(history);
+  const examined = history.clusters.map((timeline) => ({ timeline, examination: examine(history, timeline, baseline) }));
+  const runs = examined.flatMap(({ timeline, examination }, cluster) => runsOf(history, timeline, cluster, examination));
+  const covered = coverageOf(
+    history,
+    baseline,
+    examined.map(({ examination }) => examination),
+  );
+  const names = [...new Set([...history.drill.scenarios, ...runs.map(({ scenario }) => scenario)])];
+  const grouped = names.map((name) => [name, runs.filter(({ scenario }) => scenario === name)] as const);
+  const failures = grouped.flatMap(([, own]) => failuresOf(own));
+  const scenarios = grouped.map(([name, own]) => outcomeOf(history, name, own, covered, failures.length > 0));
+  return {
+    drill: history.drill,
+    status: statusOf(history, scenarios),
+    scenarios,
+    failures,
+    watched: covered.watched,
+    coverage: covered.coverage,
+  };
+}
+
+function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { sightings, notes }: Examination): readonly Run[] {
+  const { events } = timeline;
+  const begun = events.flatMap((event) => (event.type === 'scenario' ? [event.scenario] : []));
+  return [...new Set([...begun, ...sightings.map(({ scenario }) => scenario)])].map((scenario) => {
+    const start = events.find((event) => event.type === 'scenario' && event.scenario === scenario);
+    const end = events.filter((event) => event.type === 'scenario-end').find((event) => event.scenario === scenario);
+    const own = sightings.filter((sighting) => sighting.scenario === scenario);
+    const unknown = own.find(({ problem }) => problem.kind === 'unknown')?.problem.details[0];
+    return {
+      scenario,
+      durationMs: ((end ?? events.at(-1))?.at ?? 0) - (start?.at ?? 0),
+      doubt: end ? (end.aborted ?? unknown) : (history.stopped?.message ?? 'It did not run to its end.'),
+      failures: causesOf(own).map((cause) => ({ ...describeFailure(history, timeline, cause), cluster })),
+      notes: notes.flatMap((note) => (note.scenario === scenario ? [note.text] : [])),
+    };
+  });
+}
+
+const conclusive = (runs: readonly Run[]) => runs.filter(({ doubt, failures }) => doubt === undefined || failures.length > 0);
+
+/** Each failure as it first showed, with the number of runs that have it. */
+function failuresOf(runs: readonly Run[]): readonly DrillFailure[] {
+  const keyOf = ({ rule, place }: Omit<DrillFailure, 'runs'>) => `${rule} ${place.path}:${place.line}`;
+  const found = new Map<string, DrillFailure>();
+  for (const failure of runs.flatMap(({ failures }) => failures)) {
+    const key = keyOf(failure);
+    const failed = runs.filter(({ failures }) => failures.some((other) => keyOf(other) === key)).length;
+    if (!found.has(key)) found.set(key, { ...failure, runs: { failed, of: conclusive(runs).length } });
+  }
+  return [...found.values()];
+}
+
+function outcomeOf(
+  history: DrillHistory,
+  scenario: ScenarioName,
+  runs: readonly Run[],
+  covered: Coverage,
+  othersFailed: boolean,
+): ScenarioOutcome {
+  const failed = runs.filter(({ failures }) => failures.length > 0).length;
+  const outcome = {
+    scenario,
+    runs: { failed, of: conclusive(runs).length },
+    notes: [...new Set(runs.flatMap(({ notes }) => notes))],
+    durationMs: runs.reduce((sum, { durationMs }) => sum + durationMs, 0),
+  };
+  if (failed > 0) return { ...outcome, status: 'failed' };
+  if (runs.length === 0) {
+    return {
+      ...outcome,
+      status: 'not-run',
+      reason: history.stopped?.message ?? (othersFailed ? 'No healthy cluster formed.' : 'It was skipped.'),
+    };
+  }
+  const reason = runs.find(({ doubt }) => doubt !== undefined)?.doubt ?? covered.doubt;
+  if (reason !== undefined) return { ...outcome, status: 'inconclusive', reason };
+  return { ...outcome, status: covered.checked ? 'passed' : 'survived' };
+}
+
+function statusOf(history: DrillHistory, scenarios: readonly ScenarioOutcome[]): DrillStatus {
+  const has = (status: DrillStatus) => scenarios.some((outcome) => outcome.status === status);
+  if (has('failed')) return 'failed';
+  if (scenarios.every(({ status }) => status === 'not-run')) return 'not-run';
+  if (has('inconclusive') || has('not-run') || history.stopped) return 'inconclusive';
+  return has('passed') ? 'passed' : 'survived';
+}

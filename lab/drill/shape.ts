@@ -1,0 +1,89 @@
+/** Checks of parsed JSON that return it with its type. The compiler compares each check with the interface that it is declared as. */
+
+/** Returns a copy without unknown fields, or throws a `Mismatch`. */
+export type Check<T> = (value: unknown) => T;
+
+/** Its message is what was expected at `path`. */
+export class Mismatch extends Error {
+  path = '';
+}
+
+export function where<T>(check: Check<T>, holds: (value: T) => boolean, expected: string): Check<T> {
+  return (value) => {
+    const checked = check(value);
+    if (!holds(checked)) throw new Mismatch(expected);
+    return checked;
+  };
+}
+
+const is = <T>(holds: (value: unknown) => boolean, expected: string) => where((value) => value as T, holds, expected);
+
+export const string = is<string>((value) => typeof value === 'string', 'a string');
+export const number = is<number>(Number.isFinite, 'a number');
+export const boolean = is<boolean>((value) => typeof value === 'boolean', 'true or false');
+const list = is<readonly unknown[]>(Array.isArray, 'a list');
+const fields = is<Readonly<Record<string, unknown>>>(
+  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+  'an object',
+);
+
+export function oneOf<const T extends readonly (string | number)[]>(...values: T): Check<T[number]> {
+  return is((value) => values.some((each) => each === value), values.length > 1 ? `one of ${values.join(', ')}` : String(values[0]));
+}
+
+export function optional<T>(check: Check<T>): Check<T | undefined> {
+  return (value) => (value === undefined || value === null ? undefined : check(value));
+}
+
+function at<T>(step: string, check: Check<T>, value: unknown): T {
+  try {
+    return check(value);
+  } catch (error) {
+    if (error instanceof Mismatch) error.path = step + error.path;
+    throw error;
+  }
+}
+
+export function array<T>(check: Check<T>): Check<readonly T[]> {
+  return (value) => list(value).map((item, index) => at(`[${index}]`, check, item));
+}
+
+export function record<T>(check: Check<T>): Check<Readonly<Record<string, T>>> {
+  return (value) =>
+    Object.fromEntries(Object.entries(fields(value)).map(([key, item]) => [key, at(`[${JSON.stringify(key)}]`, check, item)]));
+}
+
+type Shape = Readonly<Record<string, Check<unknown>>>;
+type OptionalKeys<S extends Shape> = { [K in keyof S]: undefined extends ReturnType<S[K]> ? K : never }[keyof S];
+type Checked<S extends Shape> = { [K in Exclude<keyof S, OptionalKeys<S>>]: ReturnType<S[K]> } & {
+  [K in OptionalKeys<S>]?: NonNullable<ReturnType<S[K]>>;
+};
+
+export function object<S extends Shape>(shape: S): Check<Checked<S>> {
+  return (value) => {
+    const given = fields(value);
+    const entries = Object.entries(shape).map(([key, check]) => [key, at(`.${key}`, check, given[key])]);
+    return Object.fromEntries(entries.filter(([, checked]) => checked !== undefined));
+  };
+}
+
+/** A union whose members differ in the value of one field. */
+export function tagged<T extends Record<Tag, string>, Tag extends string>(
+  tag: Tag,
+  members: { [Name in T[Tag]]: Check<Omit<Extract<T, Record<Tag, Name>>, Tag>> },
+): Check<T> {
+  const names = oneOf(...Object.keys(members));
+  return (value) => {
+    const name = at(`.${tag}`, names, fields(value)[tag]) as T[Tag];
+    return { [tag]: name, ...members[name](value) } as unknown as T;
+  };
+}
+
+/** A union whose members differ in which field they have. */
+export function either<T>(members: Readonly<Record<string, Check<T>>>): Check<T> {
+  return (value) => {
+    const check = Object.entries(members).find(([key]) => key in fields(value))?.[1];
+    if (!check) throw new Mismatch(`an object with ${Object.keys(members).join(' or ')}`);
+    return check(value);
+  };
+}

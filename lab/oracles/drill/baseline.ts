@@ -1,0 +1,175 @@
+/** What the application does by design: learned from the control run, and from clusters before their first fault. */
+import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../drill/history';
+import type { NameRecord } from './name-records';
+import { allAnswered, applyEvent, type ClusterState, emptyState, incremental, isRole, liveHolders, liveProcesses } from './state';
+
+export type Crash = Extract<Report, { kind: 'crash' }>;
+
+export interface Baseline {
+  /** The names that one node alone holds for good, without a setup. */
+  readonly permanent: ReadonlyMap<string, NameRecord>;
+  /** The names that any cluster has held. */
+  readonly seenInCluster: ReadonlySet<string>;
+  /** Locks and jobs: the names that come and go without a fault, and the modules that hold them. */
+  readonly transientNames: ReadonlySet<string>;
+  readonly transientModules: ReadonlySet<string>;
+  /** Modules of which each node runs its own named processes. */
+  readonly perNodeModules: ReadonlySet<string>;
+  /** Modules that run without a name in a sound cluster. Absent if no cluster has formed without a fault. */
+  readonly standbyModules: ReadonlySet<string> | undefined;
+  /** The modules without a name that run once on one node, and once in a cluster. */
+  readonly singletons: ReadonlyMap<string, Process>;
+  /** The views that have spanned nodes, by `viewKey`. */
+  readonly sharedViews: ReadonlySet<string>;
+  readonly controlCrashes: readonly Crash[];
+  /** Where processes of the control run wait in a call, by `waitKey`. */
+  readonly controlWaits: ReadonlySet<string>;
+  /** The `always` invariants that are false on one node alone. */
+  readonly controlBroken: ReadonlySet<string>;
+  /** Whether what `observe` returns changes without a fault. */
+  readonly observationDrifts: boolean;
+}
+
+/** How many processes each module has on each node, and how many of them hold a name. */
+type Census = ReadonlyMap<string, { readonly process: Process; readonly pids: readonly Pid[]; readonly named: ReadonlyMap<Label, number> }>;
+
+interface Learned {
+  readonly state: ClusterState;
+  /** When it first settled, before any fault and the setup. */
+  formed: { readonly census: Census; readonly nodes: number } | undefined;
+  afterSetup: Census | undefined;
+  /** The modules of which a process has exited without a fault. */
+  readonly shortLived: Set<string>;
+  processes: ReadonlyMap<Pid, Process>;
+  readonly sharedViews: Set<string>;
+  readonly crashes: Crash[];
+  readonly waits: Set<string>;
+  readonly broken: Set<string>;
+  drifts: boolean;
+}
+
+export const viewKey = ({ kind, name }: Pick<View, 'kind' | 'name'>): string => `${kind} ${name}`;
+export const waitKey = ({ module, waits }: Process): string => `${module} ${waits?.place?.path}:${waits?.place?.line}`;
+
+const learn = incremental<Learned>(
+  () => ({
+    state: emptyState(),
+    formed: undefined,
+    afterSetup: undefined,
+    shortLived: new Set(),
+    processes: new Map(),
+    sharedViews: new Set(),
+    crashes: [],
+    waits: new Set(),
+    broken: new Set(),
+    drifts: false,
+  }),
+  learnFrom,
+);
+
+function learnFrom(learned: Learned, event: DrillEvent): void {
+  const { state } = learned;
+  applyEvent(state, event);
+  if (event.type === 'look') {
+    for (const view of Object.values(event.changed).flatMap(({ views }) => views))
+      if (view.members.length > 1) learned.sharedViews.add(viewKey(view));
+  }
+  if (state.fault) return;
+  if (event.type === 'report' && event.report.kind === 'crash') learned.crashes.push(event.report);
+  if (!allAnswered(state)) return;
+  if (event.type === 'look') learnFromLook(learned);
+  if (event.type === 'judged' && event.settled) {
+    if (state.setupAt === undefined) learned.formed ??= { census: censusOf(state), nodes: state.looks.size };
+    else learned.afterSetup ??= censusOf(state);
+  }
+}
+
+function learnFromLook(learned: Learned): void {
+  const { state } = learned;
+  const processes = liveProcesses(state);
+  if (state.nodes.size === 1 || learned.formed) {
+    for (const [pid, { module }] of learned.processes) if (!processes.has(pid)) learned.shortLived.add(module);
+  }
+  learned.processes = processes;
+  for (const process of processes.values()) if (process.waits) learned.waits.add(waitKey(process));
+  for (const { broken, observed } of state.looks.values()) {
+    for (const name of broken) learned.broken.add(name);
+    if (observed && 'digest' in observed && state.expected && 'digest' in state.expected)
+      learned.drifts ||= observed.digest !== state.expected.digest;
+  }
+}
+
+function censusOf(state: ClusterState): Census {
+  const holders = new Set([...liveHolders(state).values()].flat().map(({ pid }) => pid));
+  const census = new Map<string, { process: Process; pids: Pid[]; named: Map<Label, number> }>();
+  for (const [label, look] of state.looks) {
+    for (const [pid, process] of Object.entries(look.processes)) {
+      const entry = census.get(process.module) ?? { process, pids: [] as Pid[], named: new Map<Label, number>() };
+      entry.pids.push(pid);
+      if (holders.has(pid)) entry.named.set(label, (entry.named.get(label) ?? 0) + 1);
+      census.set(process.module, entry);
+    }
+  }
+  return census;
+}
+
+const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);
+
+/** Whether a name first appeared with the setup. */
+export function isFromSetup({ setupAt, judgedAt }: ClusterState, { firstSeenAt }: NameRecord): boolean {
+  if (setupAt === undefined) return false;
+  const before = judgedAt.filter((at) => at <= setupAt).at(-1) ?? setupAt;
+  return firstSeenAt > before && firstSeenAt <= (judgedAt.find((at) => at > setupAt) ?? Infinity);
+}
+
+/** Whether a name first appeared once the workload was running, so that a write may have started its holder on demand. */
+export function isFromWorkload({ writes }: ClusterState, { firstSeenAt }: NameRecord): boolean {
+  return firstSeenAt > (writes[0]?.since ?? Infinity);
+}
+
+export function baselineOf(history: DrillHistory): Baseline {
+  const control = learn(history.control);
+  const clusters = history.clusters.map(learn);
+  const all = [control, ...clusters];
+  const alone = control.formed?.census ?? censusOf(control.state);
+  const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));
+  const released = all.flatMap(({ state }) => [...state.names].filter(([, record]) => record.releasedWithoutFault && !isRole(record)));
+  const modulesWhere = (holds: (entry: NonNullable<ReturnType<Census['get']>>, module: string, nodes: number) => boolean) =>
+    new Set(formed.flatMap(({ census, nodes }) => [...census].flatMap(([module, entry]) => (holds(entry, module, nodes) ? [module] : []))));
+  const runsOnce = (census: Census | undefined, module: string) => !census || census.get(module)?.pids.length === 1;
+  const namedModules = new Set(all.flatMap(({ state }) => [...state.names.values()].flatMap(modulesOf)));
+  const isSingleton = (module: string) =>
+    formed.length > 0 &&
+    !namedModules.has(module) &&
+    formed.every(({ census }) => runsOnce(census, module)) &&
+    all.every(({ shortLived, afterSetup }) => !shortLived.has(module) && runsOnce(afterSetup, module));
+
+  return {
+    permanent: new Map(
+      [...control.state.names].filter(
+        ([, record]) => !record.releasedWithoutFault && !isFromSetup(control.state, record) && !isFromWorkload(control.state, record),
+      ),
+    ),
+    seenInCluster: new Set(clusters.flatMap(({ state }) => [...state.names.keys()])),
+    transientNames: new Set(released.map(([key]) => key)),
+    transientModules: new Set(released.flatMap(([, record]) => modulesOf(record))),
+    perNodeModules: modulesWhere(
+      ({ named }, module, nodes) => named.size === nodes && sum(named.values()) >= nodes * sum(alone.get(module)?.named.values() ?? []),
+    ),
+    standbyModules: formed.length > 0 ? modulesWhere(({ pids, named }) => pids.length > sum(named.values())) : undefined,
+    singletons: new Map(
+      [...alone].flatMap(([module, { process, pids }]) =>
+        process.place && pids.length === 1 && isSingleton(module) ? [[module, process]] : [],
+      ),
+    ),
+    sharedViews: new Set(clusters.flatMap(({ sharedViews }) => [...sharedViews])),
+    controlCrashes: control.crashes,
+    controlWaits: control.waits,
+    controlBroken: control.broken,
+    observationDrifts: all.some(({ drifts }) => drifts),
+  };
+}
+
+export function modulesOf({ holders }: NameRecord): readonly string[] {
+  return [...holders.values()].flatMap((process) => process?.module ?? []);
+}

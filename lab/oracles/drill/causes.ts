@@ -1,0 +1,105 @@
+/** One cause gives one finding: problems of one kind and place are grouped, and consequences are folded into their cause. */
+import type { Sighting } from './index';
+import { cascadeMs } from './lifecycle';
+import type { ProblemKind } from './problem';
+
+export interface Cause {
+  /** All have the same rule and place. */
+  readonly sightings: readonly [Sighting, ...Sighting[]];
+  readonly consequences: readonly Sighting[];
+}
+
+/** Each kind's rule. A kind can be the cause only of those below it. */
+export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> = {
+  'application-exits': 'drill-application-exits',
+  'boot-fails': 'drill-boot-fails',
+  'boot-hangs': 'drill-boot-fails',
+  'stop-hangs': 'drill-stop-hangs',
+  'no-mesh': 'drill-views-differ',
+  deadlock: 'drill-deadlock',
+  stuck: 'drill-deadlock',
+  'mnesia-split': 'drill-mnesia-split',
+  overlap: 'drill-invariant-broken',
+  'always-false': 'drill-invariant-broken',
+  'no-holder': 'drill-process-lost',
+  'no-leader': 'drill-process-lost',
+  'runs-nowhere': 'drill-process-lost',
+  'two-holders': 'drill-process-duplicated',
+  twin: 'drill-process-duplicated',
+  'runs-twice': 'drill-process-duplicated',
+  'name-unknown': 'drill-views-differ',
+  'views-differ': 'drill-views-differ',
+  'write-lost': 'drill-write-lost',
+  'write-missing': 'drill-write-lost',
+  'write-duplicated': 'drill-write-duplicated',
+  'state-lost': 'drill-state-lost',
+  'state-unreadable': 'drill-state-lost',
+  'state-differs': 'drill-state-differs',
+  crash: 'drill-process-crashes',
+};
+
+const order = Object.keys(ruleOf);
+const rule = ({ problem: { kind } }: Sighting) => (kind === 'unknown' ? '' : ruleOf[kind]);
+const samePlace = ({ problem: one }: Sighting, { problem: other }: Sighting) =>
+  one.place?.path === other.place?.path && one.place?.line === other.place?.line;
+
+/** The causes among the sightings of one scenario on one cluster. */
+export function causesOf(sightings: readonly Sighting[]): readonly Cause[] {
+  const causes: { sightings: [Sighting, ...Sighting[]]; consequences: Sighting[] }[] = [];
+  const sorted = sightings
+    .filter(({ problem }) => problem.kind !== 'unknown')
+    .sort((one, other) => order.indexOf(one.problem.kind) - order.indexOf(other.problem.kind) || one.at - other.at);
+  for (const sighting of sorted) {
+    const same = causes.find(({ sightings: [first] }) => rule(first) === rule(sighting) && samePlace(first, sighting));
+    const cause = causes.find(({ sightings }) => sightings.some((each) => explains(each, sighting)));
+    if (same) same.sightings.push(sighting);
+    else if (cause) cause.consequences.push(sighting);
+    else causes.push({ sightings: [sighting], consequences: [] });
+  }
+  return causes;
+}
+
+function explains(cause: Sighting, effect: Sighting): boolean {
+  const { kind, module, subject, nodes } = cause.problem;
+  const { problem } = effect;
+  const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
+  const isState = problem.kind.startsWith('state-');
+  // Lost data and a broken invariant are what the user asked about, whatever led to them.
+  if (['write-lost', 'write-duplicated', 'overlap', 'always-false'].includes(problem.kind)) return false;
+  switch (kind) {
+    case 'application-exits':
+    case 'boot-fails':
+    case 'boot-hangs': {
+      if (sameProcess || (effect.at >= cause.at && (effect.lasting || problem.kind === 'crash'))) return true;
+      return problem.kind === 'crash' && nodes.includes(problem.nodes[0] ?? '') && cause.at - effect.at <= cascadeMs;
+    }
+    case 'no-mesh':
+      return effect.lasting;
+    case 'deadlock':
+    case 'stuck':
+      return effect.lasting || sameProcess;
+    case 'mnesia-split':
+      return isState || problem.kind === 'write-missing';
+    case 'overlap':
+      return subject === problem.subject && (problem.kind === 'two-holders' || problem.kind === 'twin');
+    case 'no-holder':
+    case 'no-leader':
+      if (problem.kind === 'crash')
+        return sameProcess || (problem.details.some((line) => /noproc|no process/.test(line)) && effect.at <= cause.at);
+      return isState || problem.kind === 'runs-nowhere' || (sameProcess && effect.lasting);
+    case 'two-holders':
+    case 'twin':
+      return isState || problem.kind === 'runs-twice' || sameProcess;
+    case 'runs-nowhere':
+    case 'runs-twice':
+      return isState || problem.kind === kind || sameProcess;
+    case 'name-unknown':
+    case 'views-differ':
+      return isState;
+    case 'write-lost':
+    case 'write-missing':
+      return isState;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,19 @@
+/** The user's code does not crash where it does not in the control run. */
+import type { Label } from '../../drill/history';
+import type { Crash } from './baseline';
+import type { Moment, Problem } from './problem';
+import { shortened } from './text';
+
+const clusterReason = /noconnection|nodedown|badrpc|erpc|already_started/;
+
+export function crashProblem({ baseline, state }: Moment, node: Label, crash: Crash): Problem | undefined {
+  const { module, place, reason } = crash;
+  const isRunning = state.nodes.get(node) === 'up' || state.nodes.get(node) === 'booting';
+  // Exiting is how the loser of a name conflict gives way.
+  if (!place || !isRunning || /name_conflict|syn_resolve_kill/.test(reason)) return undefined;
+  const isSame = (other: Crash) =>
+    other.place?.path === place.path && other.place.line === place.line && clusterReason.test(other.reason) === clusterReason.test(reason);
+  if (baseline.controlCrashes.some(isSame)) return undefined;
+  const details = [`${module} crashed on node ${node}: ${shortened(reason, 300)}`];
+  return { kind: 'crash', key: `crash ${place.path}:${place.line}`, subject: module, module, place, nodes: [node], details };
+}

@@ -1,0 +1,50 @@
+/** No processes wait for each other for ever. A call that its callee just does not answer yet, such as a long poll, is no deadlock. */
+import type { Pid, Process } from '../../drill/history';
+import { waitKey } from './baseline';
+import type { LookOracle, Problem } from './problem';
+import { liveProcesses, nodeOf } from './state';
+
+export const deadlock: LookOracle = ({ baseline, state }) => {
+  const processes = liveProcesses(state);
+  const holders = new Set([...state.names.values()].flatMap((record) => [...record.holders.keys()]));
+  const problems = new Map<string, Problem>();
+  const add = (kind: 'deadlock' | 'stuck', chain: readonly Pid[]) => {
+    const waiting = chain.flatMap((pid) => (processes.get(pid)?.waits ? [{ pid, ...(processes.get(pid) as Process) }] : []));
+    const key = `${kind} ${waiting.map(({ pid, waits }) => `${pid} ${waits?.id}`).sort()}`;
+    const sorted = [...waiting].sort((one, other) => one.module.localeCompare(other.module));
+    const blamed = sorted.find(({ waits }) => waits?.place) ?? sorted.find(({ place }) => place) ?? sorted[0];
+    const named = (pid: Pid = '') => `${processes.get(pid)?.module} on node ${nodeOf(pid)}`;
+    if (!blamed || problems.has(key)) return;
+    problems.set(key, {
+      kind,
+      key,
+      subject: blamed.module,
+      module: blamed.module,
+      place: blamed.waits?.place ?? blamed.place,
+      nodes: [...new Set(chain.map(nodeOf))].sort(),
+      details: waiting.map(({ pid, waits }) => `${named(pid)} waits for ${named(waits?.on)}`),
+    });
+  };
+
+  for (const [pid, process] of processes) {
+    const callee = process.waits?.on;
+    if (callee === undefined) continue;
+    const chain = chainFrom(pid, processes);
+    const last = processes.get(chain.at(-1) ?? '');
+    if (last?.waits?.on === pid) add('deadlock', chain);
+    // The servers of the registries answer at once, unless their own protocol is stuck.
+    else if (chain.length === 2 && last && !last.place && !holders.has(callee) && !baseline.controlWaits.has(waitKey(process)))
+      add('stuck', chain);
+  }
+  return [...problems.values()];
+};
+
+/** The process, its callee, and so on, each once. */
+function chainFrom(start: Pid, processes: ReadonlyMap<Pid, Process>): readonly Pid[] {
+  const chain = new Set([start]);
+  for (const pid of chain) {
+    const callee = processes.get(pid)?.waits?.on;
+    if (callee !== undefined && processes.has(callee)) chain.add(callee);
+  }
+  return [...chain];
+}

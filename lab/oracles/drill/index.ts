@@ -1,0 +1,138 @@
+/** The oracles of a drill: what is wrong with a cluster now, and what went wrong over its life. */
+import type { DrillHistory, ScenarioName, Timeline } from '../../drill/history';
+import { type Baseline, baselineOf } from './baseline';
+import { crashProblem } from './crashes';
+import { deadlock } from './deadlock';
+import { brokenInvariants, type Claims, confirmedOverlaps, forbiddenOverlap } from './invariants';
+import { isBroken, lifecycleProblem } from './lifecycle';
+import { names, subjectOf } from './names';
+import { observed } from './observed';
+import type { LookOracle, Moment, Problem } from './problem';
+import { singletons } from './singletons';
+import { allAnswered, type ClusterState, consoleLabel, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
+import { listOf, nodesText } from './text';
+import { mesh, views } from './views';
+import { checkWrites, valuesIn, writes } from './writes';
+
+export type { Problem } from './problem';
+
+const lookOracles: readonly LookOracle[] = [mesh, names, singletons, views, deadlock, observed, writes];
+
+/** What is wrong at the last look. A cluster has settled when this stays empty. */
+export function problemsNow(history: DrillHistory, timeline: Timeline): readonly Problem[] {
+  const moment = { history, baseline: baselineOf(history), state: stateOf(timeline) };
+  return [...problemsAt(moment), ...(timeline === history.control ? [] : awaitedRoles(moment))];
+}
+
+function problemsAt(moment: Moment): readonly Problem[] {
+  const { state } = moment;
+  if (allAnswered(state)) return lookOracles.flatMap((oracle) => oracle(moment));
+  const nodes = upNodes(state).filter((label) => !state.looks.has(label));
+  if (nodes.length === 0) return [];
+  return [{ kind: 'unknown', key: 'unanswered', subject: nodesText(nodes), nodes, details: [`${nodesText(nodes)} did not answer`] }];
+}
+
+/** A fault that comes before the first election would test nothing. */
+function awaitedRoles({ history: { drill }, state }: Moment): readonly Problem[] {
+  if (state.judgedAt.some((at) => at > (state.setupAt ?? 0)) || (drill.expressions.setup && state.setupAt === undefined)) return [];
+  return drill.invariants
+    .filter(({ kind, name }) => kind === 'at-most-one' && !state.names.has(nameKey({ registry: 'role', name })))
+    .map(({ name }) => ({
+      kind: 'unknown',
+      key: `awaited ${name}`,
+      subject: `"${name}"`,
+      nodes: [],
+      details: [`"${name}" is true on no node`],
+    }));
+}
+
+/** Whether the next scenario needs a new cluster: a node has failed, or something stayed wrong. */
+export function isDamaged(history: DrillHistory, timeline: Timeline): boolean {
+  if ([...stateOf(timeline).nodes].some(([label, state]) => label !== consoleLabel && isBroken(state))) return true;
+  if (!timeline.events.some((event) => event.type === 'judged' && !event.settled)) return false;
+  return examine(history, timeline).sightings.some(({ lasting }) => lasting);
+}
+
+/** A problem that counts, with when and how it came about. */
+export interface Sighting {
+  readonly problem: Problem;
+  readonly at: number;
+  readonly scenario: ScenarioName;
+  /** The last fault before it, and the state of the links. */
+  readonly fault: ClusterState['fault'];
+  /** It outlasted the wait for the cluster to settle. */
+  readonly lasting: boolean;
+}
+
+export interface Examination {
+  readonly sightings: readonly Sighting[];
+  /** What is by design. */
+  readonly notes: readonly { readonly scenario: ScenarioName; readonly text: string }[];
+  /** The acknowledged values that a node lacks, and the values that one has twice, when the cluster was judged. */
+  readonly lost: ReadonlySet<number>;
+  readonly duplicated: ReadonlySet<number>;
+}
+
+export function examine(history: DrillHistory, timeline: Timeline, baseline: Baseline = baselineOf(history)): Examination {
+  const { events } = timeline;
+  const sightings = new Map<string, Sighting>();
+  const notes: { scenario: ScenarioName; text: string }[] = [];
+  const lost = new Set<number>();
+  const duplicated = new Set<number>();
+  const claims: Claims = new Map();
+  const noted = new Set<string>();
+  const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
+  const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
+  let looks: (readonly Problem[])[] = [];
+
+  for (const [event, state] of replay(timeline)) {
+    const moment = { history, baseline, state };
+    const scenario = state.scenario ?? first;
+    const sight = (problem: Problem | undefined, lasting = false) => {
+      const key = `${scenario} ${problem?.key}`;
+      if (problem && !sightings.has(key)) sightings.set(key, { problem, at: event.at, scenario, fault: state.fault, lasting });
+    };
+    const note = (key: string, text: string) => {
+      if (!noted.has(`${scenario} ${key}`)) notes.push({ scenario, text });
+      noted.add(`${scenario} ${key}`);
+    };
+
+    if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event))));
+    if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
+    if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
+    if (event.type === 'look') {
+      for (const problem of brokenInvariants(moment)) sight(problem);
+      const allowed = [...confirmedOverlaps(moment, claims)].flatMap(([key, pids]) => {
+        const problem = forbiddenOverlap(moment, key, pids);
+        const record = state.names.get(key);
+        sight(problem);
+        return problem || !record || state.links.state === 'open' ? [] : [{ subject: subjectOf(record), nodes: pids.map(nodeOf) }];
+      });
+      if (allowed.length > 0) {
+        const nodes = [...new Set(allowed.flatMap(({ nodes }) => nodes))].sort();
+        const subjects = allowed.map(({ subject }) => subject);
+        note('overlap', `While the nodes were apart, ${listOf(subjects, 3)} had more than one holder, on ${nodesText(nodes)}.`);
+      }
+      if (unsettled.some(({ since, at }) => event.at >= (since + at) / 2 && event.at <= at)) looks.push(problemsAt(moment));
+    }
+    if (event.type === 'judged') {
+      const lasting = event.settled ? [] : lastingOf(looks.length > 0 ? looks : [problemsAt(moment)]);
+      for (const problem of lasting) sight(problem, true);
+      const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
+      const check = lasting.length > 0 ? checkWrites(state) : undefined;
+      if (check && has('write-lost')) for (const value of check.lost) lost.add(value);
+      if (check && has('write-missing')) for (const value of valuesIn(check.missing)) lost.add(value);
+      if (check && has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
+      looks = [];
+    }
+  }
+  return { sightings: [...sightings.values()], notes, lost, duplicated };
+}
+
+/** The problems of the last look that all the looks have. A look that a node missed counts only if there is no other. */
+function lastingOf(looks: readonly (readonly Problem[])[]): readonly Problem[] {
+  const complete = looks.filter((problems) => !problems.some(({ key }) => key === 'unanswered'));
+  const counted = complete.length > 0 ? complete : looks;
+  const keys = counted.map((problems) => new Set(problems.map(({ key }) => key)));
+  return (counted.at(-1) ?? []).filter(({ key }) => keys.every((set) => set.has(key)));
+}

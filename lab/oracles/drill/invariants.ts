@@ -1,0 +1,56 @@
+/** The invariants of a drill file, which must hold at every look, also during a fault. */
+import type { Invariant, Pid } from '../../drill/history';
+import { placeOf, subjectOf } from './names';
+import type { Moment, Problem } from './problem';
+import { isRole, liveHolders, nodeOf, upNodes } from './state';
+import { nodesText } from './text';
+
+/** Nodes answer a look at different moments, so a handover can show two holders once. An overlap counts when it has lasted this long. */
+export const overlapMs = 1000;
+
+/** For each name and holder, the time by which it is known to have held the name, without a break since. */
+export type Claims = Map<string, Map<Pid, number>>;
+
+/** Updates `claims` with the last look, and returns the names that two holders have held together for `overlapMs`. */
+export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMap<string, readonly Pid[]> {
+  const held = liveHolders(state);
+  const up = upNodes(state);
+  const overlaps = new Map<string, readonly Pid[]>();
+  for (const key of new Set([...claims.keys(), ...held.keys()])) {
+    const before = claims.get(key) ?? new Map<Pid, number>();
+    const holders = (held.get(key) ?? []).map(({ pid }) => pid);
+    // A node that runs but missed this look keeps its claim. A frozen one starts anew when it wakes.
+    const silent = [...before].filter(([pid]) => up.includes(nodeOf(pid)) && !state.looks.has(nodeOf(pid)));
+    const now = new Map([...silent, ...holders.map((pid) => [pid, before.get(pid) ?? state.at] as const)]);
+    if (now.size > 0) claims.set(key, now);
+    else claims.delete(key);
+    const lasting = holders.filter((pid) => state.lookedSince - (now.get(pid) ?? Infinity) >= overlapMs);
+    if (lasting.length > 1) overlaps.set(key, lasting);
+  }
+  return overlaps;
+}
+
+/** The overlap as a problem, if an invariant forbids it. */
+export function forbiddenOverlap(moment: Moment, key: string, pids: readonly Pid[]): Problem | undefined {
+  const record = moment.state.names.get(key);
+  if (!record) return undefined;
+  const forbids = ({ kind, name }: Invariant) =>
+    name === record.name && (kind === 'at-most-one' ? record.registry === 'role' : kind === 'unique-name' && !isRole(record));
+  const invariant = moment.history.drill.invariants.find(forbids);
+  if (!invariant) return undefined;
+  const nodes = [...new Set(pids.map(nodeOf))].sort();
+  const subject = subjectOf(record);
+  const details = [`${subject} is held on ${nodesText(nodes)} at the same time`];
+  return { kind: 'overlap', key: `overlap ${key}`, subject, place: placeOf(moment, record) ?? invariant.place, nodes, details };
+}
+
+export function brokenInvariants({ history, baseline, state }: Moment): readonly Problem[] {
+  if (history.drill.expressions.setup && (state.setupAt === undefined || state.lookedSince < state.setupAt)) return [];
+  return history.drill.invariants.flatMap(({ kind, name, place, target }): readonly Problem[] => {
+    const nodes = [...state.looks].flatMap(([label, { broken }]) => (broken.includes(name) ? [label] : []));
+    if (kind !== 'always' || nodes.length === 0) return [];
+    const details = [`"${name}" is false on ${nodesText(nodes)}`];
+    if (baseline.controlBroken.has(name)) details.push('It was also false on a single node without faults.');
+    return [{ kind: 'always-false', key: `always ${name}`, subject: `"${name}"`, place: target ?? place, nodes, details }];
+  });
+}

@@ -1,0 +1,53 @@
+/** Each node boots, keeps its applications running, and stops when it is asked to. */
+import type { DrillEvent, Label, NodeState, Report } from '../../drill/history';
+import type { Problem, ProblemKind } from './problem';
+import { consoleLabel } from './state';
+import { shortened } from './text';
+
+const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
+  exited: 'application-exits',
+  'boot-failed': 'boot-fails',
+  'boot-hung': 'boot-hangs',
+  'stop-hung': 'stop-hangs',
+};
+
+export const isBroken = (state: NodeState): boolean => state in kinds;
+
+/** `before` has the events of the timeline up to this one. */
+export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[]): Problem | undefined {
+  if (event.type !== 'node' || event.node === consoleLabel) return undefined;
+  const kind = kinds[event.state];
+  if (!kind) return undefined;
+  const reports = kind === 'stop-hangs' ? [] : recentReports(event.node, event.at, before);
+  const exit = reports.find((report) => report.kind === 'application-exit');
+  // The exit only says `:shutdown`. The innermost supervisor gives up first, and names the culprit.
+  const gaveUp = reports.filter((report) => report.kind === 'supervisor-gave-up');
+  const culprit = gaveUp.find(({ place }) => place) ?? gaveUp[0];
+  const crashes = reports.filter((report) => report.kind === 'crash').reverse();
+  const crash = crashes.find(({ module, place }) => place && (culprit ? module === culprit.module : kind === 'boot-fails'));
+  const reason = event.reason ?? exit?.reason;
+  return {
+    kind,
+    key: `${kind} ${event.node}`,
+    subject: exit ? `:${exit.application.replace(/^:/, '')}` : '',
+    module: culprit?.module ?? crash?.module,
+    place: crash?.place ?? culprit?.place ?? event.place ?? exit?.place,
+    nodes: [event.node],
+    details: [
+      ...(crash ? [`${crash.module} crashed: ${shortened(crash.reason, 300)}`] : []),
+      ...(reason ? [`node ${event.node}: ${shortened(reason, 500)}`] : []),
+    ],
+  };
+}
+
+/** A supervisor counts restarts for five seconds by default, and its tree then needs time to shut down. */
+export const cascadeMs = 15_000;
+
+function recentReports(node: Label, at: number, events: readonly DrillEvent[]): readonly Report[] {
+  let reports: Report[] = [];
+  for (const event of events) {
+    if (event.type === 'node' && event.node === node && event.state === 'booting') reports = [];
+    if (event.type === 'report' && event.node === node && at - event.at <= cascadeMs) reports.push(event.report);
+  }
+  return reports;
+}

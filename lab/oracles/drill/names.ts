@@ -1,0 +1,132 @@
+/** Each cluster-wide name has one live holder, which every node knows, and no former holder runs on without it. */
+import type { Holder, Pid, Process } from '../../drill/history';
+import type { Place } from '../../race/scenario';
+import { isFromSetup, isFromWorkload, modulesOf } from './baseline';
+import type { NameRecord } from './name-records';
+import type { LookOracle, Moment, Problem } from './problem';
+import { type ClusterState, isRole, liveHolders, liveProcesses, nameKey, nodeOf, upNodes } from './state';
+import { nodesText } from './text';
+
+export const names: LookOracle = (moment) => {
+  const { state, baseline } = moment;
+  const held = liveHolders(state);
+  const processes = liveProcesses(state);
+  const holding = new Set([...held.values()].flat().map(({ pid }) => pid));
+  const known = [...state.looks].map(([label, look]) => ({
+    label,
+    keys: new Map(look.names.map((holder) => [nameKey(holder), holder.pid])),
+  }));
+
+  return [...new Map([...baseline.permanent, ...state.names])].flatMap(([key, record]): readonly Problem[] => {
+    // Each node prints a pid or a reference in its own way.
+    if (/#(?:PID|Reference|Port)</.test(record.name) || isUnread(state, record)) return [];
+    const holders = held.get(key) ?? [];
+    const problem = (kind: Problem['kind'], nodes: readonly string[], detail: string, identity = ''): Problem => ({
+      kind,
+      key: `${kind} ${key} ${identity}`,
+      subject: subjectOf(record),
+      module: modulesOf(record)[0],
+      place: placeOf(moment, record),
+      nodes,
+      details: [`${subjectOf(record)} ${detail}`],
+    });
+    const nodesOf = (pids: readonly Pid[]) => [...new Set(pids.map(nodeOf))].sort();
+    const unnamed = state.names.has(key) ? [...record.holders.keys()].filter((pid) => processes.has(pid) && !holding.has(pid)) : [];
+    const [holder] = holders;
+
+    if (!holder) {
+      const need = needOf(moment, key, record);
+      if (need === 'none') return [];
+      const fate = unnamed.length > 0 ? `; its process runs on without the name on ${nodesText(nodesOf(unnamed))}` : fateOf(state, key);
+      const nodes = state.names.has(key) ? nodesOf(record.last) : [];
+      return [{ ...problem(isRole(record) ? 'no-leader' : 'no-holder', nodes, `has no holder${fate}`), doubtful: need === 'likely' }];
+    }
+    if (holders.length > 1) {
+      const pids = holders.map(({ pid }) => pid).sort();
+      return isLocal(moment, record) ? [] : [problem('two-holders', nodesOf(pids), `is held on ${nodesText(nodesOf(pids))}`, pids.join())];
+    }
+    if (isRole(record)) return [];
+    const twins = unnamed.filter((pid) => isTwin(moment, key, record, processes.get(pid)));
+    if (twins.length > 0) {
+      const detail = `is held on node ${nodeOf(holder.pid)}, and its former holder runs on without it on ${nodesText(nodesOf(twins))}`;
+      return [problem('twin', nodesOf([holder.pid, ...twins]), detail, twins.sort()[0])];
+    }
+    const unaware = known.filter(({ keys }) => keys.get(key) !== holder.pid).map(({ label }) => label);
+    if (unaware.length === 0 || isLocal(moment, record)) return [];
+    return [
+      problem('name-unknown', unaware, `is held on node ${nodeOf(holder.pid)}, but not found from ${nodesText(unaware)}`, holder.pid),
+    ];
+  });
+};
+
+export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>): string {
+  if (registry === 'role') return `"${name}"`;
+  return isRole({ registry }) ? `the leader of ${name}` : name;
+}
+
+function isUnread(state: ClusterState, { registry, name }: NameRecord): boolean {
+  const word = (registry === 'role' ? name : registry).toLowerCase();
+  return [...state.looks.values()].some(({ unread }) => unread.some((what) => what.toLowerCase().includes(word)));
+}
+
+/** A registry or a `:ra` cluster that has never spanned nodes is each node's own. */
+function isLocal({ baseline }: Moment, { registry, name }: NameRecord): boolean {
+  return registry === 'ra' && !baseline.sharedViews.has(`ra ${name}`);
+}
+
+/** Whether the name should have a holder now. */
+function needOf({ history, baseline, state }: Moment, key: string, record: NameRecord): 'certain' | 'likely' | 'none' {
+  const modules = modulesOf(record);
+  const hasMajority = upNodes(state).length * 2 > history.drill.nodes;
+  const here = state.names.has(key);
+  if (isRole(record)) return here && hasMajority ? 'certain' : 'none';
+  if (belongsToNode(record.name) || baseline.transientNames.has(key)) return 'none';
+  const fromSetup = here && isFromSetup(state, record);
+  if (!fromSetup && modules.some((module) => baseline.perNodeModules.has(module))) return 'none';
+  // A name that is no module may be made of the control node's name, or be random.
+  if (baseline.permanent.has(key)) return baseline.seenInCluster.has(key) || /^[A-Z][\w.]*$/.test(record.name) ? 'certain' : 'none';
+
+  if (!hasMajority || isFromWorkload(state, record) || record.last.some((pid) => record.exits.get(pid)?.finished)) return 'none';
+  if (!fromSetup && modules.some((module) => baseline.transientModules.has(module))) return 'none';
+  if (!fromSetup && !state.judgedAt.some((at) => at >= record.firstSeenAt)) return 'none';
+  const diedWithNode = record.last.every((pid) => state.nodes.get(nodeOf(pid)) !== 'up' || !record.exits.has(pid));
+  if (!diedWithNode || record.last.some((pid) => state.looks.get(nodeOf(pid))?.processes[pid])) return 'certain';
+  if (record.last.every((pid) => record.holders.get(pid)?.temporary)) return 'none';
+  // These registries promise no takeover, and the process may start again on demand. If so, `observe` tells whether anything is lost.
+  if (record.registry === 'global' || record.registry === 'syn') return fromSetup && history.drill.expressions.observe ? 'none' : 'likely';
+  return 'certain';
+}
+
+/** Whether a name contains that of a node, as `{:worker, node()}` does. */
+export function belongsToNode(name: string): boolean {
+  return /@(?:127\.0\.0\.1|localhost)\b/.test(name);
+}
+
+function isTwin({ baseline }: Moment, key: string, { registry }: NameRecord, process: Process | undefined): boolean {
+  if (!process || baseline.transientNames.has(key)) return false;
+  // Without a sound cluster to compare with, a process that lost an election by name may be a standby.
+  return baseline.standbyModules ? !baseline.standbyModules.has(process.module) : registry === 'horde';
+}
+
+function fateOf(state: ClusterState, key: string): string {
+  const record = state.names.get(key);
+  const [pid] = record?.last ?? [];
+  if (!record || pid === undefined) return '';
+  const exit = record.exits.get(pid);
+  return exit ? `; its process on node ${nodeOf(pid)} exited with ${exit.reason}` : `; it was on node ${nodeOf(pid)}`;
+}
+
+/** The holder's module, or a module of the user's that the name mentions, as in `{Highlander, Shop.Billing}`. */
+export function placeOf({ history, baseline, state }: Moment, record: NameRecord): Place | undefined {
+  if (record.registry === 'role') {
+    const invariant = history.drill.invariants.find(({ name }) => name === record.name);
+    return invariant?.target ?? invariant?.place;
+  }
+  const own = [...record.holders.values()].find((process) => process?.place)?.place;
+  if (own) return own;
+  const words: readonly string[] = record.name.match(/[A-Z][\w.]*/g) ?? [];
+  const mentioned = [...baseline.singletons.values(), ...liveProcesses(state).values()].find(
+    ({ module, place }) => place && words.includes(module),
+  );
+  return mentioned?.place ?? history.landmarks[record.registry];
+}

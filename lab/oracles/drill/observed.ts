@@ -1,0 +1,56 @@
+/** What `observe` returns is the same on every node, and still what it was after the setup. */
+import type { Label, Observation } from '../../drill/history';
+import type { Place } from '../../race/scenario';
+import { belongsToNode } from './names';
+import type { LookOracle, Moment, Problem } from './problem';
+import { type ClusterState, upNodes } from './state';
+import { byAnswer, listOf } from './text';
+
+export function observations(state: ClusterState): readonly (readonly [Label, Observation])[] {
+  return [...state.looks].flatMap(([label, { observed }]) => (observed ? [[label, observed] as const] : []));
+}
+
+/** The user's function that an expression calls, or else the drill in its file. */
+export function targetOf({ history: { drill } }: Pick<Moment, 'history'>, ...names: readonly ('observe' | 'write')[]): Place | undefined {
+  return names.map((name) => drill.expressions[name]?.target).find(Boolean) ?? drill.place;
+}
+
+/** Whether the value must stay as it is. Without a setup it may be a leader's name; a pid or a node changes at a takeover. */
+export function mustSurvive({ history, baseline }: Pick<Moment, 'history' | 'baseline'>, expected: Observation | undefined): boolean {
+  if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
+  return !belongsToNode(expected.text) && !/#(?:PID|Reference)</.test(expected.text);
+}
+
+export const observed: LookOracle = (moment) => {
+  const { history, baseline, state } = moment;
+  const { expressions, nodes: size } = history.drill;
+  const all = observations(state);
+  if (!expressions.observe || all.length === 0 || (expressions.setup && state.setupAt === undefined)) return [];
+  const subject = expressions.observe.text;
+  const details = byAnswer(all.map(([label, observation]) => [label, textOf(observation)]));
+  const problem = (kind: Problem['kind'], nodes: readonly Label[], before: readonly string[] = []): readonly Problem[] => [
+    { kind, key: kind, subject, place: targetOf(moment, 'observe'), nodes, details: [...before, ...details] },
+  ];
+
+  const failing = all.flatMap(([label, observation]) => ('error' in observation ? [label] : []));
+  // A store that needs a quorum refuses to answer without one.
+  if (failing.length > 0 && upNodes(state).length * 2 <= size) return [];
+  if (failing.length === all.length && !state.expected && state.writes.length === 0) {
+    return [{ kind: 'unknown', key: 'unobserved', subject, nodes: failing, details: [`${subject} failed on every node: ${details[0]}`] }];
+  }
+  if (failing.length > 0) return problem('state-unreadable', failing);
+
+  const digests = all.flatMap(([label, observation]) => ('digest' in observation ? [{ label, digest: observation.digest }] : []));
+  const { expected } = state;
+  if (expected && 'digest' in expected && mustSurvive(moment, expected)) {
+    const changed = digests.filter(({ digest }) => digest !== expected.digest).map(({ label }) => label);
+    if (changed.length > 0) return problem('state-lost', changed, [`before: ${expected.text}`]);
+  }
+  if (baseline.observationDrifts || new Set(digests.map(({ digest }) => digest)).size <= 1) return [];
+  return problem('state-differs', [...state.looks.keys()]);
+};
+
+function textOf(observation: Observation): string {
+  if ('error' in observation) return observation.error;
+  return 'text' in observation ? observation.text : listOf(observation.values) || 'no values';
+}

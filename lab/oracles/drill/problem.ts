@@ -1,0 +1,60 @@
+/** What the oracles of a drill are given, and what they return. Types only. */
+import type { DrillHistory, Label } from '../../drill/history';
+import type { Place } from '../../race/scenario';
+import type { Baseline } from './baseline';
+import type { ClusterState } from './state';
+
+export type ProblemKind =
+  | 'boot-fails'
+  | 'boot-hangs'
+  | 'application-exits'
+  | 'stop-hangs'
+  | 'no-mesh'
+  | 'deadlock'
+  | 'stuck'
+  | 'mnesia-split'
+  | 'overlap'
+  | 'always-false'
+  | 'two-holders'
+  | 'twin'
+  | 'runs-twice'
+  | 'no-holder'
+  | 'no-leader'
+  | 'runs-nowhere'
+  | 'name-unknown'
+  | 'views-differ'
+  | 'write-lost'
+  | 'write-missing'
+  | 'write-duplicated'
+  | 'state-lost'
+  | 'state-differs'
+  | 'state-unreadable'
+  | 'crash'
+  /** Nothing can be concluded yet. If that lasts, the scenario is inconclusive. */
+  | 'unknown';
+
+export interface Problem {
+  readonly kind: ProblemKind;
+  /** The same at each look for as long as the same thing is wrong. */
+  readonly key: string;
+  /** The name, module, view or invariant. */
+  readonly subject: string;
+  /** The module of the process concerned. */
+  readonly module?: string | undefined;
+  readonly place?: Place | undefined;
+  readonly nodes: readonly Label[];
+  /** How many writes are concerned. */
+  readonly count?: number;
+  readonly details: readonly string[];
+  /** It may be by design, so it is a warning. */
+  readonly doubtful?: boolean;
+}
+
+export interface Moment {
+  readonly history: DrillHistory;
+  readonly baseline: Baseline;
+  readonly state: ClusterState;
+}
+
+/** What is wrong at the last look of a connected cluster. It is a failure only if it lasts. */
+export type LookOracle = (moment: Moment) => readonly Problem[];

@@ -1,0 +1,182 @@
+/** Folds the events of a timeline into the state of its cluster. */
+import type { DrillEvent, Holder, Label, Look, NodeState, Observation, Pid, Process, ScenarioName, Timeline } from '../../drill/history';
+import { type NameRecord, noteExit, noteNames } from './name-records';
+
+export type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;
+
+/** The node that runs no application. */
+export const consoleLabel: Label = 'console';
+
+export interface ClusterState {
+  at: number;
+  scenario: ScenarioName | undefined;
+  readonly nodes: Map<Label, NodeState>;
+  links: Pick<EventOf<'links'>, 'state' | 'sides'>;
+  /** The offsets of the clocks that are stepped. */
+  readonly clocks: Map<Label, number>;
+  /** Each node's last answer, however old. */
+  readonly lastLooks: Map<Label, Look>;
+  /** The looks of the application's nodes that answered the last look and have been up since. */
+  readonly looks: Map<Label, Look>;
+  /** When the last look was asked for. */
+  lookedSince: number;
+  /** The last fault, or its end. */
+  fault: EventOf<'node' | 'links' | 'clock'> | undefined;
+  /** The times at which the drill stopped waiting for the cluster to settle. */
+  readonly judgedAt: number[];
+  setupAt: number | undefined;
+  expected: Observation | undefined;
+  readonly writes: EventOf<'write'>[];
+  /** Every name that has had a live holder, by `nameKey`. */
+  readonly names: Map<string, NameRecord>;
+  /** When a supervisor last gave up on each node. */
+  readonly gaveUpAt: Map<Label, number>;
+}
+
+export function emptyState(): ClusterState {
+  return {
+    at: 0,
+    scenario: undefined,
+    nodes: new Map(),
+    links: { state: 'open', sides: [] },
+    clocks: new Map(),
+    lastLooks: new Map(),
+    looks: new Map(),
+    lookedSince: 0,
+    fault: undefined,
+    judgedAt: [],
+    setupAt: undefined,
+    expected: undefined,
+    writes: [],
+    names: new Map(),
+    gaveUpAt: new Map(),
+  };
+}
+
+/** Changes `state` in place. */
+export function applyEvent(state: ClusterState, event: DrillEvent): void {
+  state.at = event.at;
+  if (isFault(state, event)) state.fault = event;
+  switch (event.type) {
+    case 'scenario':
+      state.scenario = event.scenario;
+      break;
+    case 'node':
+      state.nodes.set(event.node, event.state);
+      if (event.state !== 'up') state.looks.delete(event.node);
+      break;
+    case 'links':
+      state.links = event;
+      break;
+    case 'clock':
+      if (event.offsetMs === 0) state.clocks.delete(event.node);
+      else state.clocks.set(event.node, event.offsetMs);
+      break;
+    case 'look':
+      applyLook(state, event);
+      break;
+    case 'report':
+      if (event.report.kind === 'holder-down') noteExit(state, event.node, event.report.pid, event.report.reason);
+      if (event.report.kind === 'supervisor-gave-up') state.gaveUpAt.set(event.node, event.at);
+      break;
+    case 'setup':
+      state.setupAt = event.at;
+      break;
+    case 'expected':
+      state.expected = event.observed;
+      break;
+    case 'write':
+      state.writes.push(event);
+      break;
+    case 'judged':
+      state.judgedAt.push(event.at);
+      break;
+  }
+}
+
+function isFault(state: ClusterState, event: DrillEvent): event is EventOf<'node' | 'links' | 'clock'> {
+  if (event.type === 'links') return event.state !== state.links.state;
+  if (event.type === 'clock') return event.offsetMs !== (state.clocks.get(event.node) ?? 0);
+  if (event.type !== 'node') return false;
+  if (event.state === 'booting') return event.node === consoleLabel || state.judgedAt.length > 0;
+  if (event.state === 'up') return event.node === consoleLabel || state.nodes.get(event.node) === 'frozen';
+  return ['frozen', 'stopping', 'stopped', 'killed'].includes(event.state);
+}
+
+function applyLook(state: ClusterState, { since, answered, changed }: EventOf<'look'>): void {
+  for (const [label, look] of Object.entries(changed)) state.lastLooks.set(label, look);
+  state.lookedSince = since;
+  state.looks.clear();
+  for (const label of upNodes(state)) {
+    const look = state.lastLooks.get(label);
+    if (look && answered.includes(label)) state.looks.set(label, look);
+  }
+  noteNames(state, liveHolders(state), liveProcesses(state));
+}
+
+/** Yields each event with the state after it. The state is one object that changes. */
+export function* replay({ events }: Timeline): Generator<readonly [DrillEvent, ClusterState]> {
+  const state = emptyState();
+  for (const event of events) {
+    applyEvent(state, event);
+    yield [event, state];
+  }
+}
+
+/** Returns a fold over a timeline that, when the timeline has grown since the last call, reads only the new events. */
+export function incremental<T>(create: () => T, step: (folded: T, event: DrillEvent) => void): (timeline: Timeline) => T {
+  const cache = new WeakMap<DrillEvent, { folded: T; read: number; last: DrillEvent | undefined }>();
+  return ({ events }) => {
+    const [first] = events;
+    if (!first) return create();
+    const cached = cache.get(first);
+    const { folded, read } = cached && events[cached.read - 1] === cached.last ? cached : { folded: create(), read: 0 };
+    for (const event of events.slice(read)) step(folded, event);
+    cache.set(first, { folded, read: events.length, last: events.at(-1) });
+    return folded;
+  };
+}
+
+/** The state after the timeline's last event. It changes at the next call if the timeline has grown. */
+export const stateOf = incremental(emptyState, applyEvent);
+
+/** The nodes that run the application, sorted. */
+export function upNodes(state: ClusterState): readonly Label[] {
+  return [...state.nodes].flatMap(([label, now]) => (now === 'up' && label !== consoleLabel ? [label] : [])).sort();
+}
+
+/** Whether every node that is up answered the last look, so that what no node lists does not exist. */
+export function allAnswered(state: ClusterState): boolean {
+  return state.looks.size > 0 && state.looks.size === upNodes(state).length;
+}
+
+export function nodeOf(pid: Pid): Label {
+  return pid.split('/', 1)[0] ?? pid;
+}
+
+export function nameKey({ registry, name }: Pick<Holder, 'registry' | 'name'>): string {
+  return `${registry} ${name}`;
+}
+
+/** Whether a node lists such a name only while it holds it, as a leader does. */
+export function isRole({ registry }: Pick<Holder, 'registry'>): boolean {
+  return registry === 'role' || registry === 'oban' || registry === 'ra';
+}
+
+export function liveProcesses(state: ClusterState): ReadonlyMap<Pid, Process> {
+  return new Map([...state.looks.values()].flatMap((look) => Object.entries(look.processes)));
+}
+
+/** The different live holders of each name at the last look, by `nameKey`. */
+export function liveHolders(state: ClusterState): ReadonlyMap<string, readonly Holder[]> {
+  const processes = liveProcesses(state);
+  const holders = new Map<string, Holder[]>();
+  for (const look of state.looks.values()) {
+    for (const holder of look.names) {
+      if (!isRole(holder) && !processes.has(holder.pid)) continue;
+      const known = holders.get(nameKey(holder)) ?? [];
+      if (!known.some(({ pid }) => pid === holder.pid)) holders.set(nameKey(holder), [...known, holder]);
+    }
+  }
+  return holders;
+}

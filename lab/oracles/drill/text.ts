@@ -1,0 +1,28 @@
+/** Small pieces of the oracles' sentences. */
+import type { Label } from '../../drill/history';
+
+/** `a, b and c`; beyond `most` items, `a, b and 7 more`. */
+export function listOf(items: readonly (string | number)[], most = 10): string {
+  const shown = items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items;
+  return shown.length > 1 ? `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}` : shown.join('');
+}
+
+export function nodesText(nodes: readonly Label[]): string {
+  return `${nodes.length === 1 ? 'node' : 'nodes'} ${listOf(nodes, 5)}`;
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function shortened(text: string, most: number): string {
+  const line = text.replace(/\s+/g, ' ');
+  return line.length > most ? `${line.slice(0, most - 1)}…` : line;
+}
+
+/** A line for each different answer, with the nodes that gave it. */
+export function byAnswer(answers: Iterable<readonly [Label, string]>): readonly string[] {
+  const nodes = new Map<string, Label[]>();
+  for (const [label, answer] of answers) nodes.set(answer, [...(nodes.get(answer) ?? []), label]);
+  return [...nodes].map(([answer, labels]) => `${nodesText(labels)}: ${answer}`);
+}

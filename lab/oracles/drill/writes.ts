@@ -1,0 +1,76 @@
+/**
+ * The set checker: each node has every acknowledged write once. A write that was not acknowledged, or was still under way when the read
+ * began, may be there or not, but never twice.
+ */
+import type { Label } from '../../drill/history';
+import { observations, targetOf } from './observed';
+import type { LookOracle, Problem } from './problem';
+import type { ClusterState } from './state';
+import { byAnswer, listOf } from './text';
+
+export interface WriteCheck {
+  /** Acknowledged, and on no node. */
+  readonly lost: readonly number[];
+  /** Acknowledged, and on other nodes but not on this one. */
+  readonly missing: ReadonlyMap<Label, readonly number[]>;
+  /** Not acknowledged, and on other nodes but not on this one. */
+  readonly disputed: ReadonlyMap<Label, readonly number[]>;
+  readonly duplicated: ReadonlyMap<Label, readonly number[]>;
+}
+
+/** Undefined if no node returned its values at the last look. */
+export function checkWrites(state: ClusterState): WriteCheck | undefined {
+  const reads = observations(state).flatMap(([label, read]) => ('values' in read ? [{ label, counts: countsOf(read.values) }] : []));
+  if (reads.length === 0) return undefined;
+  const ended = state.writes.filter(({ at }) => at <= state.lookedSince);
+  const isStored = (value: number) => reads.some(({ counts }) => counts.has(value));
+  const valuesOf = (outcome: string) => ended.flatMap((write) => (write.outcome === outcome ? [write.value] : [])).sort((a, b) => a - b);
+  const perNode = (values: readonly number[], isWrong: (count: number) => boolean) =>
+    new Map(
+      reads
+        .map(({ label, counts }) => [label, values.filter((value) => isWrong(counts.get(value) ?? 0))] as const)
+        .filter(([, wrong]) => wrong.length > 0),
+    );
+  const acknowledged = valuesOf('acknowledged');
+  const attempted = state.writes.map(({ value }) => value).sort((a, b) => a - b);
+  return {
+    // A node that could not be read may have them.
+    lost: reads.length < state.looks.size ? [] : acknowledged.filter((value) => !isStored(value)),
+    missing: perNode(acknowledged.filter(isStored), (count) => count === 0),
+    disputed: perNode(valuesOf('indeterminate').filter(isStored), (count) => count === 0),
+    duplicated: perNode(attempted, (count) => count > 1),
+  };
+}
+
+function countsOf(values: readonly number[]): ReadonlyMap<number, number> {
+  const counts = new Map<number, number>();
+  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  return counts;
+}
+
+export const valuesIn = (perNode: ReadonlyMap<Label, readonly number[]>): readonly number[] => [...new Set([...perNode.values()].flat())];
+
+export const writes: LookOracle = (moment) => {
+  const { history, state } = moment;
+  const check = checkWrites(state);
+  const { write, observe } = history.drill.expressions;
+  if (!check || !write) return [];
+  const place = targetOf(moment, 'write', 'observe');
+  const problems: Problem[] = [];
+  const add = (kind: Problem['kind'], perNode: ReadonlyMap<Label, readonly number[]>, verb: string, subject = write.text) => {
+    if (perNode.size === 0) return;
+    const details = byAnswer([...perNode].map(([label, values]) => [label, `${verb} ${listOf(values)}`]));
+    problems.push({ kind, key: kind, subject, place, nodes: [...perNode.keys()].sort(), count: valuesIn(perNode).length, details });
+  };
+
+  const lost = new Set(check.lost);
+  const byWriter = new Map<Label, number[]>();
+  for (const { node, value } of state.writes) {
+    if (lost.has(value) && !byWriter.get(node)?.push(value)) byWriter.set(node, [value]);
+  }
+  add('write-lost', byWriter, 'acknowledged, but no node has');
+  add('write-missing', check.missing, 'missing');
+  add('write-duplicated', check.duplicated, 'more than once');
+  if (check.missing.size === 0) add('state-differs', check.disputed, 'missing the unacknowledged', observe?.text);
+  return problems;
+};
