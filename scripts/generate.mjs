@@ -21,6 +21,8 @@ const { explainRetired, retiredRules, retirementOf } = await importTypeScript('c
 const { labRules } = await importTypeScript('core/lint/lab-rules.ts');
 const { levels, profiles } = await importTypeScript('core/lint/configuration.ts');
 
+const reportedBy = (command) => `Reported by \`netsplit ${command}\`: ${links(labRules.filter(({ id }) => id.startsWith(command)))}.\n\n`;
+
 /** Content by path; undefined: the file must not be there. */
 const files = new Map([
   libraries,
@@ -30,10 +32,7 @@ const files = new Map([
   ...[...rules, ...labRules].map((rule) => [`docs/rules/${rule.id}.md`, explain(rule)]),
   ...retiredRules.map((rule) => [`docs/rules/${rule.id}.md`, explainRetired(rule)]),
   ['docs/rules/quality.md', qualityPage()],
-  [
-    'docs/rules/README.md',
-    `# Rules\n\n${table()}\n\nReported by \`netsplit race\`: ${links(labRules)}.\n\nRetired: ${links(retiredRules)}.\n`,
-  ],
+  ['docs/rules/README.md', `# Rules\n\n${table()}\n\n${['race', 'drill'].map(reportedBy).join('')}Retired: ${links(retiredRules)}.\n`],
   ['docs/cli.md', cliPage()],
   ['docs/recipes.md', recipesPage()],
   ['docs/snippets.md', snippetsPage(snippets)],

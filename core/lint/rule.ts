@@ -189,3 +189,6 @@ export interface Example {
   /** Other files of the project by path, for rules that look beyond the file; without them the file is alone. */
   readonly project?: Readonly<Record<string, string>>;
 }
+
+/** A rule that a run of the application reports: it has a page and a severity, but no check. */
+export type LabRule = Omit<Rule, 'triggers' | 'check' | 'references'>;
