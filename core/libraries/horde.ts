@@ -52,7 +52,7 @@ export const functions: Functions = [
   ['Horde.Cluster', 'lists nodes', 'members', { visible: 'with this node' }],
 ];
 
-export const packages: Packages = { horde: { cluster: true, version: '0.10.0', requirement: '~> 0.10' } };
+export const packages: Packages = { horde: { cluster: true, version: '0.10.0', requirement: '~> 0.10', recoversInMs: 20_000 } };
 
 /** What sets the members after the start. */
 export const joining = ['set_members', 'join_hordes', 'NodeListener'];

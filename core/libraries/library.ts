@@ -52,6 +52,12 @@ export interface Package {
   /** It finds nodes, or it replaces distributed Erlang and is called so. */
   readonly discovery?: 'by itself' | 'by topologies';
   readonly transport?: string;
+  /** For a drill: how long it may take to recover from a fault, how long after a boot it begins to work, and how far apart nodes must boot. */
+  readonly recoversInMs?: number;
+  readonly warmsUpInMs?: number;
+  readonly bootsApartMs?: number;
+  /** These times hold only for a project whose code matches this. */
+  readonly waitsOnlyWith?: RegExp;
   /** What a project that has it runs beside its nodes. */
   readonly service?: 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
 }

@@ -44,7 +44,8 @@ export const parts: readonly PartKind[] = [
   },
 ];
 
-export const packages: Packages = { oban: { version: '2.23.0', requirement: '~> 2.18', service: 'postgres' } };
+/** The lease of a leader lasts 30 s, and the other nodes try for it every 30 s. */
+export const packages: Packages = { oban: { version: '2.23.0', requirement: '~> 2.18', service: 'postgres', recoversInMs: 75_000 } };
 
 /** A plugin, or since 2.24 a service, is named by its module or by its key. */
 export interface Plugin {

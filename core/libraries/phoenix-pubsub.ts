@@ -100,4 +100,13 @@ export const parts: readonly PartKind[] = [
   servers,
 ];
 
-export const packages: Packages = { phoenix_pubsub: { version: '2.2.0', exportsSince: '2.0.0', requirement: '~> 2.1' } };
+/** A tracker drops a silent replica after 30 s. */
+export const packages: Packages = {
+  phoenix_pubsub: {
+    version: '2.2.0',
+    exportsSince: '2.0.0',
+    requirement: '~> 2.1',
+    recoversInMs: 40_000,
+    waitsOnlyWith: /Phoenix\.(?:Tracker|Presence)/,
+  },
+};

@@ -4,7 +4,8 @@ import { copyPerSide, type PartKind } from './part';
 
 export const functions: Functions = [['Singleton', 'starts singleton', 'start_child']];
 
-export const packages: Packages = { singleton: {} };
+/** Its manager sleeps 5 to 10 s before it starts the process again. */
+export const packages: Packages = { singleton: { recoversInMs: 25_000 } };
 
 export const parts: readonly PartKind[] = [
   {

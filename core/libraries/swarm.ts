@@ -26,7 +26,10 @@ export const functions = modules.flatMap(
   ],
 );
 
-export const packages: Packages = { swarm: { cluster: true, version: '3.4.0' } };
+/** Its tracker waits 5 s for other nodes, and trackers that start within a second wait for each other. */
+export const packages: Packages = {
+  swarm: { cluster: true, version: '3.4.0', recoversInMs: 20_000, warmsUpInMs: 6000, bootsApartMs: 2000 },
+};
 
 const naming = 'register_name unregister_name whereis_name whereis_or_register_name send';
 

@@ -19,6 +19,8 @@ interface Route {
   readonly repos: readonly string[];
   readonly sources: readonly Target[];
   readonly scratch: Target & { readonly database: string };
+  /** The most connections that the pool of a Repo may have. */
+  readonly pool_limit?: number;
 }
 
 type Refusal = { readonly repo?: string; readonly target: Target } | { readonly repo: string; readonly adapter: string };
@@ -27,12 +29,27 @@ const describeRepos = request<{ applications: readonly string[] }, readonly Repo
 const connect = request<{ id: string; repo: string; database: string | null }, null>('Netsplit.Database', 'connect');
 const query = request<{ id: string; sql: string }, readonly (readonly [string])[]>('Netsplit.Database', 'query');
 const create = request<{ id: string; repo: string; database: string; drop: readonly string[] }, null>('Netsplit.Database', 'create');
+const copy = request<{ id: string; sql: string; drop: readonly string[] }, null>('Netsplit.Database', 'copy');
 const migrate = request<{ repo: string; structure: boolean }, null>('Netsplit.Database', 'migrate');
 const install = request<{ routes: readonly Route[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
 const verify = request<NoArgument, null>('Netsplit.Database.Guard', 'verify');
 const refused = event<Refusal>('database_refused');
 
+export interface Copy extends Pick<Isolation, 'guard'> {
+  /** Call it when its nodes have ended. */
+  drop(): Promise<void>;
+}
+
+/** The migrated scratch databases, for clusters that each need their own. */
+export interface Template {
+  readonly repos: number;
+  /** How many more connections the fullest server accepted after the migrations. */
+  readonly freeConnections: number;
+  copy(poolLimit: number): Promise<Copy>;
+}
+
 export interface Isolation {
+  readonly template?: Template;
   /** `undefined` if the project configures no Ecto Repo. */
   readonly database: Database | undefined;
   /** Call it before the VM starts the application. A refused connection ends the run; in `mix test` it only fails there. */
@@ -40,19 +57,14 @@ export interface Isolation {
 }
 
 /** The VM that this starts drops the databases when its control channel closes, so also after `kill -9`. */
-export async function isolateDatabases(run: Run, project: Project, allowedHosts: readonly string[]): Promise<Isolation> {
+export async function isolateDatabases(
+  run: Run,
+  project: Project,
+  allowedHosts: readonly string[],
+  asTemplate: boolean,
+): Promise<Isolation> {
   const routes: Route[] = [];
-  const reported = new Set<string>();
-  const guard: Isolation['guard'] = async (vm, kind) => {
-    vm.on(refused, (refusal) => {
-      const error = refusalError(refusal);
-      if (kind === 'node') run.abort(error);
-      else if (!reported.has(error.message)) run.progress(`In mix test, ${error.message}`);
-      reported.add(error.message);
-    });
-    await vm.call(install, { routes, sandbox: kind === 'mix test' });
-    await vm.call(verify, {});
-  };
+  const guard = guardOf(run, routes);
 
   const libraries = [...project.applications.map(({ ebin }) => ebin), ...project.dependencies];
   if (!libraries.some((ebin) => existsSync(path.join(ebin, 'Elixir.Ecto.Repo.beam')))) return { database: undefined, guard };
@@ -82,7 +94,66 @@ export async function isolateDatabases(run: Run, project: Project, allowedHosts:
       await keeper.call(migrate, { repo: name, structure }).catch(explain((reason) => migrationAdvice(name, reason, project.mixEnv)));
     }
   }
+  if (asTemplate) return { database: undefined, guard, template: await templateOf(run, keeper, routes, databases) };
   return { database: await ScratchDatabases.open(databases), guard };
+}
+
+function guardOf(run: Run, routes: readonly Route[]): Isolation['guard'] {
+  const reported = new Set<string>();
+  return async (vm, kind) => {
+    vm.on(refused, (refusal) => {
+      const error = refusalError(refusal);
+      if (kind === 'node') run.abort(error);
+      else if (!reported.has(error.message)) run.progress(`In mix test, ${error.message}`);
+      reported.add(error.message);
+    });
+    await vm.call(install, { routes, sandbox: kind === 'mix test' });
+    await vm.call(verify, {});
+  };
+}
+
+const freeConnectionsQuery = `
+  SELECT (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*))::text
+  FROM pg_stat_activity WHERE datname IS NOT NULL`;
+
+/** `routes` and `databases` are in the same order. PostgreSQL copies a database only while nobody is connected to it. */
+async function templateOf(run: Run, keeper: Vm, routes: readonly Route[], databases: readonly Connected[]): Promise<Template> {
+  const free = await Promise.all(databases.map(({ queryServer }) => queryServer(freeConnectionsQuery)));
+  return {
+    repos: routes.flatMap(({ repos }) => repos).length,
+    freeConnections: Math.min(...free.flat().map(Number)),
+    async copy(poolLimit) {
+      const copies = databases.map((database) => ({ database, name: newScratchName() }));
+      for (const { database, name } of copies) {
+        await database.queryServer(lockStatement(name));
+        await keeper
+          .call(copy, {
+            id: `server ${database.name}`,
+            sql: `CREATE DATABASE ${name} TEMPLATE ${database.name}`,
+            drop: dropStatements(name),
+          })
+          .catch(explain(() => `cannot copy the scratch database of ${database.id}. Close other connections to ${database.name}.`));
+      }
+      const redirected = routes.map((route, index) => ({
+        ...route,
+        scratch: { ...route.scratch, database: copies[index]!.name },
+        pool_limit: poolLimit,
+      }));
+      return {
+        guard: guardOf(run, redirected),
+        async drop() {
+          for (const { database, name } of copies) await dropScratch(run, database.queryServer, name);
+        },
+      };
+    },
+  };
+}
+
+async function dropScratch(run: Run, queryServer: Query, name: string): Promise<void> {
+  const [forced, plain] = dropStatements(name);
+  await queryServer(forced)
+    .catch(() => queryServer(plain))
+    .catch(() => run.signal.throwIfAborted());
 }
 
 async function createScratch(run: Run, keeper: Vm, group: Group): Promise<Connected> {
@@ -113,10 +184,7 @@ async function createScratch(run: Run, keeper: Vm, group: Group): Promise<Connec
   await queryServer('SET statement_timeout = 0');
   for (const abandoned of (await queryServer(abandonedQuery)).filter(isScratchName)) {
     run.progress(`Dropping ${abandoned}, which an earlier run left behind`);
-    const [forced, plain] = dropStatements(abandoned);
-    await queryServer(forced)
-      .catch(() => queryServer(plain))
-      .catch(() => run.signal.throwIfAborted());
+    await dropScratch(run, queryServer, abandoned);
   }
 
   run.progress(`Creating the scratch database ${name} at ${server}`);
@@ -124,9 +192,15 @@ async function createScratch(run: Run, keeper: Vm, group: Group): Promise<Connec
   await keeper
     .call(create, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
     .catch(explain(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
-  const queryScratch = await open(name, name);
-  // Compiling the snapshot query takes far longer than running it.
-  await queryScratch('SET jit = off');
+  const openScratch = async () => {
+    const opened = await open(name, name);
+    // Compiling the snapshot query takes far longer than running it.
+    await opened('SET jit = off');
+    return opened;
+  };
+  // A template is never queried, and must have no connection.
+  let connection: Promise<Query> | undefined;
+  const queryScratch: Query = async (sql) => (await (connection ??= openScratch()))(sql);
   const versionsTables = group.map(({ versionsTable = 'schema_migrations' }) => versionsTable);
   return { id: repo, repos: group.map((member) => member.name), name, versionsTables, query: queryScratch, queryServer };
 }

@@ -178,6 +178,8 @@ export interface DrillHistory {
   /** One node alone, without faults. */
   readonly control: Timeline;
   readonly clusters: readonly Timeline[];
+  /** Scenarios that cannot apply to this application, or that had no healthy cluster to start from. They are `not-run`. */
+  readonly skipped?: readonly { readonly scenario: ScenarioName; readonly reason: string }[];
   /** What qualifies the result, such as a library whose clock could not be stepped. */
   readonly notes: readonly string[];
   /** Why the drill ended before all its scenarios had run. */

@@ -28,11 +28,19 @@ const maxOutput = 64 * 1024;
 
 /**
  * The kernel closes descriptor 5 when this process ends, and the watchdog then kills the group. It first gives the agent five seconds to drop its
- * databases and to stop the programs that its VM started, which have groups of their own.
+ * databases and to stop the programs that its VM started, which have groups of their own. A frozen VM is woken for that.
  */
 const watchdog = `
-  (read _ <&5; i=0; while [ $((i += 1)) -le 50 ] && kill -0 $$; do sleep 0.1; done; kill -9 0) >/dev/null 2>&1 3>&- 4>&- &
+  (read _ <&5; kill -CONT $$; i=0; while [ $((i += 1)) -le 50 ] && kill -0 $$; do sleep 0.1; done; kill -9 0) >/dev/null 2>&1 3>&- 4>&- &
   exec "$@" 5>&-`;
+
+export function killGroup(leader: number): void {
+  try {
+    process.kill(-leader, 'SIGKILL');
+  } catch {
+    // The group is already gone.
+  }
+}
 
 /** The child has its own process group, so Ctrl-C reaches only the CLI, which decides when the nodes stop. */
 export function startChild({ program, args, cwd, env, onOutput }: Command): Child {
@@ -56,11 +64,7 @@ export function startChild({ program, args, cwd, env, onOutput }: Command): Chil
   const kill = () => {
     if (killed || child.pid === undefined) return;
     killed = true;
-    try {
-      process.kill(-child.pid, 'SIGKILL');
-    } catch {
-      // The group is already gone.
-    }
+    killGroup(child.pid);
   };
   const exited = new Promise<number | null>((resolve) => {
     child.once('error', (error) => {

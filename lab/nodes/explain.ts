@@ -13,10 +13,12 @@ export function configurationError(reason: string): LabError {
   return new LabError(`${cause}${excerpt(reason)}`);
 }
 
+export const isPortTaken = (output: string) => /eaddrinuse|already in use/.test(output);
+
 /** `isAlone`: the application runs on no other node. */
 export function startError(reason: string, log: string, node: string, isAlone: boolean, mixEnv: string): LabError {
   const explain = () => {
-    if (/eaddrinuse|already in use/.test(reason + log))
+    if (isPortTaken(reason + log))
       return (
         `the application listens on a fixed port, which ${isAlone ? 'another program uses' : 'two nodes cannot share'}. ` +
         `In the ${mixEnv} environment, turn the listener off or use port 0. The lab sets PORT=0.`
@@ -25,6 +27,13 @@ export function startError(reason: string, log: string, node: string, isAlone: b
     return `the application starts on one node, but not on node ${node} beside it. Check for a global name or a file that only one node can hold.`;
   };
   return new LabError(`${missingVariable(reason) ?? explain()}${excerpt(reason)}`);
+}
+
+export function startTimeoutError(log: string, node: string, timeoutMs: number): LabError {
+  return new LabError(
+    `the application did not start on node ${node} within ${timeoutMs / 1000} s. ` +
+      `Check whether it waits for a service or for other nodes.${excerpt(log)}`,
+  );
 }
 
 export function nodeNamesError(names: readonly string[]): LabError {

@@ -2,11 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import type { Database } from '../database/database';
-import { type Isolation, isolateDatabases } from '../database/isolation';
+import { type Isolation, isolateDatabases, type Template } from '../database/isolation';
 import { LabError } from '../error';
 import type { Environment } from './child';
 import { diskError } from './explain';
-import { LabNode } from './node';
+import { NodeGroup } from './group';
+import { LabNode, prepareVm } from './node';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project } from './project';
 import { event, type NoArgument, request } from './protocol';
 import { Run } from './run';
@@ -30,6 +31,14 @@ export interface LabOptions {
   readonly nodeNames?: readonly string[] | undefined;
 }
 
+/** What differs between the commands that use the lab. */
+export interface LabUse {
+  /** Unless `MIX_ENV` is set. */
+  readonly mixEnv: string;
+  /** The scratch databases are only templates, of which each `NodeGroup` gets a copy. `Lab.database` is then `undefined`. */
+  readonly inGroups: boolean;
+}
+
 export interface BootOptions {
   /** Runs once on each node, after the code, the configuration and the database guard are loaded, before the application first starts. */
   readonly beforeStart?: (node: LabNode) => Promise<unknown>;
@@ -49,18 +58,20 @@ export interface MixTestOptions {
 
 export const maxNodes = 9;
 
+export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
+
 const paused = event<'loaded' | 'tested'>('mix_paused');
 const resume = request<NoArgument, null>('Mix.Tasks.Netsplit.Test', 'resume');
 const isolate = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
 /** Compiles the project and creates its scratch databases. Call `close` in a `finally`. */
-export function openLab(options: LabOptions): Promise<Lab> {
-  return open(options).catch((error) => Promise.reject(diskError(error)));
+export function openLab(options: LabOptions, use: LabUse = { mixEnv: 'test', inGroups: false }): Promise<Lab> {
+  return open(options, use).catch((error) => Promise.reject(diskError(error)));
 }
 
-async function open(options: LabOptions): Promise<Lab> {
+async function open(options: LabOptions, use: LabUse): Promise<Lab> {
   if (process.platform === 'win32') throw new LabError('the lab does not run on Windows. Run it in WSL.');
-  const mixEnv = mixEnvOf(options.env);
+  const mixEnv = mixEnvOf(options.env, use.mixEnv);
   const root = findProjectRoot(options.cwd);
   checkNodeNames(options.nodeNames ?? []);
   options.signal?.throwIfAborted();
@@ -71,7 +82,7 @@ async function open(options: LabOptions): Promise<Lab> {
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
     );
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root));
-    const isolation = await isolateDatabases(run, project, options.databaseHosts ?? []);
+    const isolation = await isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
     return new Lab(run, project, isolation, options.nodeNames ?? []);
   } catch (error) {
     await run.stop(error);
@@ -110,15 +121,36 @@ export class Lab {
     return this.run.directory;
   }
 
+  /** Aborted when the lab is interrupted or closed, or has refused a database connection. */
+  get signal(): AbortSignal {
+    return this.run.signal;
+  }
+
+  /** `undefined` if the project configures no Ecto Repo. */
+  get template(): Template | undefined {
+    return this.isolation.template;
+  }
+
+  /** The Erlang node name of the node with this index and label. */
+  nameOf(index: number, label: string): string {
+    return this.nodeNames[index] ?? `${label}@${this.nodeNames[0]?.split('@')[1] ?? '127.0.0.1'}`;
+  }
+
+  /** Nodes that share no cookie, file or database with the lab's others. No Repo gets more connections than `poolLimit`. */
+  async openGroup(poolLimit: number): Promise<NodeGroup> {
+    const databases = (await this.template?.copy(poolLimit)) ?? { guard: this.isolation.guard, drop: async () => {} };
+    return new NodeGroup(this.run, this.project, databases);
+  }
+
   /** Boots more nodes, labelled `a`, `b`, …, without connecting them or starting the application. */
   async boot(count: number, { beforeStart, erlFlags = [] }: BootOptions = {}): Promise<LabNode[]> {
     if (this.#nodes.length + count > maxNodes) throw new LabError(`the lab runs at most ${maxNodes} nodes at a time. Ask for fewer.`);
-    const host = this.nodeNames[0]?.split('@')[1] ?? '127.0.0.1';
     const booting = Array.from({ length: count }, async () => {
       const index = this.#booted++;
-      const label = String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
-      const name = this.nodeNames[index] ?? `${label}@${host}`;
-      const node = await LabNode.boot(this.run, this.project, label, { name, cookie: this.#cookie }, erlFlags);
+      const label = labelOf(index);
+      const name = this.nameOf(index, label);
+      const installation = prepareVm(this.run, this.project, label, erlFlags, { name, cookie: this.#cookie });
+      const node = await LabNode.boot(this.run, this.project, label, name, installation);
       this.#nodes.push(node);
       void node.vm.exited.then(() => this.#nodes.splice(this.#nodes.indexOf(node), 1));
       await this.isolation.guard(node.vm, 'node');

@@ -1,9 +1,8 @@
 /** One node of the user's application: boot, peers, start and stop. */
 import { existsSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { excerpt, LabError } from '../error';
-import type { Command } from './child';
-import { configurationError, nodeNamesError, startError } from './explain';
+import { type Command, killGroup } from './child';
+import { configurationError, nodeNamesError, startError, startTimeoutError } from './explain';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
@@ -22,15 +21,16 @@ interface Sources {
 }
 
 const load = request<Sources, null>('Netsplit.Node', 'load');
-const start = request<NoArgument, null>('Netsplit.Node', 'start');
+export const start = request<NoArgument, null>('Netsplit.Node', 'start');
 const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
 const evaluate = request<{ code: string }, string>('Netsplit.Node', 'eval');
 const listeningPort = request<NoArgument, number>('Netsplit.Cluster', 'port');
-const introduce = request<{ ports: ReadonlyMap<string, number> }, null>('Netsplit.Cluster', 'introduce');
+export const introduce = request<{ ports: ReadonlyMap<string, number | null> }, null>('Netsplit.Cluster', 'introduce');
 const connect = request<NoArgument, null>('Netsplit.Cluster', 'connect');
-const strangers = request<NoArgument, readonly string[]>('Netsplit.Cluster', 'strangers');
+export const strangers = request<NoArgument, readonly string[]>('Netsplit.Cluster', 'strangers');
+const programs = request<NoArgument, readonly number[]>('Netsplit.Control', 'programs');
 
-const startTimeoutMs = 60_000;
+export const startTimeoutMs = 60_000;
 
 /** Idle schedulers must not spin, and `Process.list/0` takes time in proportion to the process limit. */
 const emulatorFlags = '+S 2:2 +SDio 2 +sbwt none +sbwtdcpu none +sbwtdio none +P 32768 +Q 8192 +fnu +Bi -noinput'.split(' ');
@@ -89,8 +89,11 @@ export function prepareVm(run: Run, project: Project, label: string, flags: read
   /** Loads the code and the configuration, and starts no application. */
   const loadInto = (vm: Vm) =>
     vm.call(load, sources).catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.message) : error));
-  return { copy, command, loadInto };
+  return { home, copy, command, loadInto };
 }
+
+/** The files of a node, and how to start its VM. A node that restarts keeps them. */
+export type Installation = ReturnType<typeof prepareVm>;
 
 export class LabNode {
   #isRunning = false;
@@ -107,11 +110,10 @@ export class LabNode {
     private readonly mixEnv: string,
   ) {}
 
-  static async boot(run: Run, project: Project, label: string, identity: Identity, flags: readonly string[]): Promise<LabNode> {
-    const { copy, command, loadInto } = prepareVm(run, project, label, flags, identity);
+  static async boot(run: Run, project: Project, label: string, name: string, { copy, command, loadInto }: Installation): Promise<LabNode> {
     const vm = run.startVm(`node ${label}`, command);
     await loadInto(vm);
-    return new LabNode(label, identity.name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
+    return new LabNode(label, name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
   }
 
   /** Its working directory, a temporary copy of the project. */
@@ -155,11 +157,7 @@ export class LabNode {
     const names = await this.call(strangers, {});
     if (names.length > 0) throw nodeNamesError(names);
     if (failure instanceof AgentError) throw startError(failure.message, this.vm.output(), this.label, isAlone, this.mixEnv);
-    if (failure)
-      throw new LabError(
-        `the application did not start on node ${this.label} within ${startTimeoutMs / 1000} s. ` +
-          `Check whether it waits for a service or for other nodes.${excerpt(this.vm.output())}`,
-      );
+    if (failure) throw startTimeoutError(this.vm.output(), this.label, startTimeoutMs);
   }
 
   /** Stops the application and its dependencies, and restores their environment. Unless `keepFiles`, removes the files that they created. */
@@ -168,6 +166,15 @@ export class LabNode {
     await this.call(stop, {}, startTimeoutMs);
     this.#isRunning = false;
     if (!keepFiles) this.copy.removeNewFiles();
+  }
+
+  /** Ends the VM from outside, and then the programs that it started. `SIGTERM` stops its applications first, as in a release. */
+  async end(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+    this.#isRunning = false;
+    const groups = await this.call(programs, {}, 5000).catch(() => []);
+    this.vm.signal(signal);
+    await this.vm.exited;
+    groups.forEach(killGroup);
   }
 
   /** Halts the VM. */

@@ -56,11 +56,11 @@ export function findProjectRoot(cwd: string): string {
   return appsPath !== undefined && path.resolve(umbrella, appsPath) === path.dirname(root) ? umbrella : root;
 }
 
-export function mixEnvOf(env: Environment): string {
-  const mixEnv = env.MIX_ENV || 'test';
+export function mixEnvOf(env: Environment, fallback: string): string {
+  const mixEnv = env.MIX_ENV || fallback;
   if (/^prod(?:uction)?$/i.test(mixEnv))
     throw new LabError(
-      `MIX_ENV=${mixEnv} is refused: the application would run with production credentials. Unset MIX_ENV to use \`test\`.`,
+      `MIX_ENV=${mixEnv} is refused: the application would run with production credentials. Unset MIX_ENV to use \`${fallback}\`.`,
     );
   return mixEnv;
 }

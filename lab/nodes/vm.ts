@@ -93,10 +93,16 @@ export class Vm {
     for (const { reject } of this.#pending.values()) reject(this.#failure);
   }
 
+  /** Only the VM gets the signal: the watchdog in its group must never be stopped. */
+  signal(name: 'SIGSTOP' | 'SIGCONT' | 'SIGTERM' | 'SIGKILL'): void {
+    this.#child.process.kill(name);
+  }
+
   /** Halts the VM without stopping its applications. */
   async stop(): Promise<void> {
     this.fail(new LabError(`${this.title} was stopped.`));
     this.#requests.end();
+    this.signal('SIGCONT');
     const timer = setTimeout(() => this.#child.kill(), stopTimeoutMs);
     await this.exited;
     clearTimeout(timer);

@@ -1,9 +1,9 @@
 /** `netsplit race`: plans the scenarios, and examines one after the other. Start here. */
-import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../nodes/lab';
 import type { LabNode } from '../nodes/node';
+import { isInShard, type Shard } from '../shard';
 import { defaultLimits, Examination, NothingShared } from './examine';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { Runner, ScenarioError } from './runner';
@@ -18,8 +18,7 @@ export interface RaceOptions extends LabOptions {
   /** These are added to every scenario's own. */
   readonly ignore?: readonly string[];
   readonly pauseIn?: readonly string[];
-  /** `index` counts from 1. */
-  readonly shard?: { readonly index: number; readonly count: number } | undefined;
+  readonly shard?: Shard | undefined;
   /** Counts from the first scenario. */
   readonly budgetMs?: number | undefined;
   readonly onEvent?: (event: RaceEvent) => void;
@@ -49,11 +48,6 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   } finally {
     await lab.close();
   }
-}
-
-/** By a hash of the id, so that the shards of a CI matrix agree even if their lists differ. */
-export function isInShard(id: string, shard: RaceOptions['shard']): boolean {
-  return !shard || createHash('sha256').update(id).digest().readUInt32BE() % shard.count === shard.index - 1;
 }
 
 function withOptions(scenario: Scenario, { overrides, ignore = [], pauseIn = [] }: RaceOptions): Scenario {

@@ -7,10 +7,10 @@ import { outcomesOf } from '../../lab/oracles/outcome';
 import { serializable } from '../../lab/oracles/serializable';
 import { isAccepted } from '../../lab/race/accepted';
 import { describeFailure } from '../../lab/race/failure';
-import { isInShard } from '../../lab/race/race';
 import { elixirString, raceFileOf } from '../../lab/race/race-file';
 import type { Scenario } from '../../lab/race/scenario';
 import { firstSchedules, isMirrored, type Schedule, sharesState, successors } from '../../lab/race/search';
+import { isInShard } from '../../lab/shard';
 
 const startedAt = Date.UTC(2030, 0, 1);
 const atom = (name: string): Term => ({ atom: `:${name}` });

@@ -4,6 +4,8 @@ defmodule Netsplit.Cluster do
   @peers {__MODULE__, :peers}
   @strangers {__MODULE__, :strangers}
   @cookie {__MODULE__, :cookie}
+  @discovery [Cluster.Supervisor, DNSCluster]
+  @members {__MODULE__, :members}
 
   @spec port(map) :: :inet.port_number()
   def port(_) do
@@ -12,7 +14,7 @@ defmodule Netsplit.Cluster do
   end
 
   @doc "Sets the reachable nodes. A former peer stays known, without a port."
-  @spec introduce(%{ports: %{String.t() => :inet.port_number()}}) :: nil
+  @spec introduce(%{ports: %{String.t() => :inet.port_number() | nil}}) :: nil
   def introduce(%{ports: ports}) do
     former = Map.new(peers(), fn {name, _} -> {name, nil} end)
     current = Map.new(ports, fn {name, port} -> {String.to_atom(name), port} end)
@@ -47,6 +49,49 @@ defmodule Netsplit.Cluster do
     end
   end
 
+  @doc "Sets the peers that discovery finds. Without this it finds all that are reachable."
+  @spec advertise(%{members: [String.t()]}) :: nil
+  def advertise(%{members: names}) do
+    :persistent_term.put(@members, Enum.map(names, &String.to_atom/1))
+    nil
+  end
+
+  @doc "Tries each member once, and waits for `:global`."
+  @spec join(map) :: nil
+  def join(_) do
+    Enum.each(members(), &Node.connect/1)
+    :global.sync()
+    nil
+  end
+
+  @doc "From now on retries the members that are not connected, as discovery does."
+  @spec keep_connected(map) :: nil
+  def keep_connected(_) do
+    # The process must not belong to the application, nor show up as one of its own.
+    {:group_leader, leader} = Process.info(Process.whereis(Netsplit.Control), :group_leader)
+
+    spawn(fn ->
+      Process.group_leader(self(), leader)
+      if :yes == register(), do: reconnect()
+    end)
+
+    nil
+  end
+
+  defp register do
+    Process.register(self(), __MODULE__)
+    :yes
+  rescue
+    ArgumentError -> :no
+  end
+
+  @spec reconnect() :: no_return
+  defp reconnect do
+    Process.sleep(200 + :rand.uniform(200))
+    Enum.each(members() -- Node.list(), &Node.connect/1)
+    reconnect()
+  end
+
   @doc "The port of a peer. Any other name is recorded for `strangers/1`."
   @spec lookup(node) :: :inet.port_number() | nil
   def lookup(name) do
@@ -62,10 +107,14 @@ defmodule Netsplit.Cluster do
   @spec strangers(map) :: [node]
   def strangers(_), do: :persistent_term.get(@strangers, [])
 
+  @doc "Whether the project has a library whose discovery is replaced."
+  @spec discovers?(map) :: boolean
+  def discovers?(_), do: Enum.any?(@discovery, &Netsplit.Patch.wrapped?/1)
+
   @doc "Makes libcluster and DNSCluster connect to the lab's nodes and look for no others."
   @spec replace_discovery() :: :ok
   def replace_discovery do
-    for module <- [Cluster.Supervisor, DNSCluster], Netsplit.Patch.exists?(module) do
+    for module <- @discovery, Netsplit.Patch.exists?(module) do
       Netsplit.Patch.wrap(module, [start_link: 1], {__MODULE__, :discover})
     end
 
@@ -75,10 +124,12 @@ defmodule Netsplit.Cluster do
   @doc false
   @spec discover(atom, [term], function) :: :ignore
   def discover(_name, _arguments, _original) do
-    Enum.each(reachable(), &Node.connect/1)
+    Enum.each(members(), &Node.connect/1)
+    if :persistent_term.get(@members, nil), do: keep_connected(%{})
     :ignore
   end
 
+  defp members, do: List.delete(:persistent_term.get(@members, reachable()), node())
   defp peers, do: :persistent_term.get(@peers, %{})
   defp reachable, do: for({name, port} <- peers(), port != nil, name != node(), do: name)
 end

@@ -38,6 +38,14 @@ defmodule Netsplit.Control do
     :ok
   end
 
+  @doc "The programs that the VM started. They lead their own process groups, and would outlive it."
+  @spec programs(map) :: [pos_integer]
+  def programs(_) do
+    for port <- Port.list(),
+        {:os_pid, pid} when is_integer(pid) <- [Port.info(port, :os_pid)],
+        do: pid
+  end
+
   @doc false
   @spec init() :: no_return
   def init do
@@ -105,12 +113,7 @@ defmodule Netsplit.Control do
   defp halt do
     Enum.each(Process.get(:before_halt, []), & &1.())
 
-    # Programs that the VM started lead their own process groups, and would outlive it.
-    groups =
-      for port <- Port.list(),
-          {:os_pid, pid} when is_integer(pid) <- [Port.info(port, :os_pid)],
-          do: " -#{pid}"
-
+    groups = for pid <- programs(%{}), do: " -#{pid}"
     if groups != [], do: :os.cmd(~c"kill -9#{groups}")
   after
     :erlang.halt(0, flush: false)

@@ -88,17 +88,29 @@ defmodule Netsplit.Database do
   def create(%{id: id, repo: name, database: database, drop: drop}) do
     repo = Module.concat([name])
     config = Target.put(repo.config(), %{Target.of(repo.config()) | database: database})
+    drop_at_halt(id, drop)
+
+    case repo.__adapter__().storage_up(Keyword.put(config, :timeout, 120_000)) do
+      :ok -> nil
+      {:error, reason} -> raise if(is_binary(reason), do: reason, else: inspect(reason))
+    end
+  end
+
+  @doc "Like `create/1`, with a statement that copies a database."
+  @spec copy(%{id: String.t(), sql: String.t(), drop: [String.t()]}) :: nil
+  def copy(%{id: id, sql: sql, drop: drop}) do
+    drop_at_halt(id, drop)
+    query(%{id: id, sql: sql})
+    nil
+  end
+
+  defp drop_at_halt(id, drop) do
     creator = self()
 
     Netsplit.Control.before_halt(fn ->
       monitor = Process.monitor(creator)
       receive do: ({:DOWN, ^monitor, _, _, _} -> Enum.any?(drop, &succeeds?(id, &1)))
     end)
-
-    case repo.__adapter__().storage_up(Keyword.put(config, :timeout, 120_000)) do
-      :ok -> nil
-      {:error, reason} -> raise if(is_binary(reason), do: reason, else: inspect(reason))
-    end
   end
 
   defp succeeds?(id, sql) do

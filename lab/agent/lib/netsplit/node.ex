@@ -57,12 +57,31 @@ defmodule Netsplit.Node do
 
     for application <- project().applications do
       with {:error, {failed, reason}} <- Application.ensure_all_started(application) do
+        # The controller replies first, and then logs the exit.
+        started()
         raise "Could not start application #{failed}: #{Application.format_error(reason)}"
       end
     end
 
     Netsplit.TestHelper.start(Netsplit.Database.Guard.repos())
     nil
+  end
+
+  @doc "It stops growing while a boot waits."
+  @spec loaded_modules(map) :: non_neg_integer
+  def loaded_modules(_), do: length(:erlang.loaded())
+
+  @doc "The applications that a release starts as permanent, so that their exit ends the node."
+  @spec permanent(map) :: [atom]
+  def permanent(_), do: Enum.reduce(project().applications, [], &with_dependencies/2)
+
+  defp with_dependencies(application, found) do
+    if application in found do
+      found
+    else
+      needed = Application.spec(application, :applications) || []
+      Enum.reduce(needed, [application | found], &with_dependencies/2)
+    end
   end
 
   @doc "Stops what `start/1` started, and undoes what would make the next start differ."

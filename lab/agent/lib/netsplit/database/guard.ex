@@ -11,6 +11,7 @@ defmodule Netsplit.Database.Guard do
   alias Netsplit.Patch
 
   @type route :: %{
+          optional(:pool_limit) => pos_integer,
           owner: String.t(),
           repos: [String.t()],
           sources: [Target.t()],
@@ -87,7 +88,8 @@ defmodule Netsplit.Database.Guard do
           {:ok, config}
 
         route = route || route_of(Target.of(config)) ->
-          {:ok, config |> Target.put(route.scratch) |> log_in(repo, route) |> pool()}
+          {:ok,
+           config |> Target.put(route.scratch) |> log_in(repo, route) |> pool() |> limit(route)}
 
         type == :supervisor ->
           raise refuse(%{repo: inspect(repo), target: Target.of(config)})
@@ -147,6 +149,13 @@ defmodule Netsplit.Database.Guard do
       Keyword.merge(config, pool: DBConnection.ConnectionPool, pool_size: size)
     end
   end
+
+  defp limit(config, %{pool_limit: limit}) do
+    size = min(config[:pool_size] || 10, limit)
+    config |> Keyword.delete(:pool_count) |> Keyword.put(:pool_size, size)
+  end
+
+  defp limit(config, _route), do: config
 
   defp refuse(details) do
     Netsplit.Control.emit(:database_refused, details)

@@ -1,0 +1,30 @@
+/** How many clusters of a drill run at the same time. */
+import { availableParallelism, totalmem } from 'node:os';
+import type { Template } from '../database/isolation';
+
+export interface Capacity {
+  /** Beside the control run. */
+  readonly clusters: number;
+  /** The most connections for one Repo on one node. */
+  readonly poolLimit: number;
+}
+
+/** Nodes mostly wait, and their boots are what a core limits. */
+const nodesPerCore = 6;
+const bytesPerNode = 300e6;
+/** A small pool, and a connection for notifications. */
+const connectionsPerRepo = 4;
+
+export function capacityOf(
+  nodes: number,
+  wanted: number,
+  template: Pick<Template, 'repos' | 'freeConnections'> | undefined,
+  machine = { cores: availableParallelism(), bytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) },
+): Capacity {
+  // Some connections are left to the server's other users.
+  const connections = template ? (template.freeConnections * 0.8) / template.repos : Number.POSITIVE_INFINITY;
+  const room = Math.min(machine.cores * nodesPerCore, machine.bytes / bytesPerNode, connections / connectionsPerRepo);
+  // The control run is one more node, and so is the one that `replace` or `console` adds.
+  const clusters = Math.max(1, Math.min(wanted, Math.floor((room - 2) / nodes)));
+  return { clusters, poolLimit: Math.max(2, Math.min(100, Math.floor(connections / (clusters * nodes + 2)) - 1)) };
+}

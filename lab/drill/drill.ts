@@ -1,0 +1,108 @@
+/** `netsplit drill`: plans the drills, and runs one after the other. Start here. */
+import { LabError } from '../error';
+import { type Lab, type LabOptions, openLab } from '../nodes/lab';
+import { isInShard, type Shard } from '../shard';
+import type { DrillHistory } from './history';
+import { chainsOf, outlineOf, sizeOf, withOverrides } from './outline';
+import type { DrillProgress, DrillRun } from './result';
+import { type PlannedDrill, Runner } from './runner';
+import { scenarios } from './scenarios/index';
+import type { DrillSpec } from './spec';
+import { ExpressionError } from './stage';
+import { traitsOf } from './traits';
+
+export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
+
+export interface DrillOptions extends LabOptions {
+  /** These hold for every drill, in place of its own. */
+  readonly overrides: Partial<DrillSpec>;
+  /** Counts from the first scenario. */
+  readonly budgetMs?: number | undefined;
+  /** Divides drills, and the chains of one that has the default scenarios. */
+  readonly shard?: Shard | undefined;
+  onEvent(event: DrillProgress): void;
+}
+
+/** Unless `MIX_ENV` is set. The `test` environment often turns off what a drill is about: queues, discovery, singletons. */
+export const drillMixEnv = 'dev';
+
+class OutOfTime extends Error {}
+
+/** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
+export async function drill(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
+  // A wrong size is reported before the project is compiled.
+  sizeOf(withOverrides({}, options.overrides), options.nodeNames?.length ?? 0);
+  const lab = await openLab(options, { mixEnv: drillMixEnv, inGroups: true });
+  try {
+    const { root } = lab.project;
+    const drills = (await planner(lab)).flatMap((spec) => plan(lab, withOverrides(spec, options.overrides), options));
+    options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
+    return { root, histories: await runDrills(lab, drills, options) };
+  } finally {
+    await lab.close();
+  }
+}
+
+function plan({ project }: Lab, spec: DrillSpec, { shard, nodeNames = [] }: DrillOptions): readonly PlannedDrill[] {
+  const [only, other] = project.applications;
+  const outline = outlineOf(spec, project.root, only && !other ? only.name : 'umbrella', nodeNames.length);
+  const chains = chainsOf(spec).filter((_, index) => isInShard(outline.id, shard, index));
+  const inShard = outline.scenarios.filter((name) => chains.flat().includes(name));
+  return chains.length > 0 ? [{ spec, chains, outline: { ...outline, scenarios: inShard } }] : [];
+}
+
+async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: DrillOptions): Promise<readonly DrillHistory[]> {
+  const { budgetMs = Number.POSITIVE_INFINITY, onEvent } = options;
+  const traits = traitsOf(lab, options.env, options.nodeNames ?? []);
+  const budget = new AbortController();
+  const timer = setTimeout(() => budget.abort(new OutOfTime('the time budget was spent.')), Math.min(budgetMs, 2 ** 31 - 1));
+  const interruption = new AbortController();
+  const interrupt = () => interruption.abort(options.signal?.aborted ? new Error('the run was interrupted.') : lab.signal.reason);
+  lab.signal.throwIfAborted();
+  lab.signal.addEventListener('abort', interrupt, { once: true });
+  const signal = AbortSignal.any([interruption.signal, budget.signal]);
+
+  const began = performance.now();
+  const all = drills.flatMap(({ outline }) => Array.from({ length: outline.repeat }, () => outline.scenarios).flat());
+  let remainingSeconds = all.reduce((sum, name) => sum + scenarios[name].seconds, 0);
+  let [finished, value] = [0, 0];
+  let fatal: DrillHistory['stopped'];
+  const histories: DrillHistory[] = [];
+  try {
+    for (const planned of drills) {
+      const runner: Runner = new Runner(lab, planned, {
+        traits,
+        signal,
+        nextValue: () => ++value,
+        onScenarioEnd(name) {
+          finished++;
+          remainingSeconds -= scenarios[name].seconds;
+        },
+        onStep(text) {
+          const estimate = Math.min((remainingSeconds * 1000) / runner.capacity.clusters, budgetMs - (performance.now() - began));
+          onEvent({ type: 'progress', finished, total: all.length, text, remainingMs: Math.max(0, Math.round(estimate)) });
+        },
+      });
+      const { history } = runner;
+      if (fatal) history.stopped = fatal;
+      else {
+        onEvent({ type: 'started', drill: planned.outline });
+        await runner.run().catch((error) => {
+          // A wrong expression is the fault of its own drill, so the others still run.
+          const isOwn = error instanceof ExpressionError && drills.length > 1;
+          if (options.signal?.aborted) history.stopped = { why: 'interrupted', message: 'the run was interrupted.' };
+          else if (error instanceof OutOfTime) history.stopped = { why: 'time-budget', message: error.message };
+          else if (error instanceof LabError && (isOwn || runner.hasResults || histories.length > 0))
+            history.stopped = { why: 'error', message: error.message };
+          else throw error;
+          if (!isOwn) fatal = history.stopped;
+        });
+      }
+      histories.push(history);
+      onEvent({ type: 'finished', history });
+    }
+    return histories;
+  } finally {
+    clearTimeout(timer);
+  }
+}

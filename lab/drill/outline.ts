@@ -1,0 +1,64 @@
+/** Gives a drill its defaults, checks it, and divides its scenarios into chains. */
+import path from 'node:path';
+import { LabError } from '../error';
+import { maxNodes } from '../nodes/lab';
+import type { Place } from '../race/scenario';
+import type { Outline, ScenarioName } from './history';
+import { defaultChains, defaultScenarios } from './scenarios/index';
+import type { DrillSpec } from './spec';
+
+const sum = (numbers: readonly number[]) => numbers.reduce((total, each) => total + each, 0);
+
+/** A flag for the size or the split replaces a file's value of the other one if they would not fit. */
+export function withOverrides(spec: DrillSpec, overrides: Partial<DrillSpec>): DrillSpec {
+  const given = Object.fromEntries(Object.entries(overrides).filter(([, value]) => value !== undefined));
+  const { nodes, split, ...rest }: DrillSpec = { ...spec, ...given };
+  const fits = nodes === undefined || split === undefined || sum(split) === nodes;
+  const keepsNodes = fits || overrides.nodes !== undefined || overrides.split === undefined;
+  const keepsSplit = fits || overrides.split !== undefined || overrides.nodes === undefined;
+  return { ...rest, ...(keepsNodes && nodes !== undefined && { nodes }), ...(keepsSplit && split && { split }) };
+}
+
+/** Throws unless the drill can run on these many nodes. `named` is the number of `--node-name` flags. */
+export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 'split'> {
+  const where = spec.place ? `${spec.place.path}:${spec.place.line}: ` : '';
+  const nodes = spec.nodes ?? (spec.split ? sum(spec.split) : named > 1 ? named : 3);
+  const minority = Math.max(1, Math.floor((nodes - 1) / 2));
+  const split = spec.split ?? [nodes - minority, minority];
+  if (!Number.isInteger(nodes) || nodes < 2 || nodes > maxNodes)
+    throw new LabError(`${where}a drill runs 2 to ${maxNodes} nodes, not ${nodes}. Ask for a number in that range.`);
+  if (split.length < 2 || split.some((size) => !Number.isInteger(size) || size < 1))
+    throw new LabError(`${where}the split ${split.join(',')} needs two or more sides of at least one node, such as ${nodes - 1},1.`);
+  if (sum(split) !== nodes)
+    throw new LabError(
+      `${where}the split ${split.join(',')} adds up to ${sum(split)} nodes, but the drill has ${nodes}. Change one of them.`,
+    );
+  return { nodes, split };
+}
+
+/** `application` names a drill that has no name. */
+export function outlineOf(spec: DrillSpec, root: string, application: string, named: number): Outline {
+  const relative = ({ path: file, line }: Place): Place => ({ path: path.relative(root, path.resolve(root, file)), line });
+  const place = spec.place && relative(spec.place);
+  const name = spec.name ?? application;
+  const expressions = (['setup', 'observe', 'write'] as const).flatMap((key) => (spec[key] ? [[key, { text: spec[key].text }]] : []));
+  return {
+    id: place ? `${place.path}:${name}` : name,
+    name,
+    ...(place && { place }),
+    ...sizeOf({ ...spec, ...(place && { place }) }, named),
+    scenarios: spec.scenarios?.length ? spec.scenarios : defaultScenarios,
+    repeat: spec.repeat ?? 1,
+    invariants: (spec.invariants ?? []).map(({ kind, name, expression }) => ({
+      kind,
+      name,
+      ...(expression.place && { place: relative(expression.place) }),
+    })),
+    expressions: Object.fromEntries(expressions),
+  };
+}
+
+/** The scenarios of a chain run in order on one cluster. Named scenarios are one chain. */
+export function chainsOf({ scenarios }: DrillSpec): readonly (readonly ScenarioName[])[] {
+  return scenarios?.length ? [scenarios] : defaultChains;
+}

@@ -1,0 +1,40 @@
+/** A partition: the links go silent, the nodes notice, and the links come back. */
+import type { Label } from '../history';
+import type { Stage } from '../stage';
+import { listOf, type Scenario, silenceMs } from './scenario';
+
+/** Cuts the holder off on the smallest side, and waits for the others to take over. Returns the largest side. */
+export async function partition(stage: Stage): Promise<readonly Label[]> {
+  const { cluster, watch } = stage;
+  const rest = [...stage.byWeight()];
+  const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
+  const [smallest = [], ...others] = sides;
+  // A leader that the database elects is not affected.
+  const held = smallest.flatMap((label) => watch.heldBy(label)).filter(({ registry }) => registry !== 'oban');
+
+  const apart = others.map(listOf).join(', and from ');
+  stage.step(`${listOf(smallest)} ${smallest.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);
+  cluster.setLinks('silent', sides);
+  await stage.hold(silenceMs);
+  stage.step('the nodes notice the cut: the links close');
+  cluster.setLinks('closed', sides);
+  await stage.hold(1000);
+  await stage.untilTakenOver(held, others.flat(), stage.takeoverMs);
+  await stage.hold(1000);
+  return others.at(-1) ?? [];
+}
+
+export async function heal(stage: Stage): Promise<void> {
+  stage.step('the cut heals');
+  stage.cluster.setLinks('open');
+  await stage.settle();
+}
+
+export const cut: Scenario = {
+  description: 'The links between the sides go silent, then close, then heal.',
+  seconds: 12,
+  async run(stage) {
+    await partition(stage);
+    await heal(stage);
+  },
+};

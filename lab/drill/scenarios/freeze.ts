@@ -1,0 +1,30 @@
+/** A paused VM or a suspended machine: the node wakes up and still believes what it did before. */
+import { type Scenario, silenceMs } from './scenario';
+
+export const freeze: Scenario = {
+  description: 'The node that holds the names is paused until the others have dropped it and taken over, then wakes up.',
+  seconds: 12,
+  async run(stage) {
+    const { cluster, watch } = stage;
+    // No look is then waiting for the node.
+    await watch.now();
+    const [victim, ...others] = stage.byWeight();
+    if (victim === undefined) return;
+    const held = watch.heldBy(victim);
+    stage.step(`${victim} is frozen`);
+    cluster.setFrozen(victim, true);
+    await stage.hold(silenceMs);
+    stage.step(`the other nodes drop ${victim}`);
+    cluster.setLinks('closed', [[victim], others.sort()]);
+    await stage.untilTakenOver(held, others, stage.history.settle.ms);
+    await stage.hold(500);
+    stage.step(`${victim} wakes up`);
+    cluster.setFrozen(victim, false);
+    // What it believes first may last only until its timers have fired.
+    await watch.now();
+    await stage.hold(500);
+    stage.step(`${victim} reconnects`);
+    cluster.setLinks('open');
+    await stage.settle();
+  },
+};

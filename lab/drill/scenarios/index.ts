@@ -1,0 +1,37 @@
+/** The scenarios of a drill. These files import only types from the rest of the lab. */
+import type { ScenarioName } from '../history';
+import { boot } from './boot';
+import { bootTogether } from './boot-together';
+import { clock } from './clock';
+import { consoleJoins } from './console';
+import { cut } from './cut';
+import { freeze } from './freeze';
+import { kill } from './kill';
+import { killInCut } from './kill-in-cut';
+import { meet } from './meet';
+import { replace } from './replace';
+import { rolling } from './rolling';
+import type { Scenario } from './scenario';
+
+export const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
+  boot,
+  'boot-together': bootTogether,
+  meet,
+  console: consoleJoins,
+  cut,
+  kill,
+  'kill-in-cut': killInCut,
+  freeze,
+  clock,
+  rolling,
+  replace,
+};
+
+/** Chains of about the same length, which can run side by side. Some failures show only at a kill that follows a cut. */
+export const defaultChains: readonly (readonly ScenarioName[])[] = [
+  ['boot', 'console', 'cut', 'kill'],
+  ['boot-together', 'freeze', 'replace'],
+  ['meet', 'rolling', 'clock'],
+];
+
+export const defaultScenarios = (Object.keys(scenarios) as ScenarioName[]).filter((name) => defaultChains.flat().includes(name));

@@ -1,0 +1,21 @@
+/** Two faults at once: the side that went on during a partition loses its holder. */
+import { heal, partition } from './cut';
+import { restart } from './kill';
+import type { Scenario } from './scenario';
+
+export const killInCut: Scenario = {
+  description: 'During a cut, the holder or leader on the larger side is killed. It runs only when it is named.',
+  seconds: 20,
+  async run(stage) {
+    const side = await partition(stage);
+    const [victim] = stage.byWeight(side);
+    if (victim === undefined) return heal(stage);
+    const held = stage.watch.heldBy(victim);
+    stage.step(`${victim} is killed during the cut`);
+    await stage.cluster.kill(victim);
+    await stage.untilTakenOver(held, side, stage.takeoverMs);
+    await stage.hold(1000);
+    await heal(stage);
+    await restart(stage, victim);
+  },
+};

@@ -1,0 +1,25 @@
+/** The node with the most to lose dies without warning. */
+import type { Label } from '../history';
+import type { Stage } from '../stage';
+import type { Scenario } from './scenario';
+
+/** The cluster is judged before this: the node's boot would start a lost singleton again, and hide the loss. */
+export async function restart(stage: Stage, label: Label): Promise<void> {
+  if (stage.isDamaged) return;
+  stage.step(`${label} restarts`);
+  await stage.cluster.boot(label);
+  await stage.settleAfterJoin();
+}
+
+export const kill: Scenario = {
+  description: 'The node that holds the names is killed. The others are judged before it restarts.',
+  seconds: 6,
+  async run(stage) {
+    const [victim] = stage.byWeight();
+    if (victim === undefined) return;
+    stage.step(`${victim} is killed`);
+    await stage.cluster.kill(victim);
+    await stage.settle();
+    await restart(stage, victim);
+  },
+};

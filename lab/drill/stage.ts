@@ -1,0 +1,226 @@
+/** What a scenario acts on: a cluster with its workload, the choice of a node to hit, and the waits. */
+import { excerpt, LabError } from '../error';
+import type { NodeGroup } from '../nodes/group';
+import type { LabNode } from '../nodes/node';
+import { AgentError, TimeoutError } from '../nodes/vm';
+import { isDamaged, problemsNow } from '../oracles/drill/index';
+import { bind, setup } from './agent';
+import { Cluster, type ClusterOptions } from './cluster';
+import type { DrillHistory, Holder, Label, Observation, Timeline } from './history';
+import { defaultSettleMs, type Traits } from './traits';
+import { Watch } from './watch';
+import { Workload } from './workload';
+
+/** An expression of the drill does not work on a healthy cluster. */
+export class ExpressionError extends LabError {}
+
+export interface StageOptions extends ClusterOptions {
+  /** The history so far. */
+  readonly history: DrillHistory;
+  readonly traits: Traits;
+  readonly repetition: number;
+  /** The control run needs fewer looks and writes. */
+  readonly isControl: boolean;
+  nextValue(): number;
+  onStep(text: string): void;
+}
+
+/** A cluster has settled once nothing was wrong for this long, in at least this many looks. */
+const quiet = { ms: 1500, looks: 4 };
+/** A wait that ends unsettled has had a look for each such period, unless that would take three times as long. */
+const slowLookMs = 750;
+const setupTimeoutMs = 60_000;
+const firstAnswerMs = 8000;
+
+export class Stage {
+  readonly cluster: Cluster;
+  readonly watch: Watch;
+  readonly timeline: Timeline;
+  readonly history: DrillHistory;
+  readonly traits: Traits;
+  /** The labels that the cluster starts with, then the spare ones. */
+  readonly labels: readonly Label[];
+  readonly #workload: Workload;
+  #variables: string | undefined;
+  #isSetUp = false;
+  #isAbandoned = false;
+
+  constructor(
+    group: NodeGroup,
+    private readonly options: StageOptions,
+  ) {
+    const prepare = async (node: LabNode) => {
+      await options.prepare(node);
+      if (this.#variables !== undefined) await node.call(bind, { variables: this.#variables });
+    };
+    this.history = options.history;
+    this.traits = options.traits;
+    this.labels = [...options.names.keys()];
+    this.cluster = new Cluster(group, { ...options, prepare });
+    this.timeline = { repetition: options.repetition, events: this.cluster.events };
+    this.watch = new Watch(this.cluster, options.isControl ? 700 : 300);
+    this.#workload = new Workload(this.cluster, options.nextValue, options.isControl ? 500 : 150);
+    const loops = [this.watch.run(), ...(this.history.drill.expressions.write ? [this.#workload.run()] : [])];
+    for (const loop of loops) loop.catch((error) => this.cluster.signal.aborted || options.fail(error));
+  }
+
+  /** A further fault would only show the consequences of an earlier one. */
+  get isDamaged(): boolean {
+    const hasLostNode = this.cluster.members.some(({ state }) => ['exited', 'boot-failed', 'boot-hung', 'stop-hung'].includes(state));
+    return hasLostNode || this.#isAbandoned || isDamaged(this.history, this.timeline);
+  }
+
+  /** How long a cut lasts at most while the other side takes over. The slow recoveries of libraries do not depend on it. */
+  get takeoverMs(): number {
+    return this.history.settle === this.traits.settle ? defaultSettleMs : this.history.settle.ms;
+  }
+
+  /** No further scenario runs on this cluster. */
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
+
+  step(text: string): void {
+    this.cluster.record({ type: 'step', text });
+    this.options.onStep(text);
+  }
+
+  /** The nodes that are up, those with the most to lose first: roles and leaders, then names, then the user's processes. */
+  byWeight(labels = this.cluster.up): readonly Label[] {
+    const weightOf = (label: Label) => {
+      const held = this.watch.heldBy(label).map(({ registry }) => ({ role: 1e9, ra: 1e7, oban: 900 })[registry as string] ?? 1000);
+      const own = Object.values(this.watch.latest.get(label)?.processes ?? {}).filter(({ place }) => place).length;
+      return held.reduce((sum, weight) => sum + weight, Math.min(own, 800));
+    };
+    return labels.filter((label) => this.cluster.up.includes(label)).sort((a, b) => weightOf(b) - weightOf(a));
+  }
+
+  /** Lets time pass, and ends with a look. */
+  async hold(ms: number): Promise<void> {
+    await this.cluster.sleep(ms);
+    await this.watch.now();
+  }
+
+  /** Waits until `isDone` holds after a look. Returns whether it did. */
+  async until(isDone: () => boolean, limitMs: number): Promise<boolean> {
+    const since = this.cluster.now();
+    for (let looks = 1; ; looks++) {
+      await (looks === 1 ? this.watch.now() : this.watch.next());
+      if (isDone()) return true;
+      if (isOver(this.cluster.now() - since, looks, limitMs)) return false;
+    }
+  }
+
+  /** Waits until each of `held` has a holder on one of `labels`. Not every application takes over, so this fails nothing. */
+  async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
+    const keyOf = ({ registry, name }: Holder) => `${registry} ${name}`;
+    await this.until(() => {
+      const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(keyOf));
+      return held.every((holder) => now.has(keyOf(holder))) || !labels.some((label) => this.cluster.up.includes(label));
+    }, limitMs);
+  }
+
+  /** Waits for the connected cluster to settle, and has it judged. */
+  async settle(): Promise<void> {
+    const isWriting = this.#isSetUp && this.history.drill.expressions.write !== undefined;
+    if (isWriting) {
+      // Writes are at risk while the cluster recovers.
+      await this.hold(1000);
+      await this.#workload.pause();
+    }
+    this.watch.isObserving = this.#isSetUp && this.history.drill.expressions.observe !== undefined;
+    const since = this.cluster.now();
+    const settled = await this.#untilQuiet(since);
+    this.#isAbandoned ||= !settled;
+    this.cluster.record({ type: 'judged', since, settled });
+    this.watch.isObserving = false;
+    if (!isWriting || this.isDamaged) return;
+    this.#workload.resume();
+    await this.hold(400);
+  }
+
+  /** Waits until what the application starts after its boot is there, and has the new cluster judged. */
+  async settleAfterBoot(): Promise<void> {
+    await this.cluster.sleep(Math.max(500, this.traits.warmUpMs));
+    const roles = this.history.drill.invariants.filter(({ kind }) => kind === 'at-most-one');
+    const isHeld = (role: string) => this.cluster.up.some((label) => this.watch.heldBy(label).some(({ name }) => name === role));
+    if (roles.length > 0) await this.until(() => roles.every(({ name }) => isHeld(name)) || this.isDamaged, this.history.settle.ms);
+    await this.cluster.checkNames();
+    await this.settle();
+  }
+
+  /** Like `settleAfterBoot`, for a node that joins a running cluster. */
+  async settleAfterJoin(): Promise<void> {
+    await this.cluster.sleep(this.traits.warmUpMs);
+    await this.settle();
+  }
+
+  /** Runs `setup`, checks that the other expressions work, and starts the workload. */
+  async setUp(): Promise<void> {
+    const { expressions } = this.history.drill;
+    const [first] = this.cluster.up;
+    if (first === undefined) return;
+    if (expressions.setup) await this.#runSetup(first);
+    this.#isSetUp = true;
+    if (expressions.write) await this.#startWorkload();
+    if (this.options.isControl) return;
+    if (expressions.observe) await this.#checkObserve();
+    if (expressions.setup || expressions.observe || expressions.write) await this.settle();
+    const [observed] = this.#observations();
+    if (observed && !expressions.write && !this.isDamaged) this.cluster.record({ type: 'expected', observed });
+  }
+
+  async #runSetup(label: Label): Promise<void> {
+    this.step(`the setup runs on ${label}`);
+    const variables = await this.cluster.race(this.cluster.member(label).node.call(setup, {}, setupTimeoutMs)).catch((error) => {
+      if (error instanceof TimeoutError)
+        throw new ExpressionError(`the setup did not return within ${setupTimeoutMs / 1000} s. Make it return.`);
+      throw error instanceof AgentError ? new ExpressionError(`the setup fails. Correct it.${excerpt(error.message)}`) : error;
+    });
+    this.#variables = variables;
+    await this.cluster.race(Promise.allSettled(this.cluster.up.map((each) => this.cluster.member(each).node.call(bind, { variables }))));
+    this.cluster.record({ type: 'setup', node: label });
+  }
+
+  async #startWorkload(): Promise<void> {
+    const workload = this.#workload;
+    workload.resume();
+    if (this.options.isControl || (await this.until(() => workload.acknowledged > 0 || this.isDamaged, firstAnswerMs))) return;
+    throw new ExpressionError(
+      `no write is acknowledged, even without a fault. Correct \`write\`, or make it return :ok.${excerpt(workload.lastAnswer ?? '')}`,
+    );
+  }
+
+  async #checkObserve(): Promise<void> {
+    await this.#workload.pause();
+    this.watch.isObserving = true;
+    const works = await this.until(() => this.#observations().some((observed) => !('error' in observed)) || this.isDamaged, firstAnswerMs);
+    this.watch.isObserving = false;
+    this.#workload.resume();
+    if (works) return;
+    const [reason = ''] = this.#observations().flatMap((observed) => ('error' in observed ? [observed.error] : []));
+    throw new ExpressionError(`\`observe\` fails on every node, even without a fault. Correct it.${excerpt(reason)}`);
+  }
+
+  #observations(): readonly Observation[] {
+    return [...this.watch.latest.values()].flatMap(({ observed }) => observed ?? []);
+  }
+
+  async #untilQuiet(since: number): Promise<boolean> {
+    let clean = { since, looks: 0 };
+    for (let looks = 1; this.cluster.up.length > 0; looks++) {
+      await (looks === 1 ? this.watch.now() : this.watch.next());
+      const now = this.cluster.now();
+      if (this.watch.isConnected && problemsNow(this.history, this.timeline).length === 0) {
+        if (++clean.looks >= quiet.looks && now - clean.since >= quiet.ms) return true;
+      } else if (isOver(now - since, looks, this.history.settle.ms)) return false;
+      else clean = { since: now, looks: 0 };
+    }
+    return false;
+  }
+}
+
+/** A slow machine gets more time, as the application needs more time there too. */
+export function isOver(elapsedMs: number, looks: number, limitMs: number): boolean {
+  return elapsedMs >= limitMs && looks >= quiet.looks && (looks >= limitMs / slowLookMs || elapsedMs >= 3 * limitMs);
+}

@@ -1,0 +1,100 @@
+/** Looks at the nodes of a cluster throughout its life, and records what has changed. */
+import { AgentError } from '../nodes/vm';
+import { look } from './agent';
+import type { Cluster } from './cluster';
+import type { Holder, Label, Look } from './history';
+
+const lookTimeoutMs = 20_000;
+
+export class Watch {
+  /** Whether looks evaluate `observe`. */
+  isObserving = false;
+  /** The last look of each node that answered the last time. */
+  latest: ReadonlyMap<Label, Look> = new Map();
+  readonly #previous = new Map<Label, { readonly owner: object; readonly look: Look }>();
+  #waiting: (() => void)[] = [];
+  #hurry = () => {};
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly intervalMs: number,
+  ) {}
+
+  /** Rejects when the cluster stops. */
+  async run(): Promise<never> {
+    for (;;) {
+      const waiting = this.#waiting;
+      this.#waiting = [];
+      const since = this.cluster.now();
+      await this.#look(since);
+      for (const resolve of waiting) resolve();
+      // On a busy machine, looking takes at most half the time.
+      const pause = this.cluster.sleep(Math.min(Math.max(this.intervalMs, this.cluster.now() - since), 1000));
+      await Promise.race([pause, new Promise<void>((resolve) => (this.#hurry = resolve))]);
+    }
+  }
+
+  /** Resolves after a look that began later than this call, and before the next one begins. */
+  next(): Promise<void> {
+    return this.cluster.race(new Promise((resolve) => this.#waiting.push(resolve)));
+  }
+
+  /** Like `next`, without the pause between two looks. */
+  now(): Promise<void> {
+    const looked = this.next();
+    this.#hurry();
+    return looked;
+  }
+
+  /** The names and roles whose live holder is on this node. */
+  heldBy(label: Label): readonly Holder[] {
+    const seen = this.latest.get(label);
+    return seen?.names.filter(({ pid }) => pid === label || pid in seen.processes) ?? [];
+  }
+
+  /** Whether every node that is up has answered, and is connected to the others. */
+  get isConnected(): boolean {
+    const { up } = this.cluster;
+    return up.every((label) =>
+      up.every((peer) => (peer === label ? this.latest.has(label) : this.latest.get(label)?.peers.includes(peer))),
+    );
+  }
+
+  async #look(since: number): Promise<void> {
+    const asked = this.cluster.members.filter(({ state }) => state === 'up');
+    const looking = asked.map(({ node }) =>
+      node.call(look, { observe: this.isObserving }, lookTimeoutMs).catch((error) => {
+        // A node that has ended or is too slow has not answered.
+        if (error instanceof AgentError && this.cluster.up.includes(node.label)) throw error;
+        return undefined;
+      }),
+    );
+    const looks = await this.cluster.race(Promise.all(looking));
+    const latest = new Map<Label, Look>();
+    const changed: Record<Label, Look> = {};
+    for (const [index, member] of asked.entries()) {
+      const [{ label }, seen] = [member.node, looks[index]];
+      if (!seen || member.state !== 'up') continue;
+      const previous = this.#previous.get(label);
+      const shared = previous?.owner === member ? share(previous.look, seen) : seen;
+      if (shared !== previous?.look) changed[label] = shared;
+      this.#previous.set(label, { owner: member, look: shared });
+      latest.set(label, shared);
+    }
+    this.latest = latest;
+    if (asked.length > 0) this.cluster.record({ type: 'look', since, answered: [...latest.keys()], changed });
+  }
+}
+
+/** `next`, with the parts of `previous` that are equal, so that a long history of many processes stays small. */
+function share<T>(previous: unknown, next: T): T {
+  if (typeof previous !== 'object' || typeof next !== 'object' || !previous || !next) return next;
+  const [before, after] = [previous as Record<string, unknown>, next as Record<string, unknown>];
+  const keys = Object.keys(after);
+  for (const key of keys) after[key] = share(before[key], after[key]);
+  const isSame =
+    Array.isArray(previous) === Array.isArray(next) &&
+    keys.length === Object.keys(before).length &&
+    keys.every((key) => after[key] === before[key]);
+  return isSame ? (previous as T) : next;
+}

@@ -1,0 +1,56 @@
+/** Calls `write` on every node that is up, one write after the other on each, with a counter that never repeats. */
+import { write } from './agent';
+import type { Cluster, Member } from './cluster';
+
+/** Longer than the 5 s default of a call, so that the application's own timeouts fire first. */
+const writeTimeoutMs = 6000;
+const replyTimeoutMs = 60_000;
+
+export class Workload {
+  acknowledged = 0;
+  /** What the last write that was not acknowledged returned. */
+  lastAnswer: string | undefined;
+  #isPaused = true;
+  readonly #pending = new Map<Member, Promise<void>>();
+
+  constructor(
+    private readonly cluster: Cluster,
+    private readonly nextValue: () => number,
+    private readonly intervalMs: number,
+  ) {}
+
+  /** Rejects when the cluster stops. */
+  async run(): Promise<never> {
+    for (;;) {
+      for (const member of this.#isPaused ? [] : this.cluster.members) {
+        if (member.state !== 'up' || this.#pending.has(member)) continue;
+        this.#pending.set(
+          member,
+          this.#write(member).finally(() => this.#pending.delete(member)),
+        );
+      }
+      await this.cluster.sleep(this.intervalMs);
+    }
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+  }
+
+  /** Returns when the outcome of every write is recorded. */
+  async pause(): Promise<void> {
+    this.#isPaused = true;
+    await this.cluster.race(Promise.all(this.#pending.values()));
+  }
+
+  async #write({ node }: Member): Promise<void> {
+    const [since, value] = [this.cluster.now(), this.nextValue()];
+    const { acknowledged, answer } = await node
+      .call(write, { i: value, timeoutMs: writeTimeoutMs }, replyTimeoutMs)
+      .catch(() => ({ acknowledged: false, answer: 'its node did not answer' }));
+    if (acknowledged) this.acknowledged++;
+    else this.lastAnswer = answer;
+    const outcome = acknowledged ? 'acknowledged' : 'indeterminate';
+    this.cluster.record({ type: 'write', since, node: node.label, value, outcome, ...(!acknowledged && answer && { answer }) });
+  }
+}

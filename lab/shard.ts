@@ -1,0 +1,13 @@
+/** Which part of a run belongs to one job of a CI matrix. */
+import { createHash } from 'node:crypto';
+
+/** `index` counts from 1. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
+
+/** By a hash of the id, so that the shards agree even if their lists differ. Consecutive `part`s of one id go to consecutive shards. */
+export function isInShard(id: string, shard: Shard | undefined, part = 0): boolean {
+  return !shard || (createHash('sha256').update(id).digest().readUInt32BE() + part) % shard.count === shard.index - 1;
+}
