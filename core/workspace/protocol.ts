@@ -49,13 +49,19 @@ export interface SimulateArguments {
 /** Command of the client: writes a race file and opens it, without running it; its argument is `ReproduceArguments`. */
 export const reproduceCommand = 'netsplit.reproduceRace';
 
-export interface RaceFile {
-  /** Without a directory. It ends in `.race.exs`. */
+/** Command of the client: writes a drill file, opens it, and runs it unless it has a placeholder; its argument is `ReproduceArguments`. */
+export const drillFindingCommand = 'netsplit.runOnRealNodes';
+
+/** A file for `test/netsplit`. */
+export interface LabFile {
+  /** Without a directory. It ends in `.race.exs` or `.drill.exs`. */
   readonly name: string;
   readonly text: string;
 }
 
-export interface ReproduceArguments extends RaceFile {
+export type RaceFile = LabFile;
+
+export interface ReproduceArguments extends LabFile {
   /** Of the file with the finding. */
   readonly uri: string;
 }
@@ -63,10 +69,25 @@ export interface ReproduceArguments extends RaceFile {
 /** Request to the server: the races in `{ text }`, a race file, which is only parsed. Answered with `RacesInFile`. */
 export const racesInFile = 'netsplit/racesInFile';
 
+/** A race or a drill in its file. Lines count from 0. */
+export interface Declaration {
+  readonly name: string;
+  readonly line: number;
+  readonly endLine: number;
+}
+
 export interface RacesInFile {
-  /** Lines count from 0. */
-  readonly races: readonly { readonly name: string; readonly line: number; readonly endLine: number }[];
+  readonly races: readonly Declaration[];
   /** It has a syntax error, so races may be missing. */
+  readonly isBroken: boolean;
+}
+
+/** Request to the server: the drills in `{ text }`, a drill file, which is only parsed. Answered with `DrillsInFile`. */
+export const drillsInFile = 'netsplit/drillsInFile';
+
+export interface DrillsInFile {
+  readonly drills: readonly Declaration[];
+  /** It has a syntax error, so drills may be missing. */
   readonly isBroken: boolean;
 }
 
@@ -74,7 +95,7 @@ export interface RacesInFile {
 export interface InitializationOptions {
   /** URI of the folder with the rules' pages; else the pages beside the server. */
   readonly pages?: string;
-  /** Which of `explainCommand`, `simulateCommand` and `reproduceCommand` the client has: actions that need another one are not offered. */
+  /** Which of `explainCommand`, `simulateCommand`, `reproduceCommand` and `drillFindingCommand` the client has: actions that need another one are not offered. */
   readonly commands?: readonly string[];
   /** Links to `command:` URIs run `explainCommand` and `fixCommand`. */
   readonly commandLinks?: boolean;

@@ -10,6 +10,7 @@ import { compatible, fixAll, safetyOf } from '../../core/workspace/fixing';
 import type { Linted } from '../../core/workspace/linting';
 import type { ReproduceArguments } from '../../core/workspace/protocol';
 import { presetOf } from '../../design/simulate/rule-presets';
+import { draftDrillFile } from './drill-draft';
 import type { LintText } from './linting';
 import { draftRaceFile } from './race-draft';
 import { uriOf } from './uris';
@@ -28,11 +29,12 @@ export interface Action {
   readonly command?: ActionCommand;
 }
 
-/** Something that the client shows: a rule's page, a scenario, or a new race file. */
+/** Something that the client shows: a rule's page, a scenario, or a new race file or drill file. */
 export type ActionCommand =
   | { readonly name: 'explain'; readonly rule: string }
   | { readonly name: 'simulate'; readonly preset: string }
-  | { readonly name: 'reproduce'; readonly file: ReproduceArguments };
+  | { readonly name: 'reproduce'; readonly file: ReproduceArguments }
+  | { readonly name: 'drill'; readonly file: ReproduceArguments };
 
 /** What the menu is made of besides the findings. */
 export interface Available {
@@ -56,7 +58,8 @@ export function quickActions(
     ...findings.flatMap((finding) => (offers.get(finding) ?? []).map((offer): Action => ({ ...offer, kind: 'fix', findings: [finding] }))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
     ...(declaration ? [declaration] : []),
-    ...(commands.has('reproduce') ? reproductions(linted, findings) : []),
+    ...(commands.has('reproduce') ? reproductions(linted, findings, 'reproduce') : []),
+    ...(commands.has('drill') ? reproductions(linted, findings, 'drill') : []),
     ...(commands.has('explain') ? byRule.map(explanation) : []),
     ...(commands.has('simulate') ? simulations(byRule) : []),
     ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
@@ -69,21 +72,29 @@ function explanation(finding: LintFinding): Action {
   return { title: `Explain ${id}`, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id } };
 }
 
-/** Findings that give the same race file share the action. */
-function reproductions(linted: Linted, findings: readonly LintFinding[]): readonly Action[] {
+const labActions = {
+  reproduce: { title: 'Reproduce this race', draftOf: draftRaceFile },
+  drill: { title: 'Run this on real nodes', draftOf: draftDrillFile },
+};
+
+/** Findings that give the same race or drill share the action. Several actions name their rules. */
+function reproductions(linted: Linted, findings: readonly LintFinding[], name: keyof typeof labActions): readonly Action[] {
   const { root, file } = linted.settings;
   if (root === undefined || isNotebook(file)) return [];
+  const { title, draftOf } = labActions[name];
   const drafts = findings.flatMap((finding) => {
-    const draft = draftRaceFile(linted.facts(), finding);
+    const draft = draftOf(linted.facts(), finding, linted.project?.code);
     return draft ? [{ finding, draft }] : [];
   });
-  return [...groupBy(drafts, ({ draft }) => draft.name).values()].flatMap((group) =>
+  // The first line of a file names the rule.
+  const groups = groupBy(drafts, ({ draft }) => (name === 'drill' ? draft.text.slice(draft.text.indexOf('\n')) : draft.name));
+  return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map(
-      ({ draft }): Action => ({
-        title: 'Reproduce this race',
+      ({ finding, draft }): Action => ({
+        title: name === 'drill' && groups.size > 1 ? `${title}: ${finding.rule.id}` : title,
         kind: 'fix',
         findings: group.map(({ finding }) => finding),
-        command: { name: 'reproduce', file: { ...draft, uri: uriOf(file).toString() } },
+        command: { name, file: { ...draft, uri: uriOf(file).toString() } },
       }),
     ),
   );

@@ -26,6 +26,7 @@ import { textOf } from '../../core/workspace/files';
 import type { Linted } from '../../core/workspace/linting';
 import { placeIn } from '../../core/workspace/places';
 import {
+  drillFindingCommand,
   explainCommand,
   type FileStatus,
   type FixArguments,
@@ -81,6 +82,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     [explainCommand]: 'explain',
     [simulateCommand]: 'simulate',
     [reproduceCommand]: 'reproduce',
+    [drillFindingCommand]: 'drill',
   };
   const commands = new Set((support.options.commands ?? []).flatMap((command) => known[command] ?? []));
 

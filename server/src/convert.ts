@@ -16,7 +16,13 @@ import type { ConfigurationError } from '../../core/lint/configuration';
 import type { LintFinding } from '../../core/lint/linter';
 import type { Related, Severity } from '../../core/lint/rule';
 import { lineAt, lineStarts, type Range } from '../../core/text/positions';
-import { explainCommand, reproduceCommand, type SimulateArguments, simulateCommand } from '../../core/workspace/protocol';
+import {
+  drillFindingCommand,
+  explainCommand,
+  reproduceCommand,
+  type SimulateArguments,
+  simulateCommand,
+} from '../../core/workspace/protocol';
 import type { Action, ActionCommand } from './actions';
 import { plainText } from './hover';
 import type { Support } from './support';
@@ -110,6 +116,7 @@ export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: 
 function toCommand(title: string, command: ActionCommand): Command {
   if (command.name === 'explain') return { title, command: explainCommand, arguments: [command.rule] };
   if (command.name === 'reproduce') return { title, command: reproduceCommand, arguments: [command.file] };
+  if (command.name === 'drill') return { title, command: drillFindingCommand, arguments: [command.file] };
   const simulated: SimulateArguments = { preset: command.preset };
   return { title, command: simulateCommand, arguments: [simulated] };
 }

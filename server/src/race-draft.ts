@@ -3,6 +3,7 @@ import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef
 import { descendants, type Expr } from '../../core/elixir/ir';
 import type { LintFinding } from '../../core/lint/linter';
 import type { RaceFile } from '../../core/workspace/protocol';
+import { fileStemOf, headOf, isAlias, todo } from './draft';
 
 interface Shape {
   /** Rows are always compared; other state needs `observe`. State of one node is raced on one, since two nodes would differ even after the fix. */
@@ -35,13 +36,11 @@ interface Draft {
   readonly call: readonly string[];
 }
 
-const todo = (what: string): string => `raise("TODO: ${what.replace(/["\\]|#(?=\{)/g, '\\$&')}")`;
-
 export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding, 'rule' | 'range'>): RaceFile | undefined {
   const shape = shapes[rule.id];
   if (!shape) return undefined;
   const holder = [...file.owners.values()].find(({ clause }) => clause.range.start <= range.start && range.start < clause.range.end);
-  if (!holder || !/^[A-Z][\w.]*$/.test(holder.def.module.name) || !/^[a-z_]\w*[?!]?$/.test(holder.def.name)) return undefined;
+  if (!holder || !isAlias(holder.def.module.name) || !/^[a-z_]\w*[?!]?$/.test(holder.def.name)) return undefined;
   const entry = entryOf(file, holder);
   const { def } = entry ?? holder;
   const { setup, call } = entry ? callOf(file, entry) : { setup: [], call: [todo(`the call that makes ${nameOf(def)} run`)] };
@@ -59,18 +58,10 @@ export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding
     ...(shape.state === 'rows' ? [] : [`  observe ${observe}`]),
     ...(isOfOneNode ? ['  nodes 1'] : []),
   ];
-  const next = lines.some((line) => line.includes('TODO')) ? 'Replace each TODO, then run it' : 'Run it';
-  const words = `${def.module.name}.${def.name}`.replace(/([a-z\d])([A-Z])/g, '$1_$2').toLowerCase();
   return {
-    name: `${words
-      .match(/[a-z\d]+/g)
-      ?.join('_')
-      .slice(0, 80)}.race.exs`,
+    name: `${fileStemOf(`${def.module.name}.${def.name}`)}.race.exs`,
     text: [
-      `# Reproduces a finding of ${rule.id}.`,
-      `# ${next} from the Testing view or with \`netsplit race\`.`,
-      'version 1',
-      '',
+      ...headOf(rule.id, 'race', lines),
       `race "${nameOf(def)} with ${shape.hasReader ? 'a reader' : 'itself'}" do`,
       ...lines,
       'end',

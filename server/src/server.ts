@@ -30,6 +30,7 @@ import {
   type ClusterFacts,
   type ClusterFactsParams,
   clusterFacts,
+  drillsInFile,
   type EvidenceParams,
   evidence,
   type FileParams,
@@ -49,9 +50,9 @@ import { createDiagnostics } from './diagnostics';
 import { createEvidence } from './evidence';
 import { detailOf, guard } from './failures';
 import { createFiles } from './files';
+import { drillsIn, racesIn } from './lab-files';
 import { createLinting } from './linting';
 import { createPullOffer, pullOptions } from './pull-offer';
-import { racesIn } from './races';
 import { reviewAt } from './review';
 import { semanticTokensOf } from './semantic-tokens';
 import { askedSettings, givenSettings, parseSettings } from './settings';
@@ -206,6 +207,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   );
   connection.onRequest(fileStatus, ({ uri }: FileParams) => answers.status(uri));
   connection.onRequest(racesInFile, ({ text }: { readonly text: string }) => racesIn(extract('test/netsplit/a.race.exs', text)));
+  connection.onRequest(drillsInFile, ({ text }: { readonly text: string }) => drillsIn(extract('test/netsplit/a.drill.exs', text)));
   connection.onRequest<ProjectReview, void>(reviewOfProject, ({ uri }: FileParams, token: CancellationToken) =>
     reviewAt(uri, workspace, linting, token),
   );

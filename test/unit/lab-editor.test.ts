@@ -1,10 +1,12 @@
-/** What the language server knows of race files: the one that it drafts for a finding, and the races in one. */
+/** What the language server knows of race files and drill files: the one that it drafts for a finding, and what one declares. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
+import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/workspace/ignore-filter';
+import { draftDrillFile, drafters } from '../../server/src/drill-draft';
+import { drillsIn, racesIn } from '../../server/src/lab-files';
 import { draftRaceFile, shapes } from '../../server/src/race-draft';
-import { racesIn } from '../../server/src/races';
 import { marksIn } from '../support/carets';
 
 const extract = await createExtractor();
@@ -90,4 +92,113 @@ race("two", do: a(helper(2)))
   assert.deepEqual(read(text), { races, isBroken: false });
   assert.deepEqual(read(text.replaceAll('\n', '\r\n')).races, races);
   assert.equal(read(`${text}race "three" do\n  a Shop.buy(`).isBroken, true);
+});
+
+const readDrills = (text: string) => drillsIn(extract('test/netsplit/a.drill.exs', text));
+
+/** The finding is `found`, or else the start of the body. */
+function drillDraft(id: string, body: string, found = body.slice(0, 3)) {
+  const text = `defmodule MyApp.Boss do\n${body}\nend\n`;
+  const start = text.indexOf(found, text.indexOf('\n'));
+  return draftDrillFile(extract('lib/boss.ex', text), { rule: ruleOf(id), range: { start, end: start + found.length } });
+}
+
+const drillCode = (...args: Parameters<typeof drillDraft>) =>
+  drillDraft(...args)
+    ?.text.split('\n')
+    .flatMap((line) => /^ {2}([^#].*)/.exec(line)?.[1] ?? []);
+
+const unknownLeader = 'at_most_one "leader", raise("TODO: a call that returns true only on the leader")';
+
+test('an election is drilled on five nodes in a 3 | 2 split, with the function of the module that tells the leader', () => {
+  assert.equal(drillDraft('election-without-quorum', 'def leader?, do: ask()')?.name, 'my_app_boss.drill.exs');
+  assert.deepEqual(drillCode('election-without-quorum', 'def leader?, do: ask()'), [
+    'nodes 5',
+    'split [3, 2]',
+    'scenarios [:cut, :kill_in_cut]',
+    'at_most_one "leader", MyApp.Boss.leader?()',
+  ]);
+  for (const [body, call] of [
+    ['def is_master, do: ask()', 'is_master()'],
+    ['def leader_alive?, do: ask()\ndef am_i_leader?(server \\\\ __MODULE__), do: ask(server)', 'am_i_leader?()'],
+    ['defdelegate primary?, to: Other', 'primary?()'],
+    ['def leader?(node), do: ask(node)', 'leader?(node())'],
+  ] as const)
+    assert.equal(drillCode('election-without-quorum', body)?.at(-1), `at_most_one "leader", MyApp.Boss.${call}`);
+});
+
+test('a function that is private, needs an argument or is true on followers too leaves a placeholder', () => {
+  for (const head of ['defp leader?', 'def leader?(state)', 'def has_leader?', 'def leader_dead?', 'def leader', 'def quorum?']) {
+    assert.equal(drillCode('election-without-quorum', `${head}, do: ask()`)?.at(-1), unknownLeader, head);
+    assert.match(drillDraft('election-without-quorum', `${head}, do: ask()`)?.text ?? '', /Replace each TODO/);
+  }
+});
+
+test('a function that returns the reported choice of a node tells the leader, whatever its name', () => {
+  const first = 'Enum.min([node() | Node.list()])';
+  const invariant = (body: string, found: string) => drillCode('election-by-node-order', body, found)?.at(-1);
+  assert.equal(invariant(`def boss do\n${first}\nend`, first), 'at_most_one "leader", MyApp.Boss.boss() == node()');
+  assert.equal(invariant(`def mine?, do: node() == ${first}`, `node() == ${first}`), 'at_most_one "leader", MyApp.Boss.mine?()');
+  assert.equal(invariant(`def boss, do: {:ok, ${first}}`, first), unknownLeader);
+});
+
+test('a quorum is drilled on as many nodes as show its fault, or as the module states', () => {
+  const shape = (id: string, body = '') => drillCode(id, `${body}\ndef leader?, do: ask()`, 'ask')?.slice(0, -1);
+  assert.deepEqual(shape('quorum-half-is-not-majority'), ['nodes 4', 'split [2, 2]', 'scenarios [:cut]']);
+  assert.deepEqual(shape('election-without-quorum', '@cluster_size 3'), ['nodes 3', 'split [2, 1]', 'scenarios [:cut]']);
+  assert.deepEqual(shape('quorum-forgets-self'), ['nodes 3', 'scenarios [:kill]']);
+  assert.equal(shape('quorum-forgets-self', '@cluster_size 5'), undefined);
+  assert.deepEqual(shape('clock-wall-lease'), ['scenarios [:clock, :freeze]']);
+  assert.equal(drillDraft('clock-wall-lease', 'def valid?(lease), do: lease'), undefined);
+});
+
+test('a constant name is unique, and a name that is made at run time needs a setup', () => {
+  const start = (name: string) => `@name :billing\ndef start_link(id), do: GenServer.start_link(__MODULE__, id, name: ${name})`;
+  for (const [name, unique] of [
+    ['{:global, __MODULE__}', 'MyApp.Boss'],
+    ['{:global, @name}', ':billing'],
+    ['{:global, {@name, "eu", 1}}', '{:billing, "eu", 1}'],
+    ['{:via, Horde.Registry, {MyApp.Registry, @name}}', ':billing'],
+  ] as const)
+    assert.deepEqual(drillCode('global-singleton-no-takeover', start(name)), ['scenarios [:kill, :rolling]', `unique_name ${unique}`]);
+  for (const name of ['{:global, {:room, id}}', '{:global, "room:#{id}"}'])
+    assert.deepEqual(drillCode('global-name-already-started', start(name)), [
+      'scenarios [:boot]',
+      'setup raise("TODO: start MyApp.Boss under its cluster-wide name")',
+    ]);
+});
+
+test('a drill of a name conflict allows two holders during the cut, so that it passes after the fix', () => {
+  const body = 'def init(_), do: :global.register_name(:boss, self(), &:global.random_notify_name/3)';
+  assert.deepEqual(drillCode('global-conflict-message-unhandled', body), ['scenarios [:cut, :meet]']);
+  assert.deepEqual(drillCode('global-default-resolver-kills', body), ['scenarios [:cut, :meet]', 'unique_name :boss']);
+});
+
+test('the examples of each rule give a drill file that parses and has one drill, and other rules give none', () => {
+  for (const rule of Object.keys(drafters).map(ruleOf)) {
+    const drafts = rule.examples.flatMap(({ bad = '' }) => {
+      const whole = /^\s*def /.test(bad) ? `defmodule A do\n${bad}\nend` : bad;
+      const text = whole.replace(/defmodule .* do\n/, '$&def leader?, do: ask()\n');
+      return marksIn(text).flatMap(({ range }) => draftDrillFile(extract('lib/a.ex', text), { rule, range }) ?? []);
+    });
+    assert.ok(drafts.length > 0, rule.id);
+    for (const { name, text } of drafts) {
+      assert.match(name, /^\w+\.drill\.exs$/);
+      assert.deepEqual([readDrills(text).isBroken, readDrills(text).drills.length], [false, 1], text);
+    }
+  }
+  assert.equal(drillDraft('rpc-infinite-timeout', 'def leader?, do: ask()'), undefined);
+});
+
+test('a file lists only its own kind', () => {
+  const text = 'version 1\nrace "one", do: a(1)\n# drill "comment" do\ndrill "two" do\n  nodes 5\nend\n';
+  assert.deepEqual(readDrills(text), { drills: [{ name: 'two', line: 3, endLine: 5 }], isBroken: false });
+  assert.deepEqual(read(text).races, [{ name: 'one', line: 1, endLine: 1 }]);
+});
+
+test('test_ignore_filters is advised until mix.exs ignores that kind of file', () => {
+  const onlyRaces = 'test_ignore_filters: [~r/\\.race\\.exs$/]';
+  assert.ok(ignoreFilterAdviceFor(onlyRaces, 'drill')?.endsWith(ignoreFilter));
+  assert.equal(ignoreFilterAdviceFor(onlyRaces, 'race'), undefined);
+  for (const mixExs of [ignoreFilter, 'apps_path: "apps"']) assert.equal(ignoreFilterAdviceFor(mixExs, 'drill'), undefined);
 });

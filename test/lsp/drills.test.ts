@@ -1,0 +1,57 @@
+/** Drill files in the language server. */
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
+import { stdio } from './transports';
+
+const scheduler = `defmodule Shop.Scheduler do
+  def leader?, do: node() == Enum.min([node() | Node.list()])
+end
+`;
+
+test('an election offers Run this on real nodes only to a client with that command, and drill files are listed without being run', async (t) => {
+  const folder = temporaryFolder(t);
+  writeFileSync(path.join(folder, 'mix.exs'), 'defmodule A.MixProject do\n  use Mix.Project\nend\n');
+  const uri = uriOf(folder, 'lib/scheduler.ex');
+  for (const commands of [['netsplit.reproduceRace'], ['netsplit.runOnRealNodes']]) {
+    const editor = await startEditor(t, stdio, { initializationOptions: { commands }, settings: { profile: 'strict' } });
+    await editor.open(uri, scheduler);
+    const actions = await editor.codeActions(uri, rangeOf(scheduler, 'Enum.min'));
+    const offered = actions.flatMap(({ title, command }) => (title.startsWith('Run this on real nodes') && command) || []);
+    assert.deepEqual(
+      offered.map(({ command }) => command),
+      commands.filter((command) => command === 'netsplit.runOnRealNodes'),
+    );
+    const [draft] = offered[0]?.arguments ?? [];
+    if (!draft) continue;
+    assert.deepEqual([draft.uri, draft.name], [uri, 'shop_scheduler.drill.exs']);
+    assert.match(draft.text, /at_most_one "leader", Shop\.Scheduler\.leader\?\(\)/);
+
+    for (const [index, text] of [draft.text, readFileSync('examples/election/test/netsplit/election.drill.exs', 'utf8')].entries()) {
+      const file = uriOf(folder, `test/netsplit/${index}.drill.exs`);
+      await editor.open(file, text);
+      assert.deepEqual(await editor.diagnostics(file), []);
+    }
+    const ran = path.join(folder, 'ran');
+    assert.deepEqual(await editor.connection.sendRequest('netsplit/drillsInFile', { text: `File.touch!("${ran}")\n${draft.text}` }), {
+      drills: [{ name: 'Shop.Scheduler has one leader in a 3 | 2 split', line: 5, endLine: 11 }],
+      isBroken: false,
+    });
+    assert.equal(existsSync(ran), false);
+  }
+});
+
+test('the drill of an election calls leader? of the module that is its public interface', async (t) => {
+  const folder = temporaryFolder(t);
+  cpSync('examples/election/lib', path.join(folder, 'lib'), { recursive: true });
+  cpSync('examples/election/mix.exs', path.join(folder, 'mix.exs'));
+  writeFileSync(path.join(folder, 'lib/other.ex'), 'defmodule Other.Leader do\n  def leader?, do: true\nend\n');
+  const [uri, text] = [uriOf(folder, 'lib/election/leader.ex'), readFileSync('examples/election/lib/election/leader.ex', 'utf8')];
+  const editor = await startEditor(t, stdio, { folders: [folder], initializationOptions: { commands: ['netsplit.runOnRealNodes'] } });
+  await editor.open(uri, text);
+  const actions = await editor.codeActions(uri, rangeOf(text, 'leader_dead?(state)'));
+  const [draft] = actions.find(({ title }) => title === 'Run this on real nodes')?.command?.arguments ?? [];
+  assert.match(draft.text, /at_most_one "leader", Election\.leader\?\(\)/);
+});
