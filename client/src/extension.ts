@@ -2,6 +2,7 @@
 import { commands, EventEmitter, type ExtensionContext, window } from 'vscode';
 import { type BaseLanguageClient, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
+  drillFindingCommand,
   explainCommand,
   type FixArguments,
   fixCommand,
@@ -23,10 +24,10 @@ import type { StreamFile } from './diagnosis/input';
 import { createDiagnosisPanel } from './diagnosis/panel';
 import { answerFileRequests } from './files';
 import { applyFix, registerFixAll } from './fixes';
+import type { LabCli } from './lab/cli';
+import { registerLab } from './lab/lab';
 import { configureLanguage } from './language';
 import { explainRule, pagesOf } from './pages';
-import type { RaceCli } from './race/cli';
-import { registerRaces } from './race/races';
 import { registerReview } from './review';
 import { provideSemanticTokens } from './semantic-tokens';
 import { showStatus } from './status';
@@ -43,7 +44,7 @@ export async function activate(
   context: ExtensionContext,
   createClient: CreateClient,
   streamFile?: StreamFile,
-  raceCli?: RaceCli,
+  labCli?: LabCli,
 ): Promise<void> {
   const log = window.createOutputChannel('Netsplit', { log: true });
   const trace = createTrace(log);
@@ -51,7 +52,7 @@ export async function activate(
   const linted = new EventEmitter<void>();
   const initializationOptions: InitializationOptions = {
     pages: pagesOf(context).toString(),
-    commands: [explainCommand, simulateCommand, reproduceCommand],
+    commands: [explainCommand, simulateCommand, reproduceCommand, drillFindingCommand],
     commandLinks: true,
     files: true,
   };
@@ -102,7 +103,7 @@ export async function activate(
     provideTasks(),
     answerFileRequests(started),
     registerReview(context, started),
-    registerRaces(context, started, raceCli),
+    registerLab(context, started, labCli),
     commands.registerCommand('netsplit.design', (argument?: unknown) => design(context, argument)),
     commands.registerCommand('netsplit.simulate', (argument?: unknown) => simulate(context, argument)),
     commands.registerCommand('netsplit.investigate', (argument?: unknown) => investigate(started, diagnosisPanel, argument)),

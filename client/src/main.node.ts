@@ -4,7 +4,7 @@ import { LanguageClient, TransportKind } from 'vscode-languageclient/node';
 import { provideTools } from './assistants';
 import { streamFile } from './diagnosis/file.node';
 import * as extension from './extension';
-import { createRaceCli } from './race/cli.node';
+import { createLabCli } from './lab/cli.node';
 
 export { deactivate } from './extension';
 
@@ -19,5 +19,5 @@ export function activate(context: ExtensionContext): Promise<void> {
       options,
     );
   };
-  return extension.activate(context, createClient, streamFile, createRaceCli(context));
+  return extension.activate(context, createClient, streamFile, createLabCli(context));
 }

@@ -47,13 +47,13 @@ test('the icon is a small PNG of 256 by 256 pixels', () => {
   assert.ok(existsSync(manifest.icon.replace(/png$/, 'svg')));
 });
 
-test('nothing starts before an Elixir file is opened, a notebook or a race file is there or a page of ours comes back, and every kind of workspace is supported', () => {
+test('nothing starts before an Elixir file is opened, a notebook, a race file or a drill file is there or a page of ours comes back, and every kind of workspace is supported', () => {
   assert.ok(
     manifest.activationEvents.every((event) =>
-      /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\.race\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(event),
+      /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(event),
     ),
   );
-  // Everything but races works there.
+  // Everything but races and drills works there.
   assert.equal(manifest.capabilities.untrustedWorkspaces.supported, 'limited');
   assert.equal(manifest.capabilities.virtualWorkspaces, true);
 });

@@ -3,8 +3,8 @@ import { commands, type ExtensionContext, Uri } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
 import { createResultPanel, type ResultPanel } from '../lab/panel';
+import { saveLabFile } from '../lab/save';
 import { openLine } from '../panels';
-import { saveRaceFile } from './save';
 
 export type RacePanel = ResultPanel<ShownRace>;
 
@@ -20,7 +20,8 @@ export function createRacePanel(context: ExtensionContext, runAgain: (shown: Sho
         case 'open-place':
           return openLine(Uri.joinPath(root, message.path), message.line, column);
         case 'save-race':
-          return shown.failure.raceFile && saveRaceFile(root, shown.failure.raceFile, column);
+          if (shown.failure.raceFile) await saveLabFile(root, shown.failure.raceFile, column);
+          return;
         case 'run-race':
           return runAgain(shown);
         case 'explain-race':

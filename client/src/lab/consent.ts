@@ -1,12 +1,14 @@
 /** Whether the editor may run a project: only on a disk, in a trusted workspace, and after one confirmation there. */
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
-import type { Invocation, RaceCli } from './cli';
+import type { Invocation, LabCli } from './cli';
+import { type ToolName, tools } from './tools';
 
-/** Whether races can run in this window. If not, a message says why. */
-export function canRun(cli: RaceCli | undefined): boolean {
+/** Whether the tool, or else both, can run in this window. If not, a message says why. */
+export function canRun(cli: LabCli | undefined, tool?: ToolName): boolean {
+  const subject = tool ? tools[tool].plural : 'Races and drills';
   const folders = workspace.workspaceFolders ?? [];
   const refuse = (why: string): false => {
-    void window.showErrorMessage(`Races run your application with Elixir, ${why}`);
+    void window.showErrorMessage(`${subject} run your application with Elixir, ${why}`);
     return false;
   };
   if (!cli) return refuse('which a browser cannot start. Open the project on a desktop or in a codespace.');
@@ -15,31 +17,36 @@ export function canRun(cli: RaceCli | undefined): boolean {
     return refuse('which cannot read a virtual workspace. Clone the project, and open its folder.');
   if (workspace.isTrusted) return true;
   void window
-    .showErrorMessage('Races run your application, so they need a trusted workspace.', 'Manage Workspace Trust')
+    .showErrorMessage(`${subject} run your application, so they need a trusted workspace.`, 'Manage Workspace Trust')
     .then((choice) => choice && commands.executeCommand('workbench.trust.manage'));
   return false;
 }
 
 /** How to start the CLI in the project, or undefined if the user declines. It asks again when the environment or the settings differ. */
-export async function confirm({ workspaceState }: ExtensionContext, cli: RaceCli, root: Uri): Promise<Invocation | undefined> {
-  const settings = workspace.getConfiguration('netsplit.race', root);
+export async function confirm(
+  { workspaceState }: ExtensionContext,
+  cli: LabCli,
+  tool: ToolName,
+  root: Uri,
+): Promise<Invocation | undefined> {
+  const settings = workspace.getConfiguration(`netsplit.${tool}`, root);
   const args = [settings.get<unknown>('arguments') ?? []].flat().map(String);
   const env = Object.fromEntries(Object.entries(settings.get<object>('env') ?? {}).map(([name, value]) => [name, String(value)]));
-  const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || 'test';
-  const key = `race.confirmed:${root}`;
+  const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || tools[tool].mixEnv;
+  const key = `${tool}.confirmed:${root}`;
   // The values may be secrets, so only their hash is stored.
   const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(JSON.stringify([mixEnv, args, env])));
   const terms = new Uint32Array(hash).join();
   if (workspaceState.get(key) !== terms) {
     const detail = [
-      `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, start it on two local nodes, and run each call tens of times. “From the tests” runs mix test first.`,
+      `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${tools[tool].effect}`,
       'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real.',
       ...(args.length > 0 ? [`Arguments from the settings: ${args.join(' ')}`] : []),
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
       'You are asked once for this project and these settings.',
     ].join('\n\n');
-    if (!(await window.showWarningMessage('Run your application to look for races?', { modal: true, detail }, 'Run'))) return undefined;
+    if (!(await window.showWarningMessage(tools[tool].question, { modal: true, detail }, 'Run'))) return undefined;
     await workspaceState.update(key, terms);
   }
-  return { cwd: root.fsPath, args, env };
+  return { tool, cwd: root.fsPath, args, env };
 }

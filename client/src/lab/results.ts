@@ -1,37 +1,44 @@
 /** Turns the events of one run of the CLI into test states, messages, output and squiggles. */
 import { Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
-import { type Failure, type Place, type ShownRace, shownFormat } from '../../webview/race/messages';
-import type { RaceEvent, Report, Scenario, ScenarioResult } from './cli';
+import type { Place } from '../../webview/race/messages';
+import type { LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
-import type { RacePanel } from './panel';
+import type { FailureOf, Origin, Presenter } from './presenter';
 import type { Squiggles } from './squiggles';
-import { childrenOf, kindOf, rootOf, type Tree, withDescendants } from './tree';
+import { childrenOf, kindOf, markSurvived, rootOf, type Tree, withDescendants } from './tree';
 
-export interface Views {
+export interface Views<Shown> {
   readonly tree: Tree;
-  readonly squiggles: Squiggles;
-  readonly panel: RacePanel;
+  readonly squiggles: Squiggles<Shown>;
   /** The failures of each item's last run, by the `contextValue` of their test messages. */
-  readonly messages: Map<string, ShownRace>;
+  readonly messages: Map<string, Shown>;
+  /** The page of each item's last run, by the item's id, where results have one. */
+  readonly pages: Map<string, Shown>;
 }
 
-export interface Results {
-  handle(event: RaceEvent): void;
+export interface Results<Event, Shown> {
+  handle(event: Event): void;
   /** Known after the last event. */
-  readonly outcome: { readonly findings: ShownRace[]; error?: string };
+  readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string };
 }
 
-export function createResults(job: Job, run: TestRun, views: Views, progress: (message: string) => void): Results {
-  const { tree, squiggles, panel, messages } = views;
+export function createResults<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
+  presenter: Presenter<Result, Whole, Shown>,
+  job: Job,
+  run: TestRun,
+  { tree, squiggles, messages, pages }: Views<Shown>,
+  progress: (message: string) => void,
+): Results<LabEvent<Result, Whole>, Shown> {
   const root = rootOf(job.project);
   const items = new Map<string, TestItem>();
-  const results = new Map<string, ScenarioResult>();
-  const outcome: Results['outcome'] = { findings: [] };
+  const results = new Map<string, Result>();
+  const outcome: Results<unknown, Shown>['outcome'] = { findings: [], pages: [] };
+  const originOf = ({ id }: TestItem): Origin => ({ root: root.toString(), item: id });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
   const locationOf = ({ path, line }: Place) => new Location(Uri.joinPath(root, path), new Position(line - 1, 0));
 
   function parentOf({ path, line }: Scenario): TestItem | undefined {
-    if (job.tests) return job.tests;
+    if (job.unwritten) return job.unwritten;
     const inFile = job.targets.filter(({ uri }) => uri?.path === Uri.joinPath(root, path ?? '').path);
     return inFile.find((item) => lines.get(item) === line) ?? inFile[0];
   }
@@ -42,7 +49,8 @@ export function createResults(job: Job, run: TestRun, views: Views, progress: (m
     for (const scenario of scenarios) {
       const parent = parentOf(scenario);
       if (!parent) continue;
-      const isAlone = kindOf(parent) === 'race' && scenarios.every((other) => other === scenario || parentOf(other) !== parent);
+      const isOne = kindOf(parent) === job.tool || kindOf(parent) === 'application';
+      const isAlone = isOne && scenarios.every((other) => other === scenario || parentOf(other) !== parent);
       items.set(scenario.id, isAlone ? parent : tree.scenarioItem(parent, scenario));
     }
     const planned = new Set(items.values());
@@ -56,67 +64,62 @@ export function createResults(job: Job, run: TestRun, views: Views, progress: (m
     if (planned.size === 0) for (const item of job.targets) run.skipped(item);
   }
 
-  function shownOf(item: TestItem, { name, notes, path, line }: ScenarioResult, failure: Failure): ShownRace {
-    const scenario = { name, notes, ...(path !== undefined && line !== undefined && { path, line }) };
-    return { format: shownFormat, root: root.toString(), item: item.id, scenario, failure, isSaved: kindOf(item) === 'race' };
-  }
-
-  function messageOf(shown: ShownRace): TestMessage {
-    const { failure } = shown;
-    const message = new TestMessage([failure.message, '', ...failure.differences, '', ...stepLines(failure)].join('\n'));
+  function messageOf(item: TestItem, result: Result, failure: FailureOf<Result>): TestMessage {
+    const message = new TestMessage([failure.message, '', ...presenter.detailsOf(failure)].join('\n'));
     message.location = locationOf(failure);
-    message.contextValue = `netsplit.race:${shown.item} ${failure.rule} ${failure.path}:${failure.line}`;
-    messages.set(message.contextValue, shown);
+    message.contextValue = `netsplit.${job.tool}:${item.id} ${result.failures.indexOf(failure)} ${failure.rule} ${failure.path}:${failure.line}`;
+    messages.set(message.contextValue, presenter.pageOfFailure(originOf(item), result, failure));
     return message;
   }
 
-  function finish(result: ScenarioResult): void {
-    const { id, name, status, reason, failures, schedules, notes, durationMs } = result;
+  function finish(result: Result): void {
+    const { id, status, failures } = result;
+    const durationMs = presenter.durationOf(result);
     const item = items.get(id);
     if (!item) return;
     results.set(id, result);
-    const why = reason === undefined ? ` after ${schedules} runs` : `: ${reason}`;
-    const details = [...failures.flatMap((failure) => [failure.message, ...stepLines(failure), ...failure.differences]), ...notes];
-    write([`${name}: ${status.replace('-', ' ')}${why}`, ...details.map((line) => `  ${line}`)].join('\n'), item);
+    write(presenter.linesOf(result).join('\n  '), item);
+    markSurvived(item, status === 'survived');
+    const page = presenter.pageOfResult?.(originOf(item), result);
+    if (page) {
+      pages.set(item.id, page);
+      outcome.pages.push(page);
+    }
     if (status === 'failed')
       run.failed(
         item,
-        failures.map((failure) => messageOf(shownOf(item, result, failure))),
+        failures.map((failure) => messageOf(item, result, failure)),
         durationMs,
       );
-    else if (status === 'inconclusive') run.errored(item, new TestMessage(`Inconclusive: ${reason}`), durationMs);
-    else if (status !== 'passed') run.skipped(item);
-    else {
-      run.passed(item, durationMs);
-      squiggles.clear((other) => other === item.id);
-      panel.passed(item.id);
-    }
+    else if (status === 'inconclusive' && !run.token.isCancellationRequested)
+      run.errored(item, new TestMessage(`Inconclusive: ${presenter.reasonOf(result)}`), durationMs);
+    else if (status === 'passed') run.passed(item, durationMs);
+    else run.skipped(item);
+    if (status !== 'passed' && status !== 'survived') return;
+    squiggles.clear((other) => other === item.id);
+    if (status === 'passed') presenter.passed(item.id);
   }
 
   /** Only the report has findings, to which the configuration and suppression comments have been applied. */
-  function report({ findings, coverage, unexercised, stopped }: Report): void {
+  function report(whole: Whole): void {
     const failed = new Set([...results.values()].flatMap(({ id, status }) => (status === 'failed' ? (items.get(id)?.id ?? []) : [])));
     squiggles.clear((id) => failed.has(id));
-    for (const finding of findings) {
-      const all = finding.race.scenarios.flatMap((id) => {
+    for (const finding of whole.findings) {
+      const cause = presenter.causeOf(finding);
+      const all = cause.scenarios.flatMap((id) => {
         const [item, result] = [items.get(id), results.get(id)];
         const failure = result?.failures.find(
-          ({ rule, path, line }) => rule === finding.rule && path === finding.path && line === finding.race.line,
+          ({ rule, path, line }) => rule === finding.rule && path === finding.path && line === cause.failure.line,
         );
-        return item && result ? [shownOf(item, result, failure ?? finding.race)] : [];
+        return item && result ? [presenter.pageOfFailure(originOf(item), result, failure ?? cause.failure)] : [];
       });
       for (const shown of all) squiggles.add(finding, shown);
       outcome.findings.push(...all.slice(0, 1));
     }
-    write(coverage.join('\n'));
-    if (unexercised.length > 0)
-      write(
-        ['No test exercised these writing functions:', ...unexercised.map(({ name, path, line }) => `  ${name}  ${path}:${line}`)].join(
-          '\n',
-        ),
-      );
-    const reason = [...results.values()].find(({ status }) => status === 'not-run')?.reason;
-    if (stopped === 'error' && reason !== undefined) outcome.error = reason;
+    const summary = presenter.summaryOf(whole);
+    if (summary.length > 0) write(summary.join('\n'));
+    const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));
+    if (whole.stopped === 'error' && reason !== undefined) outcome.error = reason;
   }
 
   function fail(message: string): void {
@@ -144,14 +147,12 @@ export function createResults(job: Job, run: TestRun, views: Views, progress: (m
           return plan(event.scenarios);
         case 'started': {
           const item = items.get(event.id);
-          progress(`Scenario ${results.size + 1} of ${items.size}`);
+          // A drill has several scenarios, which only its progress counts.
+          if (job.tool === 'race') progress(`Scenario ${results.size + 1} of ${items.size}`);
           return item && run.started(item);
         }
-        case 'progress': {
-          const { finished, total, remainingMs } = event;
-          const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
-          return progress(`Scenario ${finished + 1} of ${total}${remainingMs > 0 ? `, about ${left} left` : ''}`);
-        }
+        case 'progress':
+          return progress(progressText(event));
         case 'finished':
           return finish(event.scenario);
         case 'report':
@@ -163,9 +164,7 @@ export function createResults(job: Job, run: TestRun, views: Views, progress: (m
   };
 }
 
-function stepLines({ steps, nodes }: Failure): readonly string[] {
-  return steps.map(({ side, node, label, process, path, line }, index) => {
-    const who = `call ${side}${nodes === 2 ? ` on node ${node}` : ''}${process ? ` in ${process}` : ''}`;
-    return `${index + 1}. ${who}: ${label}${path === undefined ? '' : `  ${path}:${line}`}`;
-  });
+function progressText({ finished, total, remainingMs, text }: Progress): string {
+  const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
+  return `Scenario ${Math.min(finished + 1, total)} of ${total}${remainingMs > 0 ? `, about ${left} left` : ''}${text ? `: ${text}` : ''}`;
 }

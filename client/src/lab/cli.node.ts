@@ -1,10 +1,10 @@
-/** Starts the bundled `netsplit race` with the editor's own Node. */
+/** Starts the bundled `netsplit race` or `netsplit drill` with the editor's own Node. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type ExtensionContext, Uri } from 'vscode';
-import type { RaceCli, RaceEvent } from './cli';
+import type { LabCli, LabEvent, Report, ScenarioResult } from './cli';
 
-export function createRaceCli({ extensionUri, subscriptions }: ExtensionContext): RaceCli {
+export function createLabCli({ extensionUri, subscriptions }: ExtensionContext): LabCli {
   const program = Uri.joinPath(extensionUri, 'dist', 'server.js').fsPath;
   const running = new Set<ChildProcess>();
   subscriptions.push({
@@ -14,8 +14,8 @@ export function createRaceCli({ extensionUri, subscriptions }: ExtensionContext)
   });
   return {
     mixEnv: process.env.MIX_ENV,
-    async run({ cwd, args, env }, onEvent, token) {
-      const child = spawn(process.execPath, [program, 'race', ...args, '--format', 'events'], {
+    async run({ tool, cwd, args, env }, onEvent, token) {
+      const child = spawn(process.execPath, [program, tool, ...args, '--format', 'events'], {
         cwd,
         env: { ...process.env, ...env, ELECTRON_RUN_AS_NODE: '1' },
         stdio: ['ignore', 'pipe', 'pipe'],
@@ -26,7 +26,7 @@ export function createRaceCli({ extensionUri, subscriptions }: ExtensionContext)
       const cancellation = token.onCancellationRequested(() => child.kill());
       child.stderr.setEncoding('utf8').on('data', (text: string) => (errors = (errors + text).slice(-4000)));
       createInterface({ input: child.stdout }).on('line', (line) => {
-        const event = eventOf(line);
+        const event: Parameters<typeof onEvent>[0] = eventOf(line);
         hasEnded ||= event.type === 'report' || event.type === 'error';
         onEvent(event);
       });
@@ -36,13 +36,13 @@ export function createRaceCli({ extensionUri, subscriptions }: ExtensionContext)
       });
       running.delete(child);
       cancellation.dispose();
-      if (!hasEnded) onEvent({ type: 'error', message: errors.trim() || `netsplit race ${end}.` });
+      if (!hasEnded) onEvent({ type: 'error', message: errors.trim() || `netsplit ${tool} ${end}.` });
     },
   };
 }
 
 /** An argument from the settings, such as `--help`, can make it print other text. */
-function eventOf(line: string): RaceEvent {
+function eventOf<Result extends ScenarioResult, Whole extends Report>(line: string): LabEvent<Result, Whole> {
   try {
     const event = JSON.parse(line);
     return typeof event.type === 'string' ? event : { type: 'message', text: line };

@@ -1,19 +1,22 @@
-/** `netsplit race --format events`, as far as the editor reads it. See docs/lab.md. */
+/** `--format events` of `netsplit race` and `netsplit drill`, as far as the editor reads both alike. See docs/lab.md. */
 import type { CancellationToken } from 'vscode';
-import type { Failure, Place } from '../../webview/race/messages';
+import type { Place } from '../../webview/race/messages';
+import type { ToolName } from './tools';
 
+/** A pair of calls, or a drill. */
 export interface Scenario extends Partial<Place> {
   readonly id: string;
   readonly name: string;
 }
 
+export interface Failure extends Place {
+  readonly rule: string;
+  readonly message: string;
+}
+
 export interface ScenarioResult extends Scenario {
-  readonly status: 'passed' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
-  readonly reason?: string;
+  readonly status: 'passed' | 'survived' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
   readonly failures: readonly Failure[];
-  readonly schedules: number;
-  readonly notes: readonly string[];
-  readonly durationMs: number;
 }
 
 /** Lines and columns count from 1. */
@@ -26,26 +29,29 @@ export interface Finding {
   readonly path: string;
   readonly range: Region;
   readonly related: readonly { readonly message: string; readonly path: string; readonly range: Region }[];
-  readonly race: Failure & { readonly scenarios: readonly string[] };
 }
 
 export interface Report {
   readonly findings: readonly Finding[];
-  readonly unexercised: readonly (Place & { readonly name: string })[];
-  readonly coverage: readonly string[];
   readonly stopped?: string;
 }
 
-export type RaceEvent =
+export interface Progress extends Readonly<Record<'finished' | 'total' | 'remainingMs', number>> {
+  /** What a drill is doing. */
+  readonly text?: string;
+}
+
+export type LabEvent<Result extends ScenarioResult, Whole extends Report> =
   | { readonly type: 'message'; readonly text: string }
   | { readonly type: 'planned'; readonly scenarios: readonly Scenario[] }
   | { readonly type: 'started'; readonly id: string }
-  | ({ readonly type: 'progress' } & Readonly<Record<'finished' | 'total' | 'schedules' | 'remainingMs', number>>)
-  | { readonly type: 'finished'; readonly scenario: ScenarioResult }
-  | ({ readonly type: 'report' } & Report)
+  | ({ readonly type: 'progress' } & Progress)
+  | { readonly type: 'finished'; readonly scenario: Result }
+  | ({ readonly type: 'report' } & Whole)
   | { readonly type: 'error'; readonly message: string };
 
 export interface Invocation {
+  readonly tool: ToolName;
   readonly cwd: string;
   readonly args: readonly string[];
   /** Added to the editor's environment. */
@@ -53,9 +59,13 @@ export interface Invocation {
 }
 
 /** Absent in a browser. */
-export interface RaceCli {
+export interface LabCli {
   /** `MIX_ENV` in the editor's environment. */
   readonly mixEnv: string | undefined;
   /** Resolves when the process has ended. The last event is always a `report` or an `error`. */
-  run(invocation: Invocation, onEvent: (event: RaceEvent) => void, token: CancellationToken): Promise<void>;
+  run<Result extends ScenarioResult, Whole extends Report>(
+    invocation: Invocation,
+    onEvent: (event: LabEvent<Result, Whole>) => void,
+    token: CancellationToken,
+  ): Promise<void>;
 }

@@ -2,6 +2,7 @@
 import {
   CodeAction,
   CodeActionKind,
+  type Command,
   Diagnostic,
   DiagnosticRelatedInformation,
   DiagnosticSeverity,
@@ -14,10 +15,9 @@ import {
   workspace,
 } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
-import type { ShownRace } from '../../webview/race/messages';
 import type { Finding, Region } from './cli';
-
-export const showCommand = 'netsplit.showRace';
+import type { Origin } from './presenter';
+import type { ToolName } from './tools';
 
 const severities: Readonly<Record<Finding['severity'], DiagnosticSeverity>> = {
   error: DiagnosticSeverity.Error,
@@ -26,29 +26,32 @@ const severities: Readonly<Record<Finding['severity'], DiagnosticSeverity>> = {
   hint: DiagnosticSeverity.Hint,
 };
 
-interface Squiggle {
+interface Squiggle<Shown> {
   readonly uri: Uri;
+  readonly rule: string;
   readonly diagnostic: Diagnostic;
-  readonly shown: ShownRace;
+  readonly shown: Shown;
 }
 
-export interface Squiggles extends Disposable {
+export interface Squiggles<Shown> extends Disposable {
   /** For the scenario of `shown.item`. Several scenarios with one finding give one squiggle. */
-  add(finding: Finding, shown: ShownRace): void;
+  add(finding: Finding, shown: Shown): void;
   /** Removes those of the items with such an id. */
   clear(isCleared: (item: string) => boolean): void;
   /** One for each squiggle. */
-  failures(): readonly ShownRace[];
+  failures(): readonly Shown[];
 }
 
-export function createSquiggles(): Squiggles {
-  const collection = languages.createDiagnosticCollection('netsplit race');
-  let squiggles: readonly Squiggle[] = [];
+/** `show` is offered in the light bulb, with the page as its argument. */
+export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Command): Squiggles<Shown> {
+  const source = `netsplit ${tool}`;
+  const collection = languages.createDiagnosticCollection(source);
+  let squiggles: readonly Squiggle<Shown>[] = [];
 
-  function distinct(): readonly Squiggle[] {
-    const byPlace = new Map<string, Squiggle>();
+  function distinct(): readonly Squiggle<Shown>[] {
+    const byPlace = new Map<string, Squiggle<Shown>>();
     for (const squiggle of squiggles) {
-      const key = `${squiggle.uri} ${squiggle.diagnostic.range.start.line} ${squiggle.shown.failure.rule}`;
+      const key = `${squiggle.uri} ${squiggle.diagnostic.range.start.line} ${squiggle.rule}`;
       if (!byPlace.has(key)) byPlace.set(key, squiggle);
     }
     return [...byPlace.values()];
@@ -56,7 +59,7 @@ export function createSquiggles(): Squiggles {
 
   const inFile = (file: Uri) => distinct().filter(({ uri }) => uri.toString() === file.toString());
 
-  function publish(changed: readonly Squiggle[]): void {
+  function publish(changed: readonly Squiggle<Shown>[]): void {
     for (const uri of new Map(changed.map(({ uri }) => [uri.toString(), uri])).values())
       collection.set(
         uri,
@@ -91,9 +94,9 @@ export function createSquiggles(): Squiggles {
           inFile(uri)
             .filter(({ diagnostic }) => diagnostic.range.intersection(range))
             .map(({ diagnostic, shown }) => {
-              const action = new CodeAction('Show the steps of this race', CodeActionKind.QuickFix);
+              const action = new CodeAction(show.title, CodeActionKind.QuickFix);
               action.diagnostics = [diagnostic];
-              action.command = { title: action.title, command: showCommand, arguments: [shown] };
+              action.command = { ...show, arguments: [shown] };
               return action;
             }),
       },
@@ -106,12 +109,12 @@ export function createSquiggles(): Squiggles {
     add({ rule, severity, message, path, range, related }, shown) {
       const fileOf = (file: string) => Uri.joinPath(Uri.parse(shown.root, true), file);
       const diagnostic = new Diagnostic(rangeOf(range), message, severities[severity]);
-      diagnostic.source = 'netsplit race';
+      diagnostic.source = source;
       diagnostic.code = { value: rule, target: Uri.from({ scheme: 'command', path: explainCommand, query: JSON.stringify([rule]) }) };
       diagnostic.relatedInformation = related.map(
         (step) => new DiagnosticRelatedInformation(new Location(fileOf(step.path), rangeOf(step.range)), step.message),
       );
-      const squiggle = { uri: fileOf(path), diagnostic, shown };
+      const squiggle = { uri: fileOf(path), rule, diagnostic, shown };
       squiggles = [...squiggles, squiggle];
       publish([squiggle]);
     },

@@ -1,15 +1,23 @@
-/** The items of the Testing view: Mix projects, their race files and races, and "From the tests". Files are only read. */
+/** The items of the Testing view: Mix projects, their race files and drill files with what they declare, and the items that need no file. Files are only read. */
 import { Disposable, Range, type TestController, type TestItem, type TestItemCollection, Uri, workspace } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
 import { isFetchedOrBuilt } from '../../../core/analysis/role';
-import { type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
+import { type DrillsInFile, drillsInFile, type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
 import type { Scenario } from './cli';
 import { textAt } from './save';
+import { type ToolName, toolNames, tools } from './tools';
 
 /** A `scenario` is known only from a run: a pair of a race's `calls`, or one from the tests. */
-export type Kind = 'project' | 'file' | 'race' | 'tests' | 'scenario';
+export type Kind = 'project' | 'file' | ToolName | 'tests' | 'application' | 'scenario';
 
-export const kindOf = ({ id }: TestItem): Kind => id.slice(0, id.indexOf(' ')) as Kind;
+export const kindOf = ({ id }: Pick<TestItem, 'id'>): Kind => id.slice(0, id.indexOf(' ')) as Kind;
+
+/** A file, or what it declares. */
+export const isWritten = (item: TestItem): boolean => ['file', ...toolNames].includes(kindOf(item));
+
+/** Of any item but a project. */
+export const toolOf = (item: TestItem): ToolName =>
+  kindOf(item) === 'application' || item.uri?.path.endsWith('.drill.exs') ? 'drill' : 'race';
 
 export const childrenOf = (items: TestItemCollection): readonly TestItem[] => [...items].map(([, item]) => item);
 
@@ -19,17 +27,28 @@ export const projectOf = (item: TestItem): TestItem => (item.parent ? projectOf(
 
 export const rootOf = (item: TestItem): Uri => Uri.parse(projectOf(item).id.slice('project '.length), true);
 
+/** The id of a race or a drill in a file. */
+export const declaredId = (tool: ToolName, file: Uri, name: string): string => `${tool} ${file} ${JSON.stringify(name)}`;
+
 const folderOf = (file: Uri): Uri => Uri.joinPath(file, '..');
 
 /** Undefined if the file is not below the folder. */
-function pathWithin({ path: folder }: Uri, { path }: Uri): string | undefined {
+export function pathWithin({ path: folder }: Uri, { path }: Uri): string | undefined {
   const prefix = folder.replace(/\/?$/, '/');
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
 }
 
-const isRaceFile = ({ path }: Uri): boolean => /\/test\/netsplit\/[^/]+\.race\.exs$/.test(path);
+const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit\/[^/]+\.(?:race|drill)\.exs$/.test(path);
 const isWatched = (uri: Uri): boolean =>
-  uri.scheme === 'file' && (isRaceFile(uri) || uri.path.endsWith('/mix.exs')) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
+  uri.scheme === 'file' && (isLabFile(uri) || uri.path.endsWith('/mix.exs')) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
+
+const survivedMark = ' (survived, nothing checked)';
+
+/** The Testing view has no state between passed and skipped, so the label says it. A screen reader gets a description in place of the label. */
+export function markSurvived(item: TestItem, hasSurvived: boolean): void {
+  const label = item.label.endsWith(survivedMark) ? item.label.slice(0, -survivedMark.length) : item.label;
+  item.label = hasSurvived ? label + survivedMark : label;
+}
 
 export interface Tree extends Disposable {
   /** Resolves when the items show every change that was made before the call. */
@@ -49,7 +68,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
     queue = queue
       .then(() => waiting.delete(key))
       .then(update)
-      .then(onChange, (error: unknown) => client.error('Finding races failed.', error));
+      .then(onChange, (error: unknown) => client.error('Finding races and drills failed.', error));
     return queue;
   }
 
@@ -67,12 +86,14 @@ export function createTree(controller: TestController, client: BaseLanguageClien
     for (const { id } of childrenOf(items)) if (!ids.has(id)) items.delete(id);
   }
 
-  async function readRaces(file: TestItem, uri: Uri): Promise<void> {
+  async function readFile(file: TestItem, uri: Uri): Promise<void> {
     const text = workspace.textDocuments.find((document) => document.uri.toString() === uri.toString())?.getText() ?? (await textAt(uri));
     if (text === undefined || !client.isRunning()) return;
-    const { races, isBroken } = await client.sendRequest<RacesInFile>(racesInFile, { text });
-    const items = races.map(({ name, line, endLine }) => {
-      const item = ensure(file.children, `race ${uri} ${JSON.stringify(name)}`, name, uri);
+    const tool = toolOf(file);
+    const found = await client.sendRequest<RacesInFile | DrillsInFile>(tool === 'race' ? racesInFile : drillsInFile, { text });
+    const { isBroken } = found;
+    const items = ('races' in found ? found.races : found.drills).map(({ name, line, endLine }) => {
+      const item = ensure(file.children, declaredId(tool, uri, name), name, uri);
       item.range = new Range(line, 0, endLine, 0);
       return item;
     });
@@ -81,25 +102,31 @@ export function createTree(controller: TestController, client: BaseLanguageClien
   }
 
   async function scan(): Promise<void> {
-    const found = await workspace.findFiles('{**/mix.exs,**/test/netsplit/*.race.exs}', '**/{deps,_build,node_modules,.elixir_ls}/**');
+    const found = await workspace.findFiles(
+      '{**/mix.exs,**/test/netsplit/*.race.exs,**/test/netsplit/*.drill.exs}',
+      '**/{deps,_build,node_modules,.elixir_ls}/**',
+    );
     const files = found.filter(isWatched);
-    const roots = await rootsOf(files.filter((uri) => !isRaceFile(uri)));
+    const roots = await rootsOf(files.filter((uri) => !isLabFile(uri)));
     const projects: TestItem[] = [];
     for (const root of roots) {
       const project = ensure(controller.items, `project ${root}`, root.path);
       // Not a description, which a screen reader gets in place of the label.
       project.label = workspace.asRelativePath(Uri.joinPath(root, 'mix.exs'), true).replace(/\/mix\.exs$/, '');
-      const tests = ensure(project.children, `tests ${root}`, 'From the tests');
-      tests.sortText = '1';
-      const kept = [tests];
-      for (const uri of files.filter(isRaceFile)) {
+      const kept = toolNames.map((tool, index) => {
+        const { kind, label } = tools[tool].unwritten;
+        const item = ensure(project.children, `${kind} ${root}`, label);
+        item.sortText = `1 ${index}`;
+        return item;
+      });
+      for (const uri of files.filter(isLabFile)) {
         // In the project itself, or in a child of an umbrella.
         const [, child, name] = /^(?:[^/]+\/([^/]+)\/)?test\/netsplit\/([^/]+)$/.exec(pathWithin(root, uri) ?? '') ?? [];
         if (name === undefined || (child && roots.some(({ path }) => path === Uri.joinPath(uri, '../../..').path))) continue;
         const file = ensure(project.children, `file ${uri}`, child ? `${child}: ${name}` : name, uri);
         file.sortText = `0 ${file.label}`;
         kept.push(file);
-        await readRaces(file, uri);
+        await readFile(file, uri);
       }
       keepOnly(project.children, kept);
       projects.push(project);
@@ -111,8 +138,8 @@ export function createTree(controller: TestController, client: BaseLanguageClien
   const rescan = () => schedule('scan', scan);
 
   function changed(uri: Uri): void {
-    const file = isRaceFile(uri) ? fileItem(uri) : undefined;
-    if (file) void schedule(file.id, () => readRaces(file, uri));
+    const file = isLabFile(uri) ? fileItem(uri) : undefined;
+    if (file) void schedule(file.id, () => readFile(file, uri));
   }
 
   /** A folder that is created, renamed or deleted is one event, without those of its files. */

@@ -1,0 +1,85 @@
+/** The results of `netsplit drill` as texts and as the picture page. See docs/drill.md. */
+import { type ExtensionContext, window } from 'vscode';
+import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
+import type { Place } from '../../webview/race/messages';
+import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
+import type { Origin, Presenter, RunAgain } from '../lab/presenter';
+import { createDrillPanel } from './panel';
+
+export const showDrillCommand = 'netsplit.showDrill';
+
+interface DrillFailure extends Failure {
+  readonly scenario: string;
+  readonly steps: readonly (Partial<Place> & { readonly at: number; readonly text: string })[];
+  readonly details: readonly string[];
+}
+
+interface Outcome {
+  readonly scenario: string;
+  readonly status: ScenarioResult['status'];
+  readonly reason?: string;
+  readonly runs: Readonly<Record<'failed' | 'of', number>>;
+  readonly notes: readonly string[];
+  readonly durationMs: number;
+}
+
+export interface DrillResult extends ScenarioResult {
+  readonly scenarios: readonly Outcome[];
+  readonly failures: readonly DrillFailure[];
+  readonly coverage: readonly string[];
+  readonly picture: Picture;
+}
+
+export interface DrillReport extends Report {
+  readonly findings: readonly (Finding & { readonly drill: DrillFailure & { readonly drills: readonly string[] } })[];
+  readonly drills: readonly DrillResult[];
+}
+
+export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
+
+export const pageOf = (origin: Origin, { picture }: DrillResult): ShownDrill => ({ format: shownFormat, ...origin, picture });
+
+export function createDrillPresenter(context: ExtensionContext, runAgain: RunAgain): DrillPresenter {
+  const { show, passed } = createDrillPanel(context, async ({ item, picture }) => {
+    if (item !== '') return runAgain(item, picture.name);
+    void window.showInformationMessage('This history has no drill file. Run it again with the command that saved it.');
+  });
+  return {
+    tool: 'drill',
+    showCommand: showDrillCommand,
+    words: {
+      action: 'Show the picture of this drill',
+      pick: 'Show which drill?',
+      nothingToShow: 'No drill has run in this window. Run one from the Testing view, or open a saved history.',
+    },
+    reasonOf: ({ status, scenarios }) =>
+      (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
+    durationOf: ({ scenarios }) => scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0),
+    linesOf: ({ name, status, scenarios, failures, coverage }) => [
+      `${name}: ${status === 'survived' ? 'survived, but there was nothing to check' : status.replace('-', ' ')}`,
+      ...scenarios.flatMap((outcome) => [
+        outcomeLine(outcome),
+        ...failures.flatMap(({ scenario, message }) => (scenario === outcome.scenario ? `  ${message}` : [])),
+        ...outcome.notes.map((note) => `  ${note}`),
+      ]),
+      ...coverage,
+    ],
+    detailsOf: ({ details, steps }) => [
+      ...(details.length > 0 ? [...details, ''] : []),
+      ...steps.map(({ at, text, path, line }) => `${(at / 1000).toFixed(1)} s  ${text}${path === undefined ? '' : `  ${path}:${line}`}`),
+    ],
+    summaryOf: () => [],
+    causeOf: ({ drill }) => ({ failure: drill, scenarios: drill.drills }),
+    pageOfFailure: pageOf,
+    pageOfResult: (origin, result) => (result.scenarios.some(({ status }) => status !== 'not-run') ? pageOf(origin, result) : undefined),
+    isShown: isShownDrill,
+    choiceOf: ({ picture }) => ({ label: picture.name, detail: picture.status.replace('-', ' ') }),
+    show,
+    passed,
+  };
+}
+
+function outcomeLine({ scenario, status, reason, runs }: Outcome): string {
+  const often = status === 'failed' && runs.of > 1 ? ` in ${runs.failed} of ${runs.of} runs` : '';
+  return `${scenario}: ${status.replace('-', ' ')}${often}${reason === undefined ? '' : `: ${reason}`}`;
+}

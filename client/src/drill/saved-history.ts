@@ -1,0 +1,56 @@
+/** Opens a file of `netsplit drill --history` as the picture page. `--render` runs no code of the project, so it needs no trust. */
+import { ProgressLocation, Uri, window, workspace } from 'vscode';
+import type { LabCli } from '../lab/cli';
+import { declaredId, pathWithin } from '../lab/tree';
+import { type DrillPresenter, type DrillReport, type DrillResult, pageOf } from './presenter';
+
+export const openHistoryCommand = 'netsplit.openDrillHistory';
+
+/** `projects` are the folders of the workspace's Mix projects. Without a file as the argument, the user picks one. */
+export async function openHistory(cli: LabCli, presenter: DrillPresenter, projects: readonly Uri[], argument: unknown): Promise<void> {
+  const file = argument instanceof Uri ? argument : await pickFile();
+  if (!file) return;
+  if (file.scheme !== 'file') return void window.showErrorMessage('A drill history must be a file on a disk. Save it first.');
+  const root = await rootFor(file, projects);
+  if (!root) return;
+  const drills = await render(cli, file, root);
+  if (typeof drills === 'string') return void window.showErrorMessage(`The history cannot be shown: ${drills}`);
+  const choices = drills.map((drill) => {
+    const item = drill.path === undefined ? '' : declaredId('drill', Uri.joinPath(root, drill.path), drill.name);
+    const shown = pageOf({ root: root.toString(), item }, drill);
+    return { ...presenter.choiceOf(shown), shown };
+  });
+  const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: presenter.words.pick });
+  if (chosen) presenter.show(chosen.shown);
+}
+
+async function pickFile(): Promise<Uri | undefined> {
+  const defaultUri = workspace.workspaceFolders?.[0]?.uri;
+  return (
+    await window.showOpenDialog({ title: 'Open a file that netsplit drill --history wrote', ...(defaultUri && { defaultUri }) })
+  )?.[0];
+}
+
+/** The project whose files the page links to. A history from CI is often outside of it. */
+async function rootFor(file: Uri, projects: readonly Uri[]): Promise<Uri | undefined> {
+  const [around] = projects.filter((root) => pathWithin(root, file) !== undefined).sort((a, b) => b.path.length - a.path.length);
+  if (around || projects.length <= 1) return around ?? projects[0] ?? Uri.joinPath(file, '..');
+  const choices = projects.map((root) => ({ label: workspace.asRelativePath(root, true), root }));
+  return (await window.showQuickPick(choices, { placeHolder: 'Which project is this history from?' }))?.root;
+}
+
+/** Its drills, or why there are none. */
+function render(cli: LabCli, file: Uri, root: Uri): Thenable<readonly DrillResult[] | string> {
+  return window.withProgress({ location: ProgressLocation.Window, title: 'Reading the history' }, async (_, token) => {
+    let result: readonly DrillResult[] | string = 'it has no drill.';
+    await cli.run<DrillResult, DrillReport>(
+      { tool: 'drill', cwd: root.fsPath, args: ['--render', file.fsPath], env: {} },
+      (event) => {
+        if (event.type === 'error') result = event.message;
+        else if (event.type === 'report' && event.drills.length > 0) result = event.drills;
+      },
+      token,
+    );
+    return result;
+  });
+}

@@ -1,0 +1,106 @@
+/** Races and drills in the Testing view, and their commands. The CLI runs them, in a process of its own. Start here. */
+import { commands, Disposable, type ExtensionContext, type TestItem, tests, window } from 'vscode';
+import type { BaseLanguageClient } from 'vscode-languageclient';
+import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
+import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
+import { openHistory, openHistoryCommand } from '../drill/saved-history';
+import { createRacePresenter, showRaceCommand } from '../race/presenter';
+import type { LabCli } from './cli';
+import { canRun } from './consent';
+import type { RunAgain } from './presenter';
+import { createRunner, type Runner } from './runner';
+import { createRuns } from './runs';
+import { saveForFinding } from './save';
+import { type ToolName, toolNames, tools } from './tools';
+import { childrenOf, createTree, isWritten, kindOf, rootOf, toolOf, withDescendants } from './tree';
+
+const commandsOf: Readonly<Record<ToolName, Readonly<Record<'files' | 'unwritten' | 'show', string>>>> = {
+  race: { files: 'netsplit.race', unwritten: 'netsplit.raceFromTests', show: showRaceCommand },
+  drill: { files: 'netsplit.drill', unwritten: 'netsplit.drillApplication', show: showDrillCommand },
+};
+
+export function registerLab(context: ExtensionContext, client: BaseLanguageClient, cli: LabCli | undefined): Disposable {
+  const reproducing = commands.registerCommand(reproduceCommand, async (file: ReproduceArguments) => void (await saveForFinding(file)));
+  return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli) : registerRefusals()));
+}
+
+/** In a browser, files are still written. */
+function registerRefusals(): readonly Disposable[] {
+  return [
+    ...toolNames.flatMap((tool) =>
+      Object.values(commandsOf[tool]).map((id) => commands.registerCommand(id, () => canRun(undefined, tool))),
+    ),
+    commands.registerCommand(
+      drillFindingCommand,
+      async (file: ReproduceArguments) => (await saveForFinding(file)) && canRun(undefined, 'drill'),
+    ),
+    commands.registerCommand(openHistoryCommand, () => {
+      void window.showErrorMessage('A browser cannot draw a drill history. Open it on a desktop, or use the file that `--html` writes.');
+    }),
+  ];
+}
+
+function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli: LabCli): readonly Disposable[] {
+  const controller = tests.createTestController('netsplit', 'Netsplit');
+  const projects = () => childrenOf(controller.items);
+  const allItems = () => projects().flatMap(withDescendants);
+  const tree = createTree(controller, client, () => {
+    const ids = new Set(allItems().map(({ id }) => id));
+    for (const tool of toolNames) runners[tool].keepOnly(ids);
+  });
+  const drills = createDrillPresenter(context, runAgain('drill'));
+  const runners: Readonly<Record<ToolName, Runner>> = {
+    race: createRunner(createRacePresenter(context, runAgain('race')), cli, tree),
+    drill: createRunner(drills, cli, tree),
+  };
+  const runChosen = createRuns({ context, cli, controller, tree, runners });
+
+  function runFound(tool: ToolName, matches: (item: TestItem) => boolean, otherwise: string): Promise<void> {
+    return runChosen(tool, async () => {
+      const found = allItems().find(matches);
+      if (!found) void window.showErrorMessage(otherwise);
+      return found && [found];
+    });
+  }
+
+  function runAgain(tool: ToolName): RunAgain {
+    return (item, name) => runFound(tool, ({ id }) => id === item, `“${name}” is no longer in the Testing view. Start a run from there.`);
+  }
+
+  async function chooseFiles(tool: ToolName): Promise<readonly TestItem[] | undefined> {
+    const files = projects().flatMap(({ children }) => childrenOf(children).filter((item) => isWritten(item) && toolOf(item) === tool));
+    if (files.length > 0) return files;
+    void window.showInformationMessage(`There are no ${tool} files in test/netsplit. ${tools[tool].withoutFiles}`);
+    return undefined;
+  }
+
+  async function chooseUnwritten(tool: ToolName): Promise<readonly TestItem[] | undefined> {
+    const { kind, label } = tools[tool].unwritten;
+    const choices = projects().map((project) => ({ label: project.label, project }));
+    const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { title: label, placeHolder: 'Which project?' });
+    return chosen && childrenOf(chosen.project.children).filter((item) => kindOf(item) === kind);
+  }
+
+  async function drillFinding(file: ReproduceArguments): Promise<void> {
+    const saved = await saveForFinding(file);
+    if (!saved) return;
+    if (saved.hasPlaceholder) return void window.showInformationMessage('Replace each TODO, then run the drill with the button beside it.');
+    const why = 'The drill file is not in a Mix project of this workspace. Run it with `netsplit drill`.';
+    await runFound('drill', ({ id }) => id === `file ${saved.uri}`, why);
+  }
+
+  return [
+    tree,
+    ...Object.values(runners),
+    controller,
+    ...toolNames.flatMap((tool) => [
+      commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool))),
+      commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseUnwritten(tool))),
+    ]),
+    commands.registerCommand(drillFindingCommand, drillFinding),
+    commands.registerCommand(openHistoryCommand, async (file?: unknown) => {
+      await tree.settled();
+      await openHistory(cli, drills, projects().map(rootOf), file);
+    }),
+  ];
+}

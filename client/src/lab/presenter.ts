@@ -1,0 +1,44 @@
+/** What differs between races and drills after a run: their texts and their page. Types only. */
+import type { Report, ScenarioResult } from './cli';
+import type { ToolName } from './tools';
+
+/** Where a result comes from. */
+export interface Origin {
+  /** URI of the project's folder. */
+  readonly root: string;
+  /** The id of its item in the Testing view. */
+  readonly item: string;
+}
+
+export type FailureOf<Result extends ScenarioResult> = Result['failures'][number];
+
+/** `Shown` is what the page shows. It is plain data, since it is also the argument of `showCommand`. */
+export interface Presenter<Result extends ScenarioResult, Whole extends Report, Shown extends Origin> {
+  readonly tool: ToolName;
+  readonly showCommand: string;
+  readonly words: Readonly<Record<'action' | 'pick' | 'nothingToShow', string>>;
+
+  /** Why it is inconclusive, or did not run. */
+  reasonOf(result: Result): string | undefined;
+  durationOf(result: Result): number;
+  /** For the output of the run: a line for the result, and the lines below it. */
+  linesOf(result: Result): readonly [string, ...string[]];
+  /** For a test message: the lines below the failure's own message. */
+  detailsOf(failure: FailureOf<Result>): readonly string[];
+  /** For the output, after the last result. */
+  summaryOf(report: Whole): readonly string[];
+  /** The failure behind a finding, and the ids of the scenarios that have it. */
+  causeOf(finding: Whole['findings'][number]): { readonly failure: FailureOf<Result>; readonly scenarios: readonly string[] };
+
+  pageOfFailure(origin: Origin, result: Result, failure: FailureOf<Result>): Shown;
+  /** Where a result has a page whatever its status. */
+  pageOfResult?(origin: Origin, result: Result): Shown | undefined;
+  isShown(value: unknown): value is Shown;
+  choiceOf(shown: Shown): { readonly label: string; readonly detail: string };
+  show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
+  /** A later run of this item had no failure. */
+  passed(item: string): void;
+}
+
+/** Runs the item with this id again. The name is for the message if it is gone. */
+export type RunAgain = (item: string, name: string) => Promise<void>;

@@ -1,0 +1,61 @@
+/** Runs the jobs of one tool and keeps what they showed: squiggles, pages, and the command that opens a page. */
+import { commands, Disposable, type TestRun, window } from 'vscode';
+import type { Invocation, LabCli, Report, ScenarioResult } from './cli';
+import type { Job } from './jobs';
+import type { Origin, Presenter } from './presenter';
+import { createResults, type Views } from './results';
+import { createSquiggles } from './squiggles';
+import type { Tree } from './tree';
+
+export interface Ending {
+  /** Opens the page of the first finding, or else of the first result that has one. */
+  readonly showPage: (() => void) | undefined;
+  readonly hasFinding: boolean;
+  readonly error: string | undefined;
+}
+
+export interface Runner extends Disposable {
+  run(job: Job, invocation: Invocation, run: TestRun, progress: (message: string) => void): Promise<Ending>;
+  /** Forgets the results of the items that are gone. */
+  keepOnly(items: ReadonlySet<string>): void;
+}
+
+export function createRunner<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
+  presenter: Presenter<Result, Whole, Shown>,
+  cli: LabCli,
+  tree: Tree,
+): Runner {
+  const { words } = presenter;
+  const squiggles = createSquiggles<Shown>(presenter.tool, { title: words.action, command: presenter.showCommand });
+  const views: Views<Shown> = { tree, squiggles, messages: new Map(), pages: new Map() };
+
+  /** The argument comes from a code action, from the button of a test message, or from the menu of an item. Without one, the user picks. */
+  async function show(argument: unknown): Promise<void> {
+    const { message, id } = Object(argument);
+    const given = presenter.isShown(argument) ? argument : (views.messages.get(message?.contextValue) ?? views.pages.get(id));
+    if (given) return presenter.show(given);
+    if (typeof id === 'string') return void window.showInformationMessage('It has not run in this window.');
+    const all = presenter.pageOfResult ? [...views.pages.values()] : squiggles.failures();
+    const choices = all.map((shown) => ({ ...presenter.choiceOf(shown), shown }));
+    if (choices.length === 0) return void window.showInformationMessage(words.nothingToShow);
+    const chosen =
+      choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: words.pick, matchOnDetail: true });
+    if (chosen) presenter.show(chosen.shown);
+  }
+
+  const parts = Disposable.from(squiggles, commands.registerCommand(presenter.showCommand, show));
+  return {
+    dispose: () => parts.dispose(),
+    async run(job, invocation, run, progress) {
+      const { handle, outcome } = createResults(presenter, job, run, views, progress);
+      await cli.run({ ...invocation, args: [...job.args, ...invocation.args] }, handle, run.token);
+      const [page] = [...outcome.findings, ...outcome.pages];
+      const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
+      return { showPage, hasFinding: outcome.findings.length > 0, error: outcome.error };
+    },
+    keepOnly(items) {
+      squiggles.clear((id) => !items.has(id));
+      for (const id of views.pages.keys()) if (!items.has(id)) views.pages.delete(id);
+    },
+  };
+}

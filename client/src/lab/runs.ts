@@ -1,0 +1,94 @@
+/** A run of the Testing view: the confirmation, its jobs one after the other, and what opens when it ends. */
+import {
+  commands,
+  type ExtensionContext,
+  ProgressLocation,
+  type TestController,
+  type TestItem,
+  TestRunProfileKind,
+  TestRunRequest,
+  window,
+  workspace,
+} from 'vscode';
+import type { Invocation, LabCli } from './cli';
+import { canRun, confirm } from './consent';
+import { type Job, jobsOf } from './jobs';
+import type { Ending, Runner } from './runner';
+import { type ToolName, toolNames, tools } from './tools';
+import { childrenOf, rootOf, type Tree } from './tree';
+
+interface Parts {
+  readonly context: ExtensionContext;
+  readonly cli: LabCli;
+  readonly controller: TestController;
+  readonly tree: Tree;
+  readonly runners: Readonly<Record<ToolName, Runner>>;
+}
+
+/** Starts a run from a command. `choose` is called once the items are up to date. */
+export type RunChosen = (tool: ToolName, choose: () => Promise<readonly TestItem[] | undefined>) => Promise<void>;
+
+export function createRuns({ context, cli, controller, tree, runners }: Parts): RunChosen {
+  const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, (request) => start(request), true);
+  /** Runs wait for each other: each one needs several nodes, and is slowed by the others. */
+  let previous: Promise<unknown> = Promise.resolve();
+
+  async function start(request: TestRunRequest): Promise<void> {
+    if (!canRun(cli)) return;
+    await tree.settled();
+    const jobsNow = () => jobsOf(request.include ?? childrenOf(controller.items), request.exclude);
+    // Run All Tests also reaches this controller in projects without such files.
+    if (jobsNow().length === 0 && request.include)
+      void window.showInformationMessage(
+        `There are no race files or drill files in test/netsplit. Run “${tools.race.unwritten.label}” or “${tools.drill.unwritten.label}”.`,
+      );
+    const keyOf = ({ tool, project }: Job) => `${tool} ${project.id}`;
+    const invocations = new Map<string, Invocation>();
+    for (const [key, { tool, project }] of new Map(jobsNow().map((job) => [keyOf(job), job]))) {
+      const invocation = await confirm(context, cli, tool, rootOf(project));
+      if (!invocation) return;
+      invocations.set(key, invocation);
+    }
+    if (invocations.size === 0) return;
+
+    const run = controller.createTestRun(request);
+    for (const item of jobsNow().flatMap(({ targets }) => targets)) run.enqueued(item);
+    const endings: Record<ToolName, Ending[]> = { race: [], drill: [] };
+    const running = previous.then(async () => {
+      for (const job of jobsNow()) {
+        const invocation = invocations.get(keyOf(job));
+        if (!invocation || run.token.isCancellationRequested) continue;
+        // Recording takes as long as the tests, before there is any scenario.
+        if (job.unwritten) for (const item of job.targets) run.started(item);
+        const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[job.tool].plural }, (progress) =>
+          runners[job.tool].run(job, invocation, run, (message) => progress.report({ message })),
+        );
+        endings[job.tool].push(ending);
+      }
+    });
+    previous = running.catch(() => undefined);
+    await running.finally(() => run.end());
+    for (const tool of toolNames) conclude(tool, endings[tool]);
+  }
+
+  /** As the Testing view does before it starts a run, this saves the open files. */
+  return async (tool, choose) => {
+    if (!canRun(cli, tool)) return;
+    await tree.settled();
+    if (controller.items.size === 0)
+      return void window.showErrorMessage(`${tools[tool].plural} need a Mix project, and this workspace has no mix.exs.`);
+    const items = await choose();
+    if (!items) return;
+    if (workspace.getConfiguration('testing').get('saveBeforeTest', true)) await workspace.saveAll();
+    await start(new TestRunRequest(items, undefined, profile));
+  };
+}
+
+function conclude(tool: ToolName, endings: readonly Ending[]): void {
+  (endings.find(({ hasFinding }) => hasFinding) ?? endings.find(({ showPage }) => showPage))?.showPage?.();
+  const [error] = endings.flatMap((ending) => ending.error ?? []);
+  if (error !== undefined)
+    void window
+      .showErrorMessage(`The ${tool}s could not run: ${error.split('\n')[0]}`, 'Show Output')
+      .then((choice) => choice && commands.executeCommand('testing.showMostRecentOutput'));
+}

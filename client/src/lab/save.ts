@@ -1,0 +1,63 @@
+/** Writes a race file or a drill file to `test/netsplit` and opens it. It never replaces a file, and runs nothing. */
+import { env, Range, Uri, type ViewColumn, window, workspace } from 'vscode';
+import { ignoreFilter, ignoreFilterAdviceFor } from '../../../core/workspace/ignore-filter';
+import type { LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
+import { exists } from '../folders';
+import type { ToolName } from './tools';
+
+export interface Saved {
+  readonly uri: Uri;
+  readonly hasPlaceholder: boolean;
+}
+
+/** A file with the same name and text is opened; otherwise the name gets a number. The first placeholder is selected. */
+export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<Saved> {
+  const tool = /^\w+\.(race|drill)\.exs$/.exec(name)?.[1] as ToolName | undefined;
+  if (!tool) throw new Error(`${name} is not the name of a race file or a drill file.`);
+  const numbered = (n: number) => Uri.joinPath(root, 'test', 'netsplit', n === 1 ? name : name.replace('.', `_${n}.`));
+  let n = 1;
+  while ((await exists(numbered(n))) && (await textAt(numbered(n))) !== text) n++;
+  const uri = numbered(n);
+  if (!(await exists(uri))) {
+    await workspace.fs.writeFile(uri, new TextEncoder().encode(text));
+    void adviseIgnoreFilter(root, tool);
+  }
+  const document = await workspace.openTextDocument(uri);
+  const { index = 0, 0: placeholder = '' } = /raise\("TODO.*/.exec(document.getText()) ?? ([''] as RegExpMatchArray);
+  const selection = new Range(document.positionAt(index), document.positionAt(index + placeholder.length));
+  await window.showTextDocument(document, { preview: false, selection, ...(viewColumn && { viewColumn }) });
+  return { uri, hasPlaceholder: placeholder !== '' };
+}
+
+/** Shows the line that `--save` shows, if `mix.exs` lacks it. */
+export async function adviseIgnoreFilter(root: Uri, tool: ToolName): Promise<void> {
+  const mixExs = Uri.joinPath(root, 'mix.exs');
+  const text = await textAt(mixExs);
+  const advice = text && ignoreFilterAdviceFor(text, tool);
+  if (!advice || !(await window.showInformationMessage(advice.replace(/^on/, 'On'), 'Copy the Line and Open mix.exs'))) return;
+  await env.clipboard.writeText(ignoreFilter);
+  await window.showTextDocument(mixExs);
+}
+
+/** Saves it in the nearest Mix project around the finding. */
+export async function saveForFinding({ uri, ...file }: ReproduceArguments): Promise<Saved | undefined> {
+  const root = await mixProjectOf(Uri.parse(uri, true));
+  if (root) return saveLabFile(root, file);
+  void window.showErrorMessage('Races and drills run in a Mix project, and there is no mix.exs above this file.');
+  return undefined;
+}
+
+/** The nearest folder above the file that has a `mix.exs`. */
+async function mixProjectOf(file: Uri): Promise<Uri | undefined> {
+  const folder = Uri.joinPath(file, '..');
+  if (folder.path === file.path) return undefined;
+  return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixProjectOf(folder);
+}
+
+/** Undefined if it cannot be read. */
+export function textAt(file: Uri): Thenable<string | undefined> {
+  return workspace.fs.readFile(file).then(
+    (bytes) => new TextDecoder().decode(bytes),
+    () => undefined,
+  );
+}

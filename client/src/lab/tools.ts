@@ -1,0 +1,38 @@
+/** What differs between `netsplit race` and `netsplit drill` before a run: their names, their items and what the user confirms. */
+
+export type ToolName = 'race' | 'drill';
+
+export interface Tool {
+  /** As a sentence begins. */
+  readonly plural: string;
+  /** Unless `MIX_ENV` is set. */
+  readonly mixEnv: string;
+  readonly question: string;
+  /** What happens after the project is compiled. */
+  readonly effect: string;
+  /** The item that needs no file. It takes long, so it runs only when it is chosen itself. */
+  readonly unwritten: { readonly kind: 'tests' | 'application'; readonly label: string; readonly argument: string };
+  /** What to do in a project without files. */
+  readonly withoutFiles: string;
+}
+
+export const tools: Readonly<Record<ToolName, Tool>> = {
+  race: {
+    plural: 'Races',
+    mixEnv: 'test',
+    question: 'Run your application to look for races?',
+    effect: 'start it on two local nodes, and run each call tens of times. “From the tests” runs mix test first.',
+    unwritten: { kind: 'tests', label: 'From the tests', argument: '--from-tests' },
+    withoutFiles: 'Run “From the tests”, or use “Reproduce this race” on a finding.',
+  },
+  drill: {
+    plural: 'Drills',
+    mixEnv: 'test',
+    question: 'Run your application as a cluster, and inject faults?',
+    effect: 'start it on several local nodes, and cut, freeze, kill and restart those. They join no other cluster.',
+    unwritten: { kind: 'application', label: 'Drill the application', argument: '--no-files' },
+    withoutFiles: 'Run “Drill the application”, or use “Run this on real nodes” on a finding.',
+  },
+};
+
+export const toolNames = Object.keys(tools) as readonly ToolName[];
