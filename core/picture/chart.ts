@@ -9,6 +9,8 @@ import type { Cut, Lane, Mark, Row, Scene, Span, Step } from './types';
 
 export interface NumberedStep extends Step {
   readonly number: number;
+  /** The last step of a failure. */
+  readonly isLast: boolean;
 }
 
 /** A row with the position of its middle. */
@@ -26,10 +28,10 @@ interface PlacedLane extends Lane {
 const stateHeight = 26;
 const rowHeight = 18;
 const summaryHeight = 24;
-const longestTitle = 20;
+const longestTitle = 24;
 
 /** The widths of the plot in pixels for which picture.css has a container query. It is never narrower than the first. */
-const plotWidths = [300, 400, 520, 680, 860] as const;
+const plotWidths = [300, 400, 500, 620, 760, 900] as const;
 
 export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: string): string {
   const scale = scaleOf(
@@ -41,34 +43,29 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
   const lanesTop = top + (scene.cuts.length > 0 ? 24 : 0);
   const lanes = placeLanes(scene.lanes, lanesTop);
   const lanesBottom = lanes.at(-1)?.bottom ?? lanesTop;
-  const holders = scene.holders.map((row, index) => ({ ...row, y: lanesBottom + 34 + index * summaryHeight }));
-  const bottom = (holders.at(-1)?.y ?? lanesBottom - 14) + 14;
-  const rows = [...lanes.flatMap((lane) => lane.rows), ...holders];
-  const gutter = Math.max(60, ...rows.map((row) => widthOf(shortened(row.title)) + 8));
+  const summaries = scene.summaries.map((row, index) => ({ ...row, y: lanesBottom + 34 + index * summaryHeight }));
+  const bottom = (summaries.at(-1)?.y ?? lanesBottom - 14) + 14;
+  const rows = [...lanes.flatMap((lane) => lane.rows), ...summaries];
+  const gutter = Math.max(64, ...rows.map((row) => widthOf(shortened(row.title)) + 12));
 
   const titles = [
-    ...(steps.length > 0 ? [text(0, 15, 'Steps', 'minor')] : []),
-    ...(scene.cuts.length > 0 ? [text(0, networkY + 4, 'Links', 'minor')] : []),
-    ...lanes.flatMap((lane) => [rule(lane.top), text(0, lane.y + 4, lane.node.length > 2 ? lane.node : `node ${lane.node}`, 'label')]),
-    rule(lanesBottom),
-    ...(holders.length > 0 ? [text(0, lanesBottom + 17, 'Holders', 'label')] : []),
-    ...rows.map((row) => group(row.title, [text(8, row.y + 4, shortened(row.title), 'minor')])),
+    ...(steps.length > 0 ? [text(6, 15, 'Steps', 'minor')] : []),
+    ...(scene.cuts.length > 0 ? [text(6, networkY + 4, 'Links', 'minor')] : []),
+    ...lanes.flatMap((lane) => [card(lane), text(6, lane.y + 4, lane.node.length > 2 ? lane.node : `node ${lane.node}`, 'label')]),
+    ...(summaries.length > 0 ? [text(6, lanesBottom + 17, 'cluster', 'label')] : []),
+    ...rows.map((row) => group(row.title, [text(14, row.y + 4, shortened(row.title), 'minor')])),
   ];
   const plot = [
-    ...lanes.map((lane) => rule(lane.top)),
-    rule(lanesBottom),
     axis(scale, lanesTop, bottom),
     ...scene.cuts.map((cut) => cutView(cut, lanes, scale) + spanView(cut, networkY, scale)),
     stepLines(steps, lanes, lanesBottom, scale),
-    ...lanes.flatMap((lane) => lane.states.map((span) => spanView(span, lane.y, scale, lane.marks))),
-    ...rows.map(
-      (row) => `<g${row.isBlamed ? ' class="blamed"' : ''}>${row.spans.map((span) => spanView(span, row.y, scale)).join('')}</g>`,
-    ),
+    ...lanes.map(({ node, states, y }) => rowView({ title: node, spans: states, y }, scale)),
+    ...rows.map((row) => rowView(row, scale)),
     ...lanes.flatMap((lane) => lane.marks.map((mark) => markView(mark, lane.y, scale))),
     stepMarkers(steps, lanes, scale),
   ];
   const height = bottom + 22;
-  return `<div class="chart" tabindex="0" role="img" aria-label="${escaped(title)}"><svg class="titles" width="${gutter}" height="${height}">${titles.join('')}</svg><div class="plot"><svg width="100%" height="${height}">${plot.join('')}</svg></div></div>`;
+  return `<div class="chart" tabindex="0" role="img" aria-label="${escaped(title)}"><div><svg class="titles" width="${gutter}" height="${height}">${titles.join('')}</svg><div class="plot"><svg width="100%" height="${height}">${plot.join('')}</svg></div></div></div>`;
 }
 
 function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[] {
@@ -76,15 +73,18 @@ function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[
   return lanes.map((lane) => {
     const top = bottom;
     const rows = lane.rows.map((row, index) => ({ ...row, y: top + stateHeight + (index + 0.5) * rowHeight - 2 }));
-    bottom = top + stateHeight + rows.length * rowHeight + 2;
+    bottom = top + stateHeight + rows.length * rowHeight + (rows.length > 0 ? 4 : 2);
     return { ...lane, top, y: top + 14, bottom, rows };
   });
 }
 
-/** Keeps the end, which tells modules apart. */
+/** A module keeps its end, which tells it from others. */
 function shortened(title: string): string {
   const characters = [...title];
-  return characters.length > longestTitle ? `…${characters.slice(1 - longestTitle).join('')}` : title;
+  if (characters.length <= longestTitle) return title;
+  return /^[A-Z]\w*\./.test(title)
+    ? `…${characters.slice(1 - longestTitle).join('')}`
+    : `${characters.slice(0, longestTitle - 1).join('')}…`;
 }
 
 function percent(value: number): string {
@@ -95,15 +95,16 @@ function line(classes: string, x1: number, y1: number, x2: number, y2: number): 
   return `<line class="${classes}" x1="${percent(x1)}" y1="${y1}" x2="${percent(x2)}" y2="${y2}"/>`;
 }
 
-function rule(y: number): string {
-  return line('rule', 0, y + 0.5, 100, y + 0.5);
+/** The lane's background. It is drawn with the titles, and reaches under the plot. */
+function card({ top, bottom }: PlacedLane): string {
+  return `<rect class="lane" y="${top + 2}" width="2000" height="${bottom - top - 4}"/>`;
 }
 
 function axis(scale: Scale, top: number, bottom: number): string {
   const gaps = scale.skipped.map(({ from, to }) => ({ x: scale.percent((from + to) / 2), ms: to - from }));
   const ticks = scale.ticks.map((at) => ({ at, x: scale.percent(at) })).filter(({ x }) => gaps.every((gap) => Math.abs(gap.x - x) > 2));
   return [
-    rule(bottom),
+    line('rule', 0, bottom + 0.5, 100, bottom + 0.5),
     ...ticks.map(
       ({ at, x }) => line('tick', x, bottom, x, bottom + 5) + text(percent(x), bottom + 18, `${at / 1000} s`, 'minor', 'middle'),
     ),
@@ -137,19 +138,30 @@ export function describeMark({ at, detail }: Mark): string {
   return `${seconds(at)}: ${detail}`;
 }
 
-function spanView(span: Span, y: number, scale: Scale, marks: readonly Mark[] = []): string {
+function rowView({ spans, isBlamed, y }: PlacedRow, scale: Scale): string {
+  const isUrgent = ({ kind }: Span) => ['lost', 'duplicated', 'broken', ...(isBlamed ? ['many', 'none', 'wrong'] : [])].includes(kind);
+  const sorted = [...spans].sort((a, b) => Number(isUrgent(a)) - Number(isUrgent(b)));
+  return `<g${isBlamed ? ' class="blamed"' : ''}>${sorted.map((span) => spanView(span, y, scale, isUrgent(span))).join('')}</g>`;
+}
+
+/** An urgent span is never narrower than its glyph. */
+function spanView(span: Span, y: number, scale: Scale, isUrgent = false): string {
   const from = scale.percent(span.from);
-  const width = Math.max(0.5, scale.percent(span.to) - from);
-  const { label = '', kind } = span;
-  const texts = spanKinds[kind].height < 14 ? [] : [label, label.split(':', 1)[0] ?? '', spanKinds[kind].glyph ?? ''];
-  const padding = marks.length > 0 ? 12 : 0;
-  // The longest text that fits, for each width of the plot.
-  const chosen = plotWidths.map((pixels) => texts.find((each) => each !== '' && widthOf(each) - 4 + padding <= (width * pixels) / 100));
+  const width = Math.max(0.4, scale.percent(span.to) - from);
+  const middle = percent(from + width / 2);
+  const { label, short, kind } = span;
+  const { height, glyph } = spanKinds[kind];
+  // The mark of a kill covers the start of what follows it.
+  const padding = kind === 'down' ? 8 : -4;
+  const texts = height < 14 ? [] : [label, short, glyph];
+  const fitting = (pixels: number) => texts.find((each) => each && widthOf(each) + padding <= (width * pixels) / 100);
+  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent ? glyph : undefined));
   const labels = [...new Set(chosen)].map((each) => {
     if (each === undefined) return '';
     const [first, after] = [chosen.indexOf(each), chosen.lastIndexOf(each) + 1];
     const shown = `${first > 0 ? ` from-${plotWidths[first]}` : ''}${after < chosen.length ? ` below-${plotWidths[after]}` : ''}`;
-    return text(percent(from + width / 2), y + 4, each, `on on-${kind}${shown}`, 'middle');
+    const chip = isUrgent && each === glyph ? pinned(middle, y, bar(kind, -9, 18, 0, shown)) : '';
+    return chip + text(middle, y + 4, each, `on on-${kind}${shown}`, 'middle');
   });
   return group(describeSpan(span), [bar(kind, percent(from), percent(width), y), ...labels]);
 }
@@ -181,7 +193,11 @@ function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[
       return group(`${step.number}. ${step.text}`, [
         line('pointer', x, 20, at, 34),
         lane && !isMarked ? `<circle class="spot" cx="${percent(at)}" cy="${lane.y}" r="3.5"/>` : '',
-        `<circle class="marker" cx="${percent(x)}" cy="11" r="9"/>`,
+        pinned(
+          percent(x),
+          11,
+          `<rect class="marker${step.isLast ? ' last' : ''}" x="-9" y="-9" width="18" height="18" rx="${step.isLast ? 2 : 9}"/>`,
+        ),
         text(percent(x), 15, String(step.number), 'on on-marker', 'middle'),
       ]);
     })

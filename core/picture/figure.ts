@@ -13,8 +13,8 @@ export function figureOf(scene: Scene, steps: readonly NumberedStep[], title: st
 }
 
 /** Only what the scene shows. */
-function legendOf({ cuts, lanes, holders }: Scene): string {
-  const rows = [...holders, ...lanes.flatMap((lane) => lane.rows)];
+function legendOf({ cuts, lanes, summaries }: Scene): string {
+  const rows = [...summaries, ...lanes.flatMap((lane) => lane.rows)];
   const kindsOf = (spans: readonly { readonly kind: string }[]) => new Set(spans.map(({ kind }) => kind));
   const shown = kindsOf([...cuts, ...lanes.flatMap(({ states, marks }) => [...states, ...marks]), ...rows.flatMap(({ spans }) => spans)]);
   const blamed = kindsOf(rows.flatMap(({ spans, isBlamed }) => (isBlamed ? spans : [])));
@@ -24,6 +24,7 @@ function legendOf({ cuts, lanes, holders }: Scene): string {
       : '';
   const spans = (Object.keys(spanKinds) as SpanKind[]).map((kind) => {
     const { meaning, glyph } = spanKinds[kind];
+    if (kind === 'shares' && shown.has('many')) return '';
     if (kind === 'silent' || kind === 'closed') return entry(kind, `<path class="wall ${kind}" d="M0 10h22"/>`, meaning);
     return entry(kind, bar(kind, 1, 20, 10) + (glyph ? text(11, 14, glyph, `on on-${kind}`, 'middle') : ''), meaning);
   });
@@ -33,14 +34,14 @@ function legendOf({ cuts, lanes, holders }: Scene): string {
   return `<ul class="legend" aria-label="Legend">${[...spans, ...marks].join('')}</ul>`;
 }
 
-function textOf({ cuts, lanes, holders }: Scene): string {
+function textOf({ cuts, lanes, summaries }: Scene): string {
   const entries: readonly (readonly [string, readonly string[]])[] = [
     ['Links', cuts.map(describeSpan)],
     ...lanes.flatMap(({ node, states, marks, rows }) => [
       [`Node ${node}`, [...states.map(describeSpan), ...marks.map(describeMark)]] as const,
       ...rows.map(({ title, spans }) => [`Node ${node}, ${title}`, spans.map(describeSpan)] as const),
     ]),
-    ...holders.map(({ title, spans }) => [`Holders of ${title}`, spans.map(describeSpan)] as const),
+    ...summaries.map(({ title, spans }) => [`Cluster, ${title}`, spans.map(describeSpan)] as const),
   ];
   const items = entries.map(([title, lines]) =>
     lines.length > 0 ? `<dt>${escaped(title)}</dt><dd>${escaped(lines.join('; '))}</dd>` : '',

@@ -4,7 +4,7 @@ import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
 import style from './picture.css';
 import { seconds } from './scale';
-import type { Failure, Picture, Place, Scenario, Status } from './types';
+import type { Failure, Picture, Place, Scenario, Status, Step } from './types';
 
 /** It expects the colours `--ink`, `--paper`, `--quiet`, `--line`, `--good`, `--bad`, `--caution` and `--cp`. */
 export const pictureStyle: string = style;
@@ -24,7 +24,8 @@ const statuses: Readonly<Record<Status, { readonly sign: string; readonly word: 
 };
 
 /** Further failures have their drawing folded. */
-const openFailures = 3;
+const openScenes = 3;
+const openDetails = 3;
 
 export function signOf(status: Status): string {
   return `<span class="status ${status}" aria-hidden="true">${statuses[status].sign}</span>`;
@@ -54,39 +55,65 @@ export function bodyOf(picture: Picture, host: Host): string {
   const { failures, scenarios, coverage, status } = picture;
   const watched = coverage.length > 0 ? `<section><h2>What was and was not watched</h2>${bullets(coverage)}</section>` : '';
   const parts = [
-    ...failures.map((failure, index) => failureView(picture, failure, index < openFailures, host)),
+    ...byScene(failures).map((shown, index) => failuresView(picture, shown, index < openScenes, host)),
     `<section><h2>Scenarios</h2>${scenarios.map((scenario) => scenarioView(picture, scenario)).join('')}</section>`,
   ];
   return (status === 'survived' ? [watched, ...parts] : [...parts, watched]).join('\n');
 }
 
-function failureView({ scenes }: Picture, failure: Failure, isOpen: boolean, host: Host): string {
-  const { message, place, source, rule, scenario, runs, details } = failure;
-  const [scene, before] = [scenes[failure.scene ?? -1], scenes[failure.sceneBefore ?? -1]];
-  const steps = failure.steps.map((step, index) => ({ ...step, number: index + 1 }));
+/** Failures of the same run share its drawing. */
+function byScene(failures: readonly Failure[]): readonly (readonly Failure[])[] {
+  const groups = new Map<number | Failure, readonly Failure[]>();
+  for (const failure of failures) groups.set(failure.scene ?? failure, [...(groups.get(failure.scene ?? failure) ?? []), failure]);
+  return [...groups.values()];
+}
+
+function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen: boolean, host: Host): string {
+  const scene = scenes[failures[0]?.scene ?? -1];
+  const before = scenes[failures.find(({ sceneBefore }) => sceneBefore !== undefined)?.sceneBefore ?? -1];
+  const scenario = failures[0]?.scenario;
+  const steps = stepsOf(failures);
   const earlier = steps.filter(({ at }) => scene && before && at < scene.from);
-  const own = steps.filter((step) => !earlier.includes(step));
-  const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
+  const own = steps.slice(earlier.length);
+  const range = earlier.length > 1 ? `Steps 1 to ${earlier.length}` : 'Step 1';
   const story = [
     scene ? figureOf(scene, own, `The nodes during ${scenario}`) : '',
-    stepList(own, host),
-    details.length > 0 ? `<ul class="details">${details.map((line) => `<li><samp>${escaped(line)}</samp></li>`).join('')}</ul>` : '',
     before
-      ? fold(
-          `Earlier on this cluster: ${counted(earlier.length, 'step')}`,
-          figureOf(before, earlier, `The nodes before ${scenario}`) + stepList(earlier, host),
-        )
+      ? fold(`${range}, earlier on this cluster`, figureOf(before, earlier, `The nodes before ${scenario}`) + stepList(earlier, host))
       : '',
+    stepList(own, host),
   ].join('');
-  return `<section class="failure"><div class="headline"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>${
-    source === undefined ? '' : `<p class="source"><span>${Number(place.line)}</span><samp>${escaped(source)}</samp></p>`
-  }</div>${isOpen ? story : fold('Timeline and steps', story)}</section>`;
+  return `<section class="failure">${failures.map((failure) => headlineOf(failure, host)).join('')}${isOpen ? story : fold('Timeline and steps', story)}</section>`;
+}
+
+function headlineOf({ message, place, source, rule, scenario, runs, details }: Failure, host: Host): string {
+  const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
+  const list = (lines: readonly string[]) =>
+    lines.length > 0 ? `<ul class="details">${lines.map((line) => `<li>${prose(line)}</li>`).join('')}</ul>` : '';
+  const shown = details.length > openDetails + 1 ? openDetails : details.length;
+  return [
+    `<div class="headline"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>`,
+    source === undefined ? '' : `<p class="source"><span>${Number(place.line)}</span><samp>${escaped(source)}</samp></p>`,
+    list(details.slice(0, shown)),
+    shown < details.length ? `<details><summary>${details.length - shown} more</summary>${list(details.slice(shown))}</details>` : '',
+    '</div>',
+  ].join('');
+}
+
+/** The steps of all these failures in the order of time, each once. */
+function stepsOf(failures: readonly Failure[]): readonly NumberedStep[] {
+  const keyOf = (step: Step | undefined) => `${step?.at} ${step?.node} ${step?.text}`;
+  const last = new Set(failures.map(({ steps }) => keyOf(steps.at(-1))));
+  const unique = new Map(failures.flatMap(({ steps }) => steps.map((step) => [keyOf(step), step] as const)));
+  return [...unique.values()]
+    .sort((a, b) => a.at - b.at)
+    .map((step, index) => ({ ...step, number: index + 1, isLast: last.has(keyOf(step)) }));
 }
 
 function stepList(steps: readonly NumberedStep[], host: Host): string {
   const items = steps.map(
-    ({ number, at, text, place }) =>
-      `<li><span class="number">${number}</span> <span class="time">${seconds(at)}</span> <span>${prose(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
+    ({ number, isLast, at, text, place }) =>
+      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${seconds(at)}</span> <span>${prose(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
   );
   return items.length > 0 ? `<ol class="story" aria-label="Steps">${items.join('')}</ol>` : '';
 }

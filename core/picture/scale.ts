@@ -13,11 +13,11 @@ const longWait = 12_000;
 const margin = 2000;
 
 export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
-  const { from, to, cuts, lanes, holders } = scene;
+  const { from, to, cuts, lanes, summaries } = scene;
   const spans = [
     ...cuts,
     ...lanes.flatMap(({ states }) => states),
-    ...[...holders, ...lanes.flatMap(({ rows }) => rows)].flatMap((row) => row.spans),
+    ...[...summaries, ...lanes.flatMap(({ rows }) => rows)].flatMap((row) => row.spans),
   ];
   const marks = lanes.flatMap((lane) => lane.marks.map(({ at }) => at));
   const moments = [from, to, ...steps, ...marks, ...spans.flatMap((span) => [span.from, span.to])].sort((a, b) => a - b);

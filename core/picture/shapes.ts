@@ -9,14 +9,17 @@ export const spanKinds: Readonly<Record<SpanKind, { readonly meaning: string; re
   down: { meaning: 'down', height: 16 },
   frozen: { meaning: 'frozen', height: 16, glyph: 'II' },
   broken: { meaning: 'exited or hung', height: 16, glyph: '!' },
-  silent: { meaning: 'links silent', height: 18 },
+  silent: { meaning: 'links silent (bytes held)', height: 18 },
   closed: { meaning: 'links closed', height: 18 },
   holds: { meaning: 'holds the name or role', height: 14 },
-  shares: { meaning: 'holds it, and so does another node', height: 14, glyph: '!' },
+  shares: { meaning: 'several holders', height: 14, glyph: '2+' },
   twin: { meaning: 'runs on without its name', height: 14, glyph: '?' },
   one: { meaning: 'one holder', height: 4 },
   many: { meaning: 'several holders', height: 18, glyph: '2+' },
   none: { meaning: 'no holder', height: 18, glyph: '0' },
+  agree: { meaning: 'nodes agree', height: 4 },
+  wrong: { meaning: 'wrong at that time', height: 16, glyph: '!' },
+  sees: { meaning: 'what the node sees', height: 14, glyph: '…' },
   acknowledged: { meaning: 'write acknowledged', height: 6 },
   indeterminate: { meaning: 'write indeterminate', height: 6 },
   lost: { meaning: 'acknowledged, then lost', height: 14, glyph: '✕' },
@@ -34,9 +37,9 @@ export const markKinds: Readonly<Record<Mark['kind'], { readonly meaning: string
 };
 
 /** `y` is its middle. */
-export function bar(kind: SpanKind, x: number | string, width: number | string, y: number): string {
+export function bar(kind: SpanKind, x: number | string, width: number | string, y: number, moreClasses = ''): string {
   const { height } = spanKinds[kind];
-  return `<rect class="${kind}" x="${x}" y="${y - height / 2}" width="${width}" height="${height}" rx="2"/>`;
+  return `<rect class="${kind}${moreClasses}" x="${x}" y="${y - height / 2}" width="${width}" height="${height}" rx="2"/>`;
 }
 
 /** Puts shapes in pixels at a position that may be a percentage. */

@@ -22,6 +22,9 @@ export type SpanKind =
   | 'one'
   | 'many'
   | 'none'
+  | 'agree'
+  | 'wrong'
+  | 'sees'
   | 'acknowledged'
   | 'indeterminate'
   | 'lost'
@@ -34,8 +37,9 @@ export interface Stretch {
 
 export interface Span extends Stretch {
   readonly kind: SpanKind;
-  /** Written on it. What follows a colon is left out where there is no room. */
+  /** Written on it, or `short` where there is no room. */
   readonly label?: string;
+  readonly short?: string;
   /** For the tooltip and the text alternative, in place of the label. */
   readonly detail?: string;
 }
@@ -70,8 +74,8 @@ export interface Lane {
 export interface Scene extends Stretch {
   readonly cuts: readonly Cut[];
   readonly lanes: readonly Lane[];
-  /** For each name, or module with many names: how many holders it had in the whole cluster. */
-  readonly holders: readonly Row[];
+  /** For the whole cluster: how many holders a name or the names of a module had, and whether the nodes agreed. */
+  readonly summaries: readonly Row[];
   /** How many more names there were. */
   readonly namesNotDrawn: number;
 }

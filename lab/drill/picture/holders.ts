@@ -1,19 +1,15 @@
 /** Who held each name or role over the life of a cluster. The names of one module share a track. */
 import type { DrillEvent, Holder, Label, Look, Pid, Timeline } from '../history';
-import { type Change, record, type Value } from './spans';
+import { brief, record, recordOnNodes, type Track, type Value } from './spans';
 
-export interface Track {
+interface Group extends Pick<Track, 'summary' | 'byNode'> {
   readonly module: string | undefined;
   readonly registry: Holder['registry'];
   readonly names: Name[];
-  /** How many holders the names had in the whole cluster. */
-  readonly summary: Change[];
-  readonly byNode: Map<Label, Change[]>;
 }
 
 interface Name {
   readonly name: string;
-  readonly track: Track;
   /** The live processes that have held it. */
   readonly known: Set<Pid>;
   holders: ReadonlySet<Pid>;
@@ -23,15 +19,15 @@ interface Name {
 
 const leaders: readonly Holder['registry'][] = ['role', 'oban', 'ra'];
 
-export function titleOf({ names, module, registry }: Track): string {
+function titleOf({ names, module, registry }: Group): string {
   const name = names[0]?.name ?? '';
   if (names.length > 1) return module ?? name;
   return registry === 'oban' || registry === 'ra' ? `${name} leader` : name;
 }
 
-export function tracksOf({ events }: Timeline): readonly Track[] {
+export function holdersOf({ events }: Timeline): readonly Track[] {
   const looks = new Map<Label, Look>();
-  const tracks = new Map<string, Track>();
+  const groups = new Map<string, Group>();
   const names = new Map<string, Name>();
   const finished = new Set<Pid>();
   const processOf = (pid: Pid) => looks.get(nodeOf(pid))?.processes[pid];
@@ -41,11 +37,11 @@ export function tracksOf({ events }: Timeline): readonly Track[] {
     const known = names.get(key);
     if (known) return known;
     const module = leaders.includes(registry) ? undefined : processOf(pid)?.module;
-    const trackKey = module === undefined ? key : `${registry}/${module}`;
-    const track: Track = tracks.get(trackKey) ?? { module, registry, names: [], summary: [], byNode: new Map() };
-    const created: Name = { name, track, known: new Set(), holders: new Set(), last: new Set() };
-    track.names.push(created);
-    tracks.set(trackKey, track);
+    const groupKey = module === undefined ? key : `${registry}/${module}`;
+    const group: Group = groups.get(groupKey) ?? { module, registry, names: [], summary: [], byNode: new Map() };
+    const created: Name = { name, known: new Set(), holders: new Set(), last: new Set() };
+    group.names.push(created);
+    groups.set(groupKey, group);
     names.set(key, created);
     return created;
   }
@@ -68,9 +64,15 @@ export function tracksOf({ events }: Timeline): readonly Track[] {
       for (const pid of name.holders) name.known.add(pid);
       for (const pid of name.known) if (!processOf(pid)) name.known.delete(pid);
     }
-    for (const track of tracks.values()) note(track, event.at, holding, finished);
+    for (const group of groups.values()) note(group, event.at, holding, finished);
   }
-  return [...tracks.values()];
+  return [...groups.values()].map((group) => ({
+    title: titleOf(group),
+    words: [...(group.module ? [group.module] : []), ...group.names.map(({ name }) => name)],
+    names: group.names.length,
+    summary: group.summary,
+    byNode: group.byNode,
+  }));
 }
 
 /** Returns whether the holders may have changed. A frozen node keeps what it held. */
@@ -90,53 +92,53 @@ function nodeOf(pid: Pid): Label {
   return pid.split('/', 1)[0] ?? pid;
 }
 
-function note(track: Track, at: number, holding: ReadonlySet<Pid>, finished: ReadonlySet<Pid>): void {
+function note(group: Group, at: number, holding: ReadonlySet<Pid>, finished: ReadonlySet<Pid>): void {
   const counts = new Map<Label, Record<'holds' | 'shares' | 'twin', number>>();
   const count = (pid: Pid, kind: 'holds' | 'shares' | 'twin'): void => {
     const own = counts.get(nodeOf(pid)) ?? { holds: 0, shares: 0, twin: 0 };
     own[kind]++;
     counts.set(nodeOf(pid), own);
   };
-  for (const { holders, known } of track.names) {
+  for (const { holders, known } of group.names) {
     for (const pid of holders) count(pid, holders.size > 1 ? 'shares' : 'holds');
     for (const pid of known) if (!holding.has(pid)) count(pid, 'twin');
   }
-  for (const node of new Set([...track.byNode.keys(), ...counts.keys()])) {
-    const changes = track.byNode.get(node) ?? [];
-    const own = counts.get(node);
-    track.byNode.set(node, changes);
-    record(changes, at, own && valueOnNode(track, own));
-  }
-  const live = track.names.filter(({ holders, last }) => holders.size > 0 || ![...last].every((pid) => finished.has(pid)));
-  record(track.summary, at, live.length > 0 ? summaryOf(track, live) : undefined);
+  recordOnNodes(group.byNode, at, new Map([...counts].map(([node, own]) => [node, valueOnNode(group, node, own)])));
+  const live = group.names.filter(({ holders, last }) => holders.size > 0 || ![...last].every((pid) => finished.has(pid)));
+  record(group.summary, at, live.length > 0 ? summaryOf(group, live) : undefined);
 }
 
-function valueOnNode(track: Track, { holds, shares, twin }: Record<'holds' | 'shares' | 'twin', number>): Value {
+function valueOnNode(group: Group, node: Label, { holds, shares, twin }: Record<'holds' | 'shares' | 'twin', number>): Value {
   const kind = shares > 0 ? 'shares' : twin > 0 ? 'twin' : 'holds';
-  if (track.names.length === 1) {
-    const label = kind === 'twin' ? 'no name: runs on without it' : titleOf(track);
-    return {
-      kind,
-      label,
-      detail: { holds: 'holds it', shares: 'holds it, and so does another node', twin: 'runs on without its name' }[kind],
-    };
+  const [only, second] = group.names;
+  if (only && !second) {
+    const title = brief(titleOf(group), 40);
+    if (kind === 'holds') return { kind, label: title, detail: 'holds it' };
+    if (kind === 'twin') return { kind, label: 'runs on without its name', short: 'unnamed' };
+    const others = [...only.holders].map(nodeOf).filter((other) => other !== node);
+    const short = others.length > 0 ? `also on ${others.sort().join(', ')}` : 'twice';
+    return { kind, label: `${title}, ${short}`, short };
   }
-  const all = `${holds + shares} ${holds + shares === 1 ? 'name' : 'names'}`;
-  return { kind, label: { holds: all, shares: `${all}: ${shares} also held elsewhere`, twin: `${twin} unnamed: ${all} held` }[kind] };
+  const count = holds + shares;
+  const all = `${count} ${count === 1 ? 'name' : 'names'}`;
+  if (kind === 'holds') return { kind, label: all, short: String(count) };
+  const short = kind === 'shares' ? `${shares} held twice` : `${twin} unnamed`;
+  return { kind, label: `${all}, ${short}`, short };
 }
 
-function summaryOf(track: Track, live: readonly Name[]): Value {
+function summaryOf(group: Group, live: readonly Name[]): Value {
   const many = live.filter(({ holders }) => holders.size > 1);
   const none = live.filter(({ holders }) => holders.size === 0).length;
   if (many.length === 0 && none === 0) return { kind: 'one' };
   const kind = none > many.length ? 'none' : 'many';
-  if (track.names.length === 1) {
+  if (group.names.length === 1) {
     const holders = [...(many[0]?.holders ?? [])].map(nodeOf).sort();
-    return { kind, label: kind === 'none' ? 'no holder' : `${holders.length} at once: ${holders.join(', ')}` };
+    const short = `${holders.length} at once`;
+    return kind === 'none' ? { kind, label: 'no holder' } : { kind, label: `${short}: ${holders.join(', ')}`, short };
   }
   const parts = [
-    ...(none > 0 ? [`no holder: ${none} of ${live.length} names`] : []),
-    ...(many.length > 0 ? [`held twice: ${many.length} of ${live.length} names`] : []),
+    ...(none > 0 ? [`${none} of ${live.length} without a holder`] : []),
+    ...(many.length > 0 ? [`${many.length} of ${live.length} held twice`] : []),
   ];
-  return { kind, label: (kind === 'none' ? parts : parts.reverse()).join('; ') };
+  return { kind, label: parts.join(', '), short: `${Math.max(none, many.length)} of ${live.length}` };
 }

@@ -2,8 +2,10 @@
 import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
 import type { DrillHistory, ScenarioName, Timeline } from '../history';
 import type { DrillFailure, DrillResult } from '../result';
-import { type Track, tracksOf } from './holders';
+import { checksOf } from './checks';
+import { holdersOf } from './holders';
 import { sceneOf } from './scene';
+import type { Track } from './spans';
 
 export type { Picture };
 
@@ -28,7 +30,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const { timeline } = run;
     const key = `${runs.indexOf(run)} ${from} ${to}`;
     if (!indexes.has(key)) {
-      if (!tracks.has(timeline)) tracks.set(timeline, tracksOf(timeline));
+      if (!tracks.has(timeline)) tracks.set(timeline, [...holdersOf(timeline), ...checksOf(timeline)]);
       const shown = result.failures.filter((failure) => to === run.to && runOf(failure) === run);
       indexes.set(key, scenes.push(sceneOf(timeline, tracks.get(timeline) ?? [], { from, to }, shown)) - 1);
     }
@@ -69,8 +71,9 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
 function runsOf(timeline: Timeline): readonly Run[] {
   const { events } = timeline;
   const starts = events.filter((event) => event.type === 'scenario');
+  const ends = events.filter((event) => event.type === 'scenario-end');
   return starts.map(({ scenario, at }, index) => {
-    const next = starts[index + 1]?.at ?? events.at(-1)?.at ?? at;
-    return { scenario, timeline, from: index === 0 ? 0 : Math.floor(at), to: Math.ceil(next) };
+    const end = ends[index]?.at ?? starts[index + 1]?.at ?? events.at(-1)?.at ?? at;
+    return { scenario, timeline, from: index === 0 ? 0 : Math.floor(at), to: Math.ceil(end) };
   });
 }

@@ -2,8 +2,7 @@
 import type { Cut, Lane, Mark, Row, Scene, Stretch } from '../../../core/picture/types';
 import type { DrillEvent, Label, NodeState, Report, Timeline } from '../history';
 import type { DrillFailure } from '../result';
-import { type Track, titleOf } from './holders';
-import { type Change, isAlarming, slotOf, spansIn, thinned, type Value } from './spans';
+import { brief, type Change, isAlarming, slotOf, spansIn, type Track, thinned, type Value } from './spans';
 import { writeSpans, writesOf } from './writes';
 
 const states: Readonly<Record<NodeState, Value>> = {
@@ -26,11 +25,11 @@ export function sceneOf(timeline: Timeline, tracks: readonly Track[], window: St
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
   const ranked = rank(tracks, window, failures);
-  const drawn = ranked.slice(0, nodes.length > 5 ? 2 : 4);
   const summarised = ranked.slice(0, 6);
+  const drawn = summarised.filter(({ track, isBlamed }) => isBlamed || track.names > 0).slice(0, nodes.length > 5 ? 2 : 3);
   const writes = writesOf(timeline, window.to);
   const rowOf = ({ track, isBlamed }: Ranked, changes: readonly Change[]): Row => ({
-    title: titleOf(track),
+    title: track.title,
     spans: thinned(spansIn(changes, window), window),
     ...(isBlamed && { isBlamed }),
   });
@@ -54,8 +53,8 @@ export function sceneOf(timeline: Timeline, tracks: readonly Track[], window: St
     ...window,
     cuts,
     lanes: bySide(lanes.filter(isPresent), cuts.at(-1)),
-    holders: summarised.map((each) => rowOf(each, each.track.summary)),
-    namesNotDrawn: ranked.slice(summarised.length).reduce((sum, { track }) => sum + track.names.length, 0),
+    summaries: summarised.map((each) => rowOf(each, each.track.summary)),
+    namesNotDrawn: ranked.slice(summarised.length).reduce((sum, { track }) => sum + track.names, 0),
   };
 }
 
@@ -64,17 +63,29 @@ interface Ranked {
   readonly isBlamed: boolean;
 }
 
-/** First what a failure names, then what had no holder or several, then what moved. */
+/** The oracles and the picture may see a change one look apart. */
+const lookMs = 500;
+
+/** First what a failure is about, then what was wrong for a while, then what moved. A check that always held is left out. */
 function rank(tracks: readonly Track[], window: Stretch, failures: readonly DrillFailure[]): readonly Ranked[] {
-  const said = failures.flatMap(({ message, details }) => [message, ...details]).join('\n');
   return tracks
     .flatMap((track) => {
-      const summary = spansIn(track.summary, window);
-      if (summary.length === 0) return [];
-      const spans = [...summary, ...[...track.byNode.values()].flatMap((changes) => spansIn(changes, window))];
-      const isBlamed = [track.module, ...track.names.map(({ name }) => name)].some((word) => word && mentions(said, word));
-      const score = 4 * Number(isBlamed) + 2 * Number(spans.some(isAlarming)) + Number(spans.some(({ to }) => to < window.to));
-      return [{ track, isBlamed, score }];
+      const spans = [track.summary, ...track.byNode.values()].flatMap((changes) => spansIn(changes, window));
+      const wrong = spans.filter(isAlarming);
+      const naming = failures.filter(({ message, details }) =>
+        track.words.some((word) => mentions([message, ...details].join('\n'), word)),
+      );
+      const isBlamed = failures.some((failure) =>
+        wrong.some(
+          ({ from, to }) =>
+            from <= failure.at + lookMs &&
+            failure.at - lookMs <= to &&
+            (naming.includes(failure) || (track.names === 0 && to === window.to)),
+        ),
+      );
+      if (track.names === 0 ? !isBlamed && wrong.every(({ from, to }) => to - from < lookMs) : spans.length === 0) return [];
+      const score = 8 * Number(isBlamed) + 4 * Number(naming.length > 0) + 2 * Number(wrong.length > 0 && track.names > 0);
+      return [{ track, isBlamed, score: score + Number(spans.some(({ to }) => to < window.to)) }];
     })
     .sort((a, b) => b.score - a.score);
 }
@@ -109,7 +120,10 @@ function linkChange(event: DrillEvent): readonly Change<Omit<Cut, 'from' | 'to'>
   return [
     {
       at,
-      value: state === 'open' ? undefined : { kind: state, sides, label: `${state}: ${sides.map((side) => side.join(' ')).join(' | ')}` },
+      value:
+        state === 'open'
+          ? undefined
+          : { kind: state, sides, short: state, label: `${state}: ${sides.map((side) => side.join(' ')).join(' | ')}` },
     },
   ];
 }
@@ -157,8 +171,4 @@ function describeReport(report: Report): string | undefined {
 
 function duration(ms: number): string {
   return ms % 3_600_000 === 0 ? `${ms / 3_600_000} h` : ms % 60_000 === 0 ? `${ms / 60_000} min` : `${ms / 1000} s`;
-}
-
-function brief(text: string): string {
-  return text.length > 160 ? `${text.slice(0, 159)}…` : text;
 }

@@ -1,5 +1,6 @@
 /** Values that change over time, as spans that can be drawn. */
 import type { Span, SpanKind, Stretch } from '../../../core/picture/types';
+import type { Label } from '../history';
 
 export type Value = Omit<Span, 'from' | 'to'>;
 
@@ -7,6 +8,18 @@ export type Value = Omit<Span, 'from' | 'to'>;
 export interface Change<Held = Value> {
   readonly at: number;
   readonly value: Held | undefined;
+}
+
+/** A name, the names of one module, or a check, over the life of a cluster. */
+export interface Track {
+  readonly title: string;
+  /** What a failure would call it. */
+  readonly words: readonly string[];
+  /** How many names or roles it stands for: none for a check. */
+  readonly names: number;
+  /** For the whole cluster. */
+  readonly summary: Change[];
+  readonly byNode: Map<Label, Change[]>;
 }
 
 /** What is finer than one of so many slots of a window is joined. */
@@ -18,10 +31,18 @@ export function record(changes: Change[], at: number, value: Value | undefined):
   if (last?.kind !== value?.kind || last?.label !== value?.label || last?.detail !== value?.detail) changes.push({ at, value });
 }
 
+/** A node without a value has none from now on. */
+export function recordOnNodes(byNode: Track['byNode'], at: number, values: ReadonlyMap<Label, Value>): void {
+  for (const node of values.keys()) if (!byNode.has(node)) byNode.set(node, []);
+  for (const [node, changes] of byNode) record(changes, at, values.get(node));
+}
+
 export function spansIn<Held>(changes: readonly Change<Held>[], window: Stretch): readonly (Held & Stretch)[] {
   return changes.flatMap(({ at, value }, index) => {
     const [from, to] = [Math.max(at, window.from), Math.min(changes[index + 1]?.at ?? window.to, window.to)];
-    return value !== undefined && (from < to || at === window.to) ? [{ ...value, from: Math.round(from), to: Math.round(to) }] : [];
+    return value !== undefined && (from < to || (from === to && index === changes.length - 1))
+      ? [{ ...value, from: Math.round(from), to: Math.round(to) }]
+      : [];
   });
 }
 
@@ -29,7 +50,7 @@ export function slotOf(at: number, { from, to }: Stretch): number {
   return Math.max(0, Math.min(slots - 1, Math.floor((slots * (at - from)) / Math.max(1, to - from))));
 }
 
-const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin'];
+const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong'];
 
 export function isAlarming({ kind }: Value): boolean {
   return alarming.includes(kind);
@@ -45,4 +66,8 @@ export function thinned(spans: readonly Span[], window: Stretch): readonly Span[
     else result[result.length - 1] = { ...(isAlarming(last) ? last : span), from: last.from, to: span.to };
   }
   return result;
+}
+
+export function brief(text: string, length = 160): string {
+  return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }

@@ -1,7 +1,7 @@
 /** The writes of a node as a few spans, however many there are. */
 import type { Span, Stretch } from '../../../core/picture/types';
 import type { Label, Timeline } from '../history';
-import { slotOf } from './spans';
+import { slotOf, slots } from './spans';
 
 /** The worst first. */
 const fates = ['lost', 'duplicated', 'indeterminate', 'acknowledged'] as const;
@@ -39,17 +39,25 @@ export function writesOf({ events }: Timeline, until: number): readonly Write[] 
   });
 }
 
-/** Each slot of the window shows the worst fate of the writes that began in it, and neighbours with the same fate are joined. */
+/** Neighbours with the same fate are joined. Where fates alternate too quickly to be drawn, each slot of the window shows its worst. */
 export function writeSpans(writes: readonly Write[], window: Stretch): readonly Span[] {
-  const bySlot = new Map<number, Write[]>();
-  for (const write of writes) {
-    if (write.from < window.from || write.from > window.to) continue;
-    const slot = slotOf(write.from, window);
-    bySlot.set(slot, bySlot.get(slot) ?? []);
-    bySlot.get(slot)?.push(write);
-  }
-  const runs: { kind: Write['fate']; from: number; to: number; writes: readonly Write[] }[] = [];
-  for (const [, own] of [...bySlot].sort(([a], [b]) => a - b)) {
+  const shown = writes.filter(({ from }) => from >= window.from && from <= window.to).sort((a, b) => a.from - b.from);
+  const exact = joined(
+    shown.map((write) => [write]),
+    window,
+  );
+  if (exact.length <= slots / 2) return exact;
+  const bySlot = Array.from({ length: slots }, (): Write[] => []);
+  for (const write of shown) bySlot[slotOf(write.from, window)]?.push(write);
+  return joined(
+    bySlot.filter((slot) => slot.length > 0),
+    window,
+  );
+}
+
+function joined(batches: readonly (readonly Write[])[], window: Stretch): readonly Span[] {
+  const runs: { kind: Write['fate']; from: number; to: number; writes: Write[] }[] = [];
+  for (const own of batches) {
     const kind = fates.find((fate) => own.some((write) => write.fate === fate)) ?? 'acknowledged';
     const from = own.reduce((first, write) => Math.min(first, write.from), Infinity);
     const to = Math.min(
@@ -58,10 +66,12 @@ export function writeSpans(writes: readonly Write[], window: Stretch): readonly 
     );
     const last = runs.at(-1);
     const follows = last !== undefined && from - last.to < 500;
-    if (follows && last.kind === kind) Object.assign(last, { to: Math.max(to, last.to), writes: [...last.writes, ...own] });
-    else {
+    if (follows && last.kind === kind) {
+      last.to = Math.max(to, last.to);
+      last.writes.push(...own);
+    } else {
       if (follows) last.to = from;
-      runs.push({ kind, from, to, writes: own });
+      runs.push({ kind, from, to, writes: [...own] });
     }
   }
   return runs.map(({ kind, from, to, writes: own }) => {

@@ -1,0 +1,106 @@
+/** The picture of a drill as the editor's page and as the HTML file, used as a person does. */
+import assert from 'node:assert/strict';
+import test, { after } from 'node:test';
+import type { Page } from 'playwright-core';
+import { isDrillRequest, type ShownDrill, shownFormat } from '../../client/webview/drill/messages';
+import { htmlOf } from '../../lab/drill/picture/document';
+import { pictureOf } from '../../lab/drill/picture/picture';
+import { holding, look, lostGames, node, type Story, scenario, staysSplit, storyOf, twoLeaders } from '../support/drill-stories';
+import { closeBrowser, type Opening, openPage, openStatic, picture, themeNames, violations } from './browser';
+
+after(closeBrowser);
+
+const draw = ({ history, result }: Story, source = 'if leader == node(), do: lead(state)') => pictureOf(history, result, () => source);
+const shown = (story: Story): ShownDrill => ({ format: shownFormat, root: 'file:///shop', item: 'drill', picture: draw(story) });
+const open = (state: unknown, opening: Opening = {}) => openPage({ kind: 'drill', state, ...opening });
+const overflowOf = (page: Page) => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+
+test('the markers match the steps, and the keyboard reaches every link and button', async () => {
+  const { page, said, complaints } = await open(shown(twoLeaders()));
+  assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['2', '3', '4']);
+  assert.deepEqual(await page.locator('.number:visible').allTextContents(), ['2', '3', '4']);
+  for (let control = 0; control < 10; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  await page.evaluate('say({ type: "ready" })');
+  const place = (line: number, path = 'lib/shop/election.ex') => ({ type: 'open-place', path, line });
+  assert.deepEqual(said.filter(isDrillRequest), [
+    place(3, 'test/netsplit/shop.drill.exs'),
+    { type: 'run-drill' },
+    place(31),
+    { type: 'explain-drill', rule: 'drill-invariant' },
+    place(44),
+  ]);
+  await page.getByText('19.2 s to 23.6 s: 2 at once: a, b;').waitFor();
+  assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['2', '3', '4', '1']);
+  assert.deepEqual(complaints, []);
+});
+
+test('it says when the drill has passed since, and survives a reload', async () => {
+  const { page, tell, reload } = await open(undefined);
+  await tell({ type: 'drill', shown: { ...shown(twoLeaders()), hasPassed: true } });
+  await page.getByRole('status').getByText('The last run passed').waitFor();
+  await reload();
+  await page.getByRole('heading', { name: /Split brain/ }).waitFor();
+});
+
+test('text from the application stays text, and long text fits a narrow page', async () => {
+  const text = `"'><img src=x onerror=alert(1)>${'x'.repeat(200)}`;
+  const place = { path: text, line: 1 };
+  const { history, result } = storyOf(
+    [
+      scenario(0, text as never),
+      node(0, text, 'up'),
+      look(500, { [text]: { ...holding(text, text, [text]), broken: [text], observed: { error: text } } }),
+      { at: 900, type: 'report', node: text, report: { kind: 'crash', module: text, reason: text } },
+      { at: 2000, type: 'node', node: text, state: 'exited', reason: text },
+    ],
+    [{ rule: text, message: text, place, details: [text], steps: [{ at: 900, text, node: text, place }] }],
+    text,
+  );
+  const marked = draw({ history: { ...history, stopped: { why: 'error', message: text } }, result: { ...result, coverage: [text] } }, text);
+  const { page, complaints } = await open({ ...shown(twoLeaders()), picture: marked }, { width: 320 });
+  for (const each of [page, await openStatic(htmlOf([marked, marked]), { width: 320 })]) {
+    assert.equal(await each.locator('.headline h2').first().textContent(), text);
+    assert.equal(await each.locator('img').count(), 0);
+    assert.equal(await overflowOf(each), 0);
+  }
+  assert.deepEqual(complaints, []);
+});
+
+test('at any width a span has at most one label, which stays inside it', async () => {
+  const page = await openStatic(htmlOf([twoLeaders(), lostGames(), staysSplit()].map((story) => draw(story))));
+  for (const width of [320, 560, 700, 900, 1300]) {
+    await page.setViewportSize({ width, height: 800 });
+    const fits = await page.locator('.failure > figure .plot g:has(> rect):has(> text)').evaluateAll((spans) =>
+      spans.flatMap((span) => {
+        const boxes = (selector: string) =>
+          [...span.querySelectorAll(selector)].map((each) => each.getBoundingClientRect().width).filter(Boolean);
+        const labels = boxes('text');
+        return labels.length === 0 ? [] : [(labels.length === 1 && labels[0]! <= Math.max(...boxes('rect'))) || span.textContent];
+      }),
+    );
+    assert.deepEqual(new Set(fits), new Set([true]), `at ${width}`);
+    assert.equal(await page.locator('.plot .on-duplicated:visible').count(), 1);
+    assert.equal(await overflowOf(page), 0);
+  }
+});
+
+test('the file has no script, loads nothing, follows the colour scheme, and is accessible', async () => {
+  const page = await openStatic(htmlOf([twoLeaders(), staysSplit()].map((story) => draw(story))));
+  assert.equal(await page.locator('script, link, [src], [href]:not([href^="#"])').count(), 0);
+  const backgrounds = new Set<string>();
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    backgrounds.add(await page.evaluate(() => getComputedStyle(document.body).backgroundColor));
+    assert.deepEqual(await violations(page), []);
+    await picture(page, `drill-file-${colorScheme}`);
+  }
+  assert.equal(backgrounds.size, 2);
+});
+
+for (const theme of themeNames) {
+  test(`the page is accessible in ${theme}`, async () => {
+    const opened = await open({ ...shown(twoLeaders()), hasPassed: true }, { theme, width: 760, height: 720 });
+    assert.deepEqual(await violations(opened.page), []);
+    await opened.picture(`drill-${theme}`);
+  });
+}

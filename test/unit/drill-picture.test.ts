@@ -1,0 +1,151 @@
+/** What the picture of a drill shows, from histories written by hand. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { scaleOf, spread } from '../../core/picture/scale';
+import type { Row, Scene } from '../../core/picture/types';
+import type { DrillEvent } from '../../lab/drill/history';
+import { htmlOf } from '../../lab/drill/picture/document';
+import { pictureOf } from '../../lab/drill/picture/picture';
+import {
+  boot,
+  holding,
+  leads,
+  links,
+  look,
+  lostGames,
+  node,
+  type Story,
+  scenario,
+  staysSplit,
+  storyOf,
+  twoLeaders,
+} from '../support/drill-stories';
+
+const draw = ({ history, result }: Story) => pictureOf(history, result);
+const firstScene = (story: Story): Scene => draw(story).scenes[0]!;
+const spansOf = (row: Pick<Row, 'spans'> | undefined) =>
+  row?.spans.map(({ from, to, kind, label }) => `${from}-${to} ${kind}${label ? ` ${label}` : ''}`);
+const rowOf = (scene: Scene, label: string, title: string) =>
+  scene.lanes.find((lane) => lane.node === label)?.rows.find((row) => row.title === title);
+const sceneWith = (...events: DrillEvent[]) => firstScene(storyOf([scenario(0, 'kill'), ...boot('abc'), ...events, look(9000, {})]));
+const job = (label: string) => holding(label, 'Shop.Job', [':job']);
+
+test('a failure shows its scenario, with the nodes of a side together and both leaders', () => {
+  const picture = draw(twoLeaders());
+  const [failure] = picture.failures;
+  const scene = picture.scenes[failure!.scene!]!;
+  assert.deepEqual([scene.from, scene.to], [11_000, 25_000]);
+  assert.equal(scene.lanes.map((lane) => lane.node).join(''), 'adbce');
+  assert.deepEqual(spansOf({ spans: scene.cuts }), ['12000-19000 silent silent: a d | b c e', '19000-23000 closed closed: a d | b c e']);
+  assert.deepEqual(spansOf(scene.summaries[0]), ['11000-19200 one', '19200-23600 many 2 at once: a, b', '23600-25000 one']);
+  assert.equal(scene.summaries[0]?.isBlamed, true);
+  assert.deepEqual(spansOf(rowOf(scene, 'b', 'leader')), ['19200-23600 shares leader, also on a']);
+  const before = picture.scenes[failure!.sceneBefore!]!;
+  assert.deepEqual(
+    before.lanes[0]?.marks.map(({ label }) => label),
+    ['+1 h', 'reset'],
+  );
+  assert.ok(spansOf({ spans: before.lanes[1]!.states })?.includes('7500-10000 frozen frozen'));
+});
+
+test('two holders are not blamed for a failure that only names their module at another time', () => {
+  const { history, result } = twoLeaders();
+  const failures = [{ ...result.failures[0]!, message: '`leader` crashes.', at: 13_000 }];
+  assert.equal(firstScene({ history, result: { ...result, failures } }).summaries[0]?.isBlamed, undefined);
+});
+
+test('a dead holder that a registry still lists is no holder, until another node takes over', () => {
+  const stale = { names: job('a').names };
+  const scene = sceneWith(look(2000, { a: job('a'), b: stale }), node(3000, 'a', 'killed'), look(5000, { b: job('b') }));
+  assert.deepEqual(spansOf(scene.summaries[0]), ['2000-3000 one', '3000-5000 none no holder', '5000-9000 one']);
+  assert.deepEqual(scene.lanes[0]?.marks, [{ at: 3000, kind: 'kill', detail: 'killed' }]);
+});
+
+test('a frozen node keeps its role, a holder that finished leaves no gap, and a twin is told from a holder', () => {
+  const frozen = sceneWith(look(2000, { a: leads('a') }), node(3000, 'a', 'frozen'), look(5000, { b: leads('b') }));
+  assert.equal(spansOf(frozen.summaries[0])?.at(-1), '5000-9000 many 2 at once: a, b');
+  const report = { kind: 'holder-down', pid: 'a/:job', reason: ':normal' } as const;
+  const finished = sceneWith(look(2000, { a: job('a') }), { at: 3000, type: 'report', node: 'a', report }, look(3100, { a: {} }));
+  assert.deepEqual(spansOf(finished.summaries[0]), ['2000-3100 one']);
+  const twin = sceneWith(look(2000, { a: job('a') }), look(4000, { a: { ...job('a'), names: job('b').names }, b: job('b') }));
+  assert.deepEqual(spansOf(rowOf(twin, 'a', ':job')), ['2000-4000 holds :job', '4000-9000 twin runs on without its name']);
+});
+
+test('views, observed values, invariants and calls that hang show what each node has', () => {
+  const scene = firstScene(staysSplit());
+  assert.deepEqual(
+    scene.summaries.map((row) => `${row.title}: ${row.spans.at(-1)?.label}`),
+    ['Mnesia: nodes disagree', 'observed: nodes disagree', 'stock is never negative: false on a', 'Shop.Sync calls: blocked on a, b'],
+  );
+  assert.deepEqual(spansOf(rowOf(scene, 'b', 'Mnesia')), ['9100-19000 sees sees b, c']);
+});
+
+test('nine nodes, 450 names, 10,000 writes and 50 repetitions make a small picture that keeps every lost and duplicated write', () => {
+  const { history, result } = lostGames();
+  const picture = draw({ history: { ...history, clusters: Array.from({ length: 50 }, () => ({ ...history.clusters[0]! })) }, result });
+  assert.equal(picture.scenes.length, 1);
+  const scene = picture.scenes[0]!;
+  assert.deepEqual(spansOf(scene.summaries[0]), ['3500-17000 one', '17000-50000 none 50 of 450 without a holder']);
+  const fates = (label: string) =>
+    rowOf(scene, label, 'writes')
+      ?.spans.filter(({ kind }) => kind !== 'acknowledged')
+      .map((span) => span.label);
+  assert.deepEqual([...'abcd'].map(fates), [['625 lost'], ['625 indeterminate'], ['1 duplicated'], []]);
+  assert.ok(JSON.stringify(picture).length < 10_000);
+  assert.ok(htmlOf([picture]).length < 40_000);
+});
+
+test('what flaps thousands of times is joined, and what was wrong still shows', () => {
+  const flaps = Array.from({ length: 3000 }, (_, index): DrillEvent[] => {
+    const at = 2000 + 2 * index;
+    const outcome = index % 2 ? 'acknowledged' : 'indeterminate';
+    return [
+      look(at, { a: index % 2 ? leads('a') : {} }),
+      { at, type: 'write', since: at - 1, node: 'a', value: index, outcome },
+      { at, type: 'report', node: 'a', report: { kind: 'crash', module: 'Shop.Job', reason: 'boom' } },
+    ];
+  });
+  const scene = sceneWith(...flaps.flat());
+  const [lane] = scene.lanes;
+  for (const drawn of [lane!.marks, scene.summaries[0]!.spans, ...lane!.rows.map(({ spans }) => spans)])
+    assert.ok(drawn.length > 0 && drawn.length <= 100);
+  assert.ok(scene.summaries[0]?.spans.some(({ kind }) => kind === 'none'));
+  assert.equal(rowOf(scene, 'a', 'writes')?.spans[0]?.detail, '1500 indeterminate, 1500 acknowledged');
+});
+
+test('of many modules, the one that failed is drawn first, and the rest are counted', () => {
+  const all = Array.from({ length: 40 }, (_, index) => holding('a', `Shop.M${index}`, [`:n${index}`]));
+  const together = { names: all.flatMap(({ names }) => names), processes: Object.assign({}, ...all.map(({ processes }) => processes)) };
+  const events = [scenario(0, 'kill'), ...boot('ab'), look(2000, { a: together }), node(3000, 'a', 'killed'), look(9000, {})];
+  const scene = firstScene(storyOf(events, [{ message: 'Shop.M31 runs nowhere.' }]));
+  assert.deepEqual(
+    scene.summaries.filter((row) => row.isBlamed).map(({ title }) => title),
+    [':n31'],
+  );
+  assert.equal(scene.summaries[0]?.title, ':n31');
+  assert.equal(scene.summaries.length + scene.namesNotDrawn, 40);
+});
+
+test('a long wait is shortened, and markers at one time stand apart within the chart', () => {
+  const scale = scaleOf(firstScene(lostGames()), []);
+  assert.equal(scale.skipped.length, 1);
+  assert.ok(scale.percent(20_000) > 70 && scale.percent(50_000) === 100);
+  assert.deepEqual(spread([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);
+});
+
+test('a drill that was interrupted at once, and no drill at all, have a picture', () => {
+  const { history, result } = storyOf([scenario(0, 'cut'), node(0, 'a', 'booting'), links(0, 'silent', 'a', 'b')]);
+  const stopped = { why: 'interrupted', message: 'Interrupted.' } as const;
+  const html = htmlOf([draw({ history: { ...history, stopped }, result }), draw({ history: { ...history, clusters: [] }, result })]);
+  assert.match(html, /Interrupted\./);
+  assert.doesNotMatch(html, /NaN|undefined|Infinity/);
+  assert.match(htmlOf([]), /No drill ran/);
+});
+
+test('a drill that only survived has no sign of a pass, and says first what was not watched', () => {
+  const { history, result } = storyOf([scenario(0, 'cut'), ...boot('abc')]);
+  const scenarios = result.scenarios.map((each) => ({ ...each, status: 'survived' as const }));
+  const body = htmlOf([draw({ history, result: { ...result, status: 'survived', scenarios } })]).split('<body>')[1]!;
+  assert.doesNotMatch(body, /✓|passed/);
+  assert.match(body, /Not a pass.*Not watched.*Scenarios/s);
+});
