@@ -23,6 +23,11 @@ interface Route {
   readonly pool_limit?: number;
 }
 
+interface Part {
+  readonly route: Route;
+  readonly database: Connected;
+}
+
 type Refusal = { readonly repo?: string; readonly target: Target } | { readonly repo: string; readonly adapter: string };
 
 const describeRepos = request<{ applications: readonly string[] }, readonly Repo[]>('Netsplit.Database', 'repos');
@@ -79,12 +84,13 @@ export async function isolateDatabases(
     return { database: undefined, guard };
   }
 
-  const databases: Connected[] = [];
+  const parts: Part[] = [];
   for (const group of groups) {
     const database = await createScratch(run, keeper, group);
     const scratch = { addresses: group[0].target.addresses, database: database.name };
-    routes.push({ owner: database.id, repos: database.repos, sources: group.map(({ target }) => target), scratch });
-    databases.push(database);
+    const route = { owner: database.id, repos: database.repos, sources: group.map(({ target }) => target), scratch };
+    routes.push(route);
+    parts.push({ route, database });
   }
   await guard(keeper, 'node');
   for (const group of groups) {
@@ -94,8 +100,8 @@ export async function isolateDatabases(
       await keeper.call(migrate, { repo: name, structure }).catch(explain((reason) => migrationAdvice(name, reason, project.mixEnv)));
     }
   }
-  if (asTemplate) return { database: undefined, guard, template: await templateOf(run, keeper, routes, databases) };
-  return { database: await ScratchDatabases.open(databases), guard };
+  if (asTemplate) return { database: undefined, guard, template: await templateOf(run, keeper, parts) };
+  return { database: await ScratchDatabases.open(parts.map(({ database }) => database)), guard };
 }
 
 function guardOf(run: Run, routes: readonly Route[]): Isolation['guard'] {
@@ -116,14 +122,14 @@ const freeConnectionsQuery = `
   SELECT (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*))::text
   FROM pg_stat_activity WHERE datname IS NOT NULL`;
 
-/** `routes` and `databases` are in the same order. PostgreSQL copies a database only while nobody is connected to it. */
-async function templateOf(run: Run, keeper: Vm, routes: readonly Route[], databases: readonly Connected[]): Promise<Template> {
-  const free = await Promise.all(databases.map(({ queryServer }) => queryServer(freeConnectionsQuery)));
+/** PostgreSQL copies a database only while nobody is connected to it. */
+async function templateOf(run: Run, keeper: Vm, parts: readonly Part[]): Promise<Template> {
+  const free = await Promise.all(parts.map(({ database }) => database.queryServer(freeConnectionsQuery)));
   return {
-    repos: routes.flatMap(({ repos }) => repos).length,
+    repos: parts.flatMap(({ route }) => route.repos).length,
     freeConnections: Math.min(...free.flat().map(Number)),
     async copy(poolLimit) {
-      const copies = databases.map((database) => ({ database, name: newScratchName() }));
+      const copies = parts.map((part) => ({ ...part, name: newScratchName() }));
       for (const { database, name } of copies) {
         await database.queryServer(lockStatement(name));
         await keeper
@@ -134,9 +140,9 @@ async function templateOf(run: Run, keeper: Vm, routes: readonly Route[], databa
           })
           .catch(explain(() => `cannot copy the scratch database of ${database.id}. Close other connections to ${database.name}.`));
       }
-      const redirected = routes.map((route, index) => ({
+      const redirected = copies.map(({ route, name }) => ({
         ...route,
-        scratch: { ...route.scratch, database: copies[index]!.name },
+        scratch: { ...route.scratch, database: name },
         pool_limit: poolLimit,
       }));
       return {

@@ -6,7 +6,7 @@ import { type LabNode, start, startTimeoutMs, strangers } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
 import type { LinkState } from '../nodes/relay';
 import { AgentError, TimeoutError } from '../nodes/vm';
-import { reported, shiftClock } from './agent';
+import { look, reported, shiftClock } from './agent';
 import type { DrillEvent, Label, NodeState, Report } from './history';
 
 const advertise = request<{ members: readonly string[] }, null>('Netsplit.Cluster', 'advertise');
@@ -252,7 +252,13 @@ export class Cluster {
       ? startTimeoutError(log, node.label, startTimeoutMs)
       : startError(failure.message, log, node.label, !isInput, this.options.mixEnv);
     if (isInput) throw member.bootError;
-    if (isHung) return this.#end(member, 'boot-hung', { reason: `it did not start within ${startTimeoutMs / 1000} s` });
+    if (isHung) {
+      const seen = await node.call(look, { observe: false }, joinTimeoutMs).catch(() => undefined);
+      const place = Object.values(seen?.processes ?? {})
+        .reverse()
+        .find(({ waits }) => waits?.place)?.waits?.place;
+      return this.#end(member, 'boot-hung', { reason: `it did not start within ${startTimeoutMs / 1000} s`, ...(place && { place }) });
+    }
     return this.#end(member, 'boot-failed', member.exit ?? { reason: failure instanceof AgentError ? failure.message : 'its VM ended' });
   }
 
@@ -279,7 +285,8 @@ export class Cluster {
   }
 
   #onExit(member: Member, status: number | null): void {
-    this.group.relay.route(member.node.label, undefined);
+    if (this.signal.aborted) return;
+    if (this.#members.get(member.node.label) === member) this.group.relay.route(member.node.label, undefined);
     if (member.state === 'stopping') this.#set(member, 'stopped');
     else if (member.state === 'up' || member.state === 'frozen')
       this.#set(member, 'exited', { reason: `its VM ended${status === null ? ' on a signal' : ` with status ${status}`}` });

@@ -112,6 +112,7 @@ const history: Check<DrillHistory> = object({
   }),
   control: timeline,
   clusters: array(timeline),
+  skipped: optional(array(object({ scenario, reason: string }))),
   notes: strings,
   stopped: optional(object({ why: oneOf('interrupted', 'time-budget', 'error'), message: string })),
 });

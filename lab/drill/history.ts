@@ -178,7 +178,7 @@ export interface DrillHistory {
   /** One node alone, without faults. */
   readonly control: Timeline;
   readonly clusters: readonly Timeline[];
-  /** Scenarios that cannot apply to this application, or that had no healthy cluster to start from. They are `not-run`. */
+  /** Scenarios that cannot apply to this application. They are `not-run`, and the drill can still pass. */
   readonly skipped?: readonly { readonly scenario: ScenarioName; readonly reason: string }[];
   /** What qualifies the result, such as a library whose clock could not be stepped. */
   readonly notes: readonly string[];

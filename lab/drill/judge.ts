@@ -87,6 +87,8 @@ function outcomeOf(
     durationMs: runs.reduce((sum, { durationMs }) => sum + durationMs, 0),
   };
   if (failed > 0) return { ...outcome, status: 'failed' };
+  const skipped = history.skipped?.find((each) => each.scenario === scenario);
+  if (skipped) return { ...outcome, status: 'not-run', reason: skipped.reason };
   if (runs.length === 0) {
     return {
       ...outcome,
@@ -100,8 +102,9 @@ function outcomeOf(
 }
 
 function statusOf(history: DrillHistory, scenarios: readonly ScenarioOutcome[]): DrillStatus {
-  const has = (status: DrillStatus) => scenarios.some((outcome) => outcome.status === status);
-  if (has('failed')) return 'failed';
+  const applicable = scenarios.filter(({ scenario }) => !history.skipped?.some((each) => each.scenario === scenario));
+  const has = (status: DrillStatus) => applicable.some((outcome) => outcome.status === status);
+  if (scenarios.some(({ status }) => status === 'failed')) return 'failed';
   if (scenarios.every(({ status }) => status === 'not-run')) return 'not-run';
   if (has('inconclusive') || has('not-run') || history.stopped) return 'inconclusive';
   return has('passed') ? 'passed' : 'survived';

@@ -151,7 +151,7 @@ export class Runner {
     await cluster.start(labels);
     const exercise = async () => {
       await cluster.booted();
-      await stage.hold(stage.traits.warmUpMs + 2000);
+      await stage.settleAfterBoot();
       await stage.setUp();
     };
     // The expressions may need a quorum. Those that never work are reported from a cluster.
@@ -169,9 +169,10 @@ export class Runner {
     let failedBoots = 0;
     for (const [index, name] of chain.entries()) {
       const scenario = scenarios[name];
-      const obstacle = failedBoots > 1 ? 'the cluster does not form.' : scenario.obstacle?.(this.options.traits, stage);
-      if (obstacle) {
-        this.#skip(name, obstacle);
+      const obstacle = scenario.obstacle?.(this.options.traits, stage);
+      if (obstacle) this.#skip(name, obstacle);
+      if (obstacle || failedBoots > 1) {
+        this.options.onScenarioEnd(name);
         continue;
       }
       const isNew = !stage || stage.isDamaged || scenario.form !== undefined;
@@ -190,7 +191,6 @@ export class Runner {
 
   #skip(scenario: ScenarioName, reason: string): void {
     if (!this.#skipped.some((each) => each.scenario === scenario)) this.#skipped.push({ scenario, reason });
-    this.options.onScenarioEnd(scenario);
   }
 
   /** Returns whether it had a healthy cluster. */
@@ -202,8 +202,8 @@ export class Runner {
       if (isNew) await this.#form(stage, form ?? bootOneByOne);
       const isHealthy = !isNew || !stage.isDamaged;
       // Some obstacles show only on a running cluster.
-      const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && 'the cluster did not form.';
-      if (isHealthy && reason) this.#skipped.push({ scenario: name, reason });
+      const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && 'No healthy cluster formed.';
+      if (isHealthy && reason) this.#skip(name, reason);
       if (!reason) await run?.(stage);
       await stage.cluster.checkNames();
       end(reason);

@@ -58,7 +58,7 @@ export class Stage {
     this.labels = [...options.names.keys()];
     this.cluster = new Cluster(group, { ...options, prepare });
     this.timeline = { repetition: options.repetition, events: this.cluster.events };
-    this.watch = new Watch(this.cluster, options.isControl ? 700 : 300);
+    this.watch = new Watch(this.cluster, options.isControl ? 400 : 300);
     this.#workload = new Workload(this.cluster, options.nextValue, options.isControl ? 500 : 150);
     const loops = [this.watch.run(), ...(this.history.drill.expressions.write ? [this.#workload.run()] : [])];
     for (const loop of loops) loop.catch((error) => this.cluster.signal.aborted || options.fail(error));
@@ -66,8 +66,7 @@ export class Stage {
 
   /** A further fault would only show the consequences of an earlier one. */
   get isDamaged(): boolean {
-    const hasLostNode = this.cluster.members.some(({ state }) => ['exited', 'boot-failed', 'boot-hung', 'stop-hung'].includes(state));
-    return hasLostNode || this.#isAbandoned || isDamaged(this.history, this.timeline);
+    return this.#isAbandoned || isDamaged(this.history, this.timeline);
   }
 
   /** How long a cut lasts at most while the other side takes over. The slow recoveries of libraries do not depend on it. */
@@ -131,7 +130,6 @@ export class Stage {
     this.watch.isObserving = this.#isSetUp && this.history.drill.expressions.observe !== undefined;
     const since = this.cluster.now();
     const settled = await this.#untilQuiet(since);
-    this.#isAbandoned ||= !settled;
     this.cluster.record({ type: 'judged', since, settled });
     this.watch.isObserving = false;
     if (!isWriting || this.isDamaged) return;
@@ -142,9 +140,6 @@ export class Stage {
   /** Waits until what the application starts after its boot is there, and has the new cluster judged. */
   async settleAfterBoot(): Promise<void> {
     await this.cluster.sleep(Math.max(500, this.traits.warmUpMs));
-    const roles = this.history.drill.invariants.filter(({ kind }) => kind === 'at-most-one');
-    const isHeld = (role: string) => this.cluster.up.some((label) => this.watch.heldBy(label).some(({ name }) => name === role));
-    if (roles.length > 0) await this.until(() => roles.every(({ name }) => isHeld(name)) || this.isDamaged, this.history.settle.ms);
     await this.cluster.checkNames();
     await this.settle();
   }
@@ -163,11 +158,13 @@ export class Stage {
     if (expressions.setup) await this.#runSetup(first);
     this.#isSetUp = true;
     if (expressions.write) await this.#startWorkload();
-    if (this.options.isControl) return;
     if (expressions.observe) await this.#checkObserve();
     if (expressions.setup || expressions.observe || expressions.write) await this.settle();
     const [observed] = this.#observations();
-    if (observed && !expressions.write && !this.isDamaged) this.cluster.record({ type: 'expected', observed });
+    if (!observed || expressions.write || this.isDamaged) return;
+    this.cluster.record({ type: 'expected', observed });
+    // The control shows whether the value changes without a fault.
+    this.watch.isObserving = this.options.isControl;
   }
 
   async #runSetup(label: Label): Promise<void> {
@@ -185,7 +182,7 @@ export class Stage {
   async #startWorkload(): Promise<void> {
     const workload = this.#workload;
     workload.resume();
-    if (this.options.isControl || (await this.until(() => workload.acknowledged > 0 || this.isDamaged, firstAnswerMs))) return;
+    if (await this.until(() => workload.acknowledged > 0 || this.isDamaged, firstAnswerMs)) return;
     throw new ExpressionError(
       `no write is acknowledged, even without a fault. Correct \`write\`, or make it return :ok.${excerpt(workload.lastAnswer ?? '')}`,
     );

@@ -5,10 +5,10 @@ export const replace: Scenario = {
   description: 'For each node, one with a new name joins, and the old one stops gracefully.',
   seconds: 16,
   obstacle(traits, stage) {
-    if (traits.hasFixedNames) return 'the names of the nodes are fixed, so a node with a new name cannot take the place of one.';
+    if (traits.hasFixedNames) return 'The names of the nodes are fixed, so a node with a new name cannot take the place of one.';
     const views = [...(stage?.watch.latest.values() ?? [])].flatMap((look) => look.views);
     if (views.some(({ kind }) => kind === 'ra'))
-      return 'a Raft cluster changes its members only on a command, which the drill cannot give.';
+      return 'A Raft cluster changes its members only on a command, which the drill cannot give.';
     return undefined;
   },
   async run(stage) {
