@@ -7,6 +7,7 @@ import { labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { fileWith, design as shown } from './design-window';
+import { dialog, expand, problem, row, runItem, slow } from './testing-view';
 import { folder, openWindow, step, workbench } from './window';
 
 const postgres = await startPostgres();
@@ -73,20 +74,6 @@ openWindow({
     writeProject(files, folder);
   },
 });
-
-const row = (label: string | RegExp) => workbench.page.locator('.test-explorer').getByRole('treeitem', { name: label });
-const dialog = () => workbench.page.locator('.monaco-dialog-box');
-const problem = (text: string) => workbench.problems().filter({ hasText: text });
-const slow = { timeout: 240_000 };
-
-async function runItem(label: string): Promise<void> {
-  await row(label).hover();
-  await row(label).getByRole('button', { name: 'Run Test', exact: true }).click();
-}
-
-async function expand(label: string): Promise<void> {
-  if ((await row(label).getAttribute('aria-expanded')) === 'false') await row(label).locator('.monaco-tl-twistie').click();
-}
 
 step('races are listed without running any code, and a declined run runs none', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();

@@ -1,9 +1,12 @@
 /** What the language server knows of race files and drill files: the one that it drafts for a finding, and what one declares. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { tools } from '../../client/src/lab/tools';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
 import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/workspace/ignore-filter';
+import { drillMixEnv } from '../../lab/drill/drill';
 import { draftDrillFile, drafters } from '../../server/src/drill-draft';
 import { drillsIn, racesIn } from '../../server/src/lab-files';
 import { draftRaceFile, shapes } from '../../server/src/race-draft';
@@ -201,4 +204,10 @@ test('test_ignore_filters is advised until mix.exs ignores that kind of file', (
   assert.ok(ignoreFilterAdviceFor(onlyRaces, 'drill')?.endsWith(ignoreFilter));
   assert.equal(ignoreFilterAdviceFor(onlyRaces, 'race'), undefined);
   for (const mixExs of [ignoreFilter, 'apps_path: "apps"']) assert.equal(ignoreFilterAdviceFor(mixExs, 'drill'), undefined);
+});
+
+test('the confirmation and the setting name the Mix environment that a drill uses', () => {
+  assert.equal(tools.drill.mixEnv, drillMixEnv);
+  const { properties } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.configuration;
+  assert.ok(properties['netsplit.drill.env'].markdownDescription.includes(`\`MIX_ENV\` is \`${drillMixEnv}\``));
 });

@@ -1,5 +1,5 @@
 /** The results of `netsplit drill` as texts and as the picture page. See docs/drill.md. */
-import { type ExtensionContext, window } from 'vscode';
+import type { ExtensionContext } from 'vscode';
 import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
 import type { Place } from '../../webview/race/messages';
 import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
@@ -40,10 +40,7 @@ export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 export const pageOf = (origin: Origin, { picture }: DrillResult): ShownDrill => ({ format: shownFormat, ...origin, picture });
 
 export function createDrillPresenter(context: ExtensionContext, runAgain: RunAgain): DrillPresenter {
-  const { show, passed } = createDrillPanel(context, async ({ item, picture }) => {
-    if (item !== '') return runAgain(item, picture.name);
-    void window.showInformationMessage('This history has no drill file. Run it again with the command that saved it.');
-  });
+  const { show, passed } = createDrillPanel(context, ({ item, picture }) => runAgain(item, picture.name));
   return {
     tool: 'drill',
     showCommand: showDrillCommand,

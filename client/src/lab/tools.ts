@@ -27,7 +27,7 @@ export const tools: Readonly<Record<ToolName, Tool>> = {
   },
   drill: {
     plural: 'Drills',
-    mixEnv: 'test',
+    mixEnv: 'dev',
     question: 'Run your application as a cluster, and inject faults?',
     effect: 'start it on several local nodes, and cut, freeze, kill and restart those. They join no other cluster.',
     unwritten: { kind: 'application', label: 'Drill the application', argument: '--no-files' },

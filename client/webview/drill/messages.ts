@@ -8,7 +8,7 @@ export interface ShownDrill {
   readonly format: typeof shownFormat;
   /** URI of the project's folder. */
   readonly root: string;
-  /** The id of its item in the Testing view. */
+  /** The id of its item in the Testing view. Empty for a saved history without a drill file. */
   readonly item: string;
   readonly picture: Picture;
   /** A later run of the drill passed. */

@@ -36,11 +36,11 @@ export function runDrill(root: HTMLElement): void {
 }
 
 /** `core/picture` escapes every text of the drill. */
-function pageView({ picture, hasPassed }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
+function pageView({ picture, item, hasPassed }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
   return html`<main class="drill">
     <header>
       <div>${unsafeHTML(headerOf(picture, host))}</div>
-      <vscode-button @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>
+      ${item === '' ? nothing : html`<vscode-button @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`}
     </header>
     <div role="status">${hasPassed ? html`<p class="since">${unsafeHTML(signOf('passed'))} The last run passed. This is the picture of an earlier one.</p>` : nothing}</div>
     ${unsafeHTML(bodyOf(picture, host))}

@@ -1,0 +1,18 @@
+/** The Testing view, and what a run in it opens. */
+import { workbench } from './window';
+
+export const row = (label: string | RegExp) => workbench.page.locator('.test-explorer').getByRole('treeitem', { name: label });
+export const dialog = () => workbench.page.locator('.monaco-dialog-box');
+export const problem = (text: string) => workbench.problems().filter({ hasText: text });
+
+/** For what waits on real nodes. */
+export const slow = { timeout: 240_000 };
+
+export async function runItem(label: string): Promise<void> {
+  await row(label).hover();
+  await row(label).getByRole('button', { name: 'Run Test', exact: true }).click();
+}
+
+export async function expand(label: string): Promise<void> {
+  if ((await row(label).getAttribute('aria-expanded')) === 'false') await row(label).locator('.monaco-tl-twistie').click();
+}
