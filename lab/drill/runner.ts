@@ -99,7 +99,8 @@ export class Runner {
     const { traits, nextValue, onStep } = this.options;
     const isControl = role === 'control';
     let count = 0;
-    const stage = new Stage(await this.lab.openGroup(this.capacity.poolLimit), {
+    const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
+    const stage = new Stage(await this.lab.openGroup(this.capacity.poolLimit, members), {
       history: this.history,
       traits,
       repetition,

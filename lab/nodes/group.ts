@@ -18,12 +18,14 @@ export class NodeGroup {
     private readonly run: Run,
     private readonly project: Project,
     private readonly databases: Copy,
+    private readonly members: readonly string[],
   ) {}
 
   /** Boots a VM without starting the application; if `isBare`, without its code. A label that was used before keeps its files. */
   async boot(label: string, name: string, isBare = false): Promise<LabNode> {
     try {
-      const installation = this.#installations.get(label) ?? prepareVm(this.run, this.project, label, [], { name, cookie: this.#cookie });
+      const identity = { name, cookie: this.#cookie, members: this.members };
+      const installation = this.#installations.get(label) ?? prepareVm(this.run, this.project, label, [], identity);
       this.#installations.set(label, installation);
       const booting = LabNode.boot(
         this.run,

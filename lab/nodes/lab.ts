@@ -137,9 +137,9 @@ export class Lab {
   }
 
   /** Nodes that share no cookie, file or database with the lab's others. No Repo gets more connections than `poolLimit`. */
-  async openGroup(poolLimit: number): Promise<NodeGroup> {
+  async openGroup(poolLimit: number, members: readonly string[]): Promise<NodeGroup> {
     const databases = (await this.template?.copy(poolLimit)) ?? { guard: this.isolation.guard, drop: async () => {} };
-    return new NodeGroup(this.run, this.project, databases);
+    return new NodeGroup(this.run, this.project, databases, members);
   }
 
   /** Boots more nodes, labelled `a`, `b`, …, without connecting them or starting the application. */

@@ -39,6 +39,8 @@ const distributionFlags = '-start_epmd false -epmd_module Elixir.Netsplit.Epmd -
 export interface Identity {
   readonly name: string;
   readonly cookie: string;
+  /** The names of the nodes that its cluster starts with, for a configuration that lists its members. */
+  readonly members?: readonly string[];
 }
 
 /** A working copy and the command for a VM in it. Without `identity` the VM is not distributed. */
@@ -76,6 +78,7 @@ export function prepareVm(run: Run, project: Project, label: string, flags: read
       MIX_BUILD_PATH: project.build,
       PORT: '0',
       NETSPLIT_NODE: label,
+      NETSPLIT_NODES: identity?.members?.join(','),
     },
   };
   const sources: Sources = {
