@@ -63,7 +63,7 @@ const clean = request<NoArgument, boolean>('Netsplit.Race', 'clean');
 const isDown = request<NoArgument, boolean>('Netsplit.Race', 'down?');
 const begin = request<{ run: number; local_pauses: boolean }>('Netsplit.Race', 'begin');
 const restore = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
-const syntaxError = request<{ text: string }, string | null>('Netsplit.Race.RaceFile', 'syntax_error');
+const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
 const compile = request<{ prelude: Text; setup: Text; parts: object; file: string }, { code: string; names: Names } | { error: string }>(
   'Netsplit.Race.Program',
   'compile',

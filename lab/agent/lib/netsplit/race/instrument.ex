@@ -74,10 +74,10 @@ defmodule Netsplit.Race.Instrument do
   end
 
   defp install({module, beam, path}, context, rewrite) do
-    versions = for module <- [Rewrite, Operations], do: module.module_info(:md5)
+    versions = for module <- [Netsplit.Rewrite, Rewrite, Operations], do: module.module_info(:md5)
     key = Base.encode16(:erlang.md5([beam, versions, :erlang.term_to_binary(context)]))
 
-    case cached("#{module}.race", key, fn -> rewrite.(beam) end) do
+    case Netsplit.Cache.fetch("#{module}.race", key, fn -> rewrite.(beam) end) do
       {:ok, code} ->
         :code.purge(module)
         {:module, ^module} = :code.load_binary(module, path, code)
@@ -88,23 +88,6 @@ defmodule Netsplit.Race.Instrument do
 
       {:error, reason} ->
         {:error, module, reason}
-    end
-  end
-
-  defp cached(name, key, compute) do
-    file = Path.join(Netsplit.Node.project().cache, name)
-
-    with {:ok, stored} <- File.read(file),
-         {^key, result} <- :erlang.binary_to_term(stored) do
-      result
-    else
-      _stale ->
-        result = compute.()
-        partial = "#{file}.#{System.pid()}"
-        File.mkdir_p!(Path.dirname(file))
-        File.write!(partial, :erlang.term_to_binary({key, result}))
-        File.rename!(partial, file)
-        result
     end
   end
 end

@@ -4,6 +4,7 @@ defmodule Netsplit.Race.Program do
   @compile {:no_warn_undefined, Netsplit.Replay}
 
   alias Netsplit.Race.{Pause, Rewrite, Term}
+  alias Netsplit.Source
 
   @module Netsplit.Race.Scenario
   @leader __MODULE__.Leader
@@ -39,16 +40,16 @@ defmodule Netsplit.Race.Program do
   """
   @spec compile(map) :: map
   def compile(%{prelude: prelude, setup: setup, parts: parts, file: file}) do
-    quoted = Map.new(parts, fn {name, source} -> {name, quoted(source, file)} end)
+    quoted = Map.new(parts, fn {name, source} -> {name, Source.quoted(source, file)} end)
     closures = for {name, code} <- quoted, do: {name, quote(do: fn -> unquote(code) end)}
 
     module =
       quote do
         defmodule unquote(@module) do
-          unquote(quoted(prelude, file))
+          unquote(Source.quoted(prelude, file))
 
           def __scenario__ do
-            unquote(quoted(setup, file))
+            unquote(Source.quoted(setup, file))
             %{unquote_splicing(closures)}
           end
         end
@@ -56,38 +57,13 @@ defmodule Netsplit.Race.Program do
 
     unload()
 
-    with {:ok, modules} <- diagnosed(fn -> Code.compile_quoted(module, file) end) do
+    with {:ok, modules} <- Source.compile(module, file) do
       beam = Keyword.fetch!(modules, @module)
 
       code =
         with {:ok, code} <- Rewrite.module(beam, Pause.get(:repos)), do: code, else: (_ -> beam)
 
       %{code: Base.encode64(code), names: Map.new(quoted, fn {k, code} -> {k, name(code)} end)}
-    end
-  end
-
-  defp quoted(nil, _file), do: nil
-  defp quoted(%{quoted: nil, text: text}, file), do: Code.string_to_quoted!(text, file: file)
-  defp quoted(%{quoted: code}, _file), do: :erlang.binary_to_term(Base.decode64!(code))
-
-  # Since Elixir 1.15 the exception no longer says what is wrong.
-  defp diagnosed(compile) do
-    attempt = fn ->
-      try do
-        {:ok, compile.()}
-      rescue
-        error -> %{error: Map.get(error, :description) || Exception.message(error)}
-      end
-    end
-
-    {result, diagnostics} =
-      if function_exported?(Code, :with_diagnostics, 1),
-        do: apply(Code, :with_diagnostics, [attempt]),
-        else: {attempt.(), []}
-
-    case Enum.find(diagnostics, &(&1.severity == :error)) do
-      nil -> result
-      diagnostic -> %{error: diagnostic.message}
     end
   end
 

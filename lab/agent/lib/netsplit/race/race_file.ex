@@ -1,59 +1,16 @@
 defmodule Netsplit.Race.RaceFile do
   @moduledoc "Reads a `.race.exs` file, format version 1, without running any of it."
 
+  import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2]
+
+  alias Netsplit.Source
+
   @version 1
-  @prelude [:alias, :import, :require, :use, :def, :defp, :@]
   @code [:setup, :a, :b, :observe]
   @kinds [:hangs, :raises, :answers]
 
   @spec parse(%{text: String.t()}) :: map
-  def parse(%{text: text}) do
-    forms = forms(quoted!(text))
-    Enum.each(forms, &check_version/1)
-
-    {prelude, races} =
-      forms
-      |> Enum.reject(&match?({:version, _, [_]}, &1))
-      |> Enum.split_with(&match?({name, _, [_ | _]} when name in @prelude, &1))
-
-    %{
-      prelude: source({:__block__, [], prelude}, line(List.first(prelude))),
-      races: Enum.map(races, &race/1)
-    }
-  catch
-    {:invalid, line, message} -> %{error: message, line: line}
-  end
-
-  @doc "Returns why `text` is not Elixir, or nil."
-  @spec syntax_error(%{text: String.t()}) :: String.t() | nil
-  def syntax_error(%{text: text}) do
-    quoted!(text)
-    nil
-  catch
-    {:invalid, _line, message} -> message
-  end
-
-  defp quoted!(text) do
-    case Code.string_to_quoted(text) do
-      {:ok, ast} ->
-        ast
-
-      {:error, {at, {before, rest}, token}} ->
-        throw({:invalid, at[:line], before <> token <> rest})
-
-      {:error, {at, message, token}} ->
-        throw({:invalid, at[:line], message <> token})
-    end
-  end
-
-  defp forms({:__block__, _, forms}), do: forms
-  defp forms(form), do: [form]
-
-  defp check_version({:version, _, [version]} = form) when version != @version do
-    invalid(form, "this Netsplit reads version #{@version}, not #{Macro.to_string(version)}")
-  end
-
-  defp check_version(_form), do: :ok
+  def parse(%{text: text}), do: Source.parse_file(text, @version, :races, &race/1)
 
   defp race({:race, _, [name, [do: body]]} = form) when is_binary(name) do
     race = Enum.reduce(forms(body), %{name: name, line: line(form)}, &add(&2, &1, form))
@@ -111,22 +68,4 @@ defmodule Netsplit.Race.RaceFile do
 
   defp expected(_key),
     do: "expected setup, a, b, calls, observe, ignore, accept, nodes, switches or pause_in"
-
-  defp source(code, fallback) do
-    quoted = Base.encode64(:erlang.term_to_binary(code))
-    %{text: Macro.to_string(code), quoted: quoted, line: line(code, fallback)}
-  end
-
-  defp line(form, fallback \\ 1) do
-    {_, lines} =
-      Macro.prewalk(form, [], fn
-        {_, meta, _} = node, lines when is_list(meta) -> {node, List.wrap(meta[:line]) ++ lines}
-        node, lines -> {node, lines}
-      end)
-
-    Enum.min(lines, fn -> fallback end)
-  end
-
-  @spec invalid(Macro.t(), String.t()) :: no_return
-  defp invalid(form, message), do: throw({:invalid, line(form), message})
 end

@@ -1,0 +1,109 @@
+defmodule Netsplit.Source do
+  @moduledoc "Parses and compiles the Elixir that the user writes in flags, race files and drill files."
+
+  @prelude [:alias, :import, :require, :use, :def, :defp, :@]
+
+  @doc """
+  Reads a file without running any of it. Returns its prelude, and under `key` what `read` makes of
+  each other form. `read` may call `invalid/2`.
+  """
+  @spec parse_file(String.t(), pos_integer, atom, (Macro.t() -> map)) :: map
+  def parse_file(text, version, key, read) do
+    {versions, forms} = Enum.split_with(forms(quoted!(text)), &match?({:version, _, [_]}, &1))
+
+    for {:version, _, [other]} = form <- versions, other != version do
+      invalid(form, "this Netsplit reads version #{version}, not #{Macro.to_string(other)}")
+    end
+
+    {prelude, rest} =
+      Enum.split_with(forms, &match?({name, _, [_ | _]} when name in @prelude, &1))
+
+    %{
+      :prelude => source({:__block__, [], prelude}, line(List.first(prelude))),
+      key => Enum.map(rest, read)
+    }
+  catch
+    {:invalid, line, message} -> %{error: message, line: line}
+  end
+
+  @doc "Returns why `text` is not Elixir, or nil."
+  @spec syntax_error(%{text: String.t()}) :: String.t() | nil
+  def syntax_error(%{text: text}) do
+    quoted!(text)
+    nil
+  catch
+    {:invalid, _line, message} -> message
+  end
+
+  defp quoted!(text) do
+    case Code.string_to_quoted(text) do
+      {:ok, ast} ->
+        ast
+
+      {:error, {at, {before, rest}, token}} ->
+        throw({:invalid, at[:line], before <> token <> rest})
+
+      {:error, {at, message, token}} ->
+        throw({:invalid, at[:line], message <> token})
+    end
+  end
+
+  @spec forms(Macro.t()) :: [Macro.t()]
+  def forms({:__block__, _, forms}), do: forms
+  def forms(form), do: [form]
+
+  @doc "Encodes code for the CLI, which passes it back to `quoted/2`."
+  @spec source(Macro.t(), pos_integer) :: map
+  def source(code, fallback) do
+    quoted = Base.encode64(:erlang.term_to_binary(code))
+    %{text: Macro.to_string(code), quoted: quoted, line: line(code, fallback)}
+  end
+
+  @spec line(Macro.t(), pos_integer) :: pos_integer
+  def line(form, fallback \\ 1) do
+    {_, lines} =
+      Macro.prewalk(form, [], fn
+        {_, meta, _} = node, lines when is_list(meta) -> {node, List.wrap(meta[:line]) ++ lines}
+        node, lines -> {node, lines}
+      end)
+
+    Enum.min(lines, fn -> fallback end)
+  end
+
+  @spec invalid(Macro.t(), String.t()) :: no_return
+  def invalid(form, message), do: throw({:invalid, line(form), message})
+
+  @spec quoted(map | nil, Path.t()) :: Macro.t()
+  def quoted(nil, _file), do: nil
+
+  def quoted(%{quoted: code}, _file) when is_binary(code),
+    do: :erlang.binary_to_term(Base.decode64!(code))
+
+  def quoted(%{text: text}, file), do: Code.string_to_quoted!(text, file: file)
+
+  @spec compile(Macro.t(), Path.t()) ::
+          {:ok, [{module, binary}]} | %{error: String.t(), line: term}
+  def compile(code, file) do
+    attempt = fn ->
+      try do
+        {:ok, Code.compile_quoted(code, file)}
+      rescue
+        error ->
+          message = Map.get(error, :description) || Exception.message(error)
+          %{error: message, line: Map.get(error, :line)}
+      end
+    end
+
+    # Since Elixir 1.15 the exception no longer says what is wrong.
+    {result, diagnostics} =
+      if function_exported?(Code, :with_diagnostics, 1),
+        do: apply(Code, :with_diagnostics, [attempt]),
+        else: {attempt.(), []}
+
+    case Enum.find(diagnostics, &(&1.severity == :error)) do
+      nil -> result
+      %{message: message, position: {line, _column}} -> %{error: message, line: line}
+      %{message: message, position: line} -> %{error: message, line: line}
+    end
+  end
+end
