@@ -1,0 +1,38 @@
+defmodule Netsplit.Drill do
+  @moduledoc "The requests of `netsplit drill`. `lab/drill/agent.ts` describes them."
+
+  alias Netsplit.Drill.{Look, Places, Program, Reports, Text}
+
+  @spec prepare(%{program: map, labels: %{String.t() => String.t()}}) :: map
+  def prepare(%{program: program, labels: labels}) do
+    # With the default of 8, a library's frames often hide the user's.
+    :erlang.system_flag(:backtrace_depth, 32)
+    Text.put_labels(labels)
+    Places.load()
+    Reports.start()
+    Look.start()
+    Map.put(Program.compile(program), :landmarks, Places.landmarks())
+  end
+
+  @spec look(%{observe: boolean}) :: map
+  def look(%{observe: observe?}) do
+    Reports.attach()
+    observed = if observe? and Program.observes?(), do: %{observed: Program.observe()}, else: %{}
+    Map.merge(Look.take(), observed)
+  end
+
+  @spec setup(map) :: String.t()
+  def setup(_), do: Program.setup()
+
+  @spec bind(%{variables: String.t()}) :: nil
+  def bind(%{variables: variables}), do: Program.bind(variables)
+
+  @spec observe(map) :: map
+  def observe(_), do: Program.observe()
+
+  @spec write(%{i: integer, timeoutMs: timeout}) :: map
+  def write(%{i: i, timeoutMs: timeout}), do: Program.write(i, timeout)
+
+  @spec flush(map) :: nil
+  def flush(_), do: Reports.flush()
+end

@@ -1,0 +1,161 @@
+defmodule Netsplit.Drill.Clock do
+  @moduledoc """
+  Steps this node's wall clock. Monotonic time and timers stay as they are.
+
+  Every read of the wall clock ends in one of a few built-in functions. Their calls are replaced
+  with this module's, in the project, its dependencies and the standard library's calendar modules.
+  """
+
+  alias Netsplit.{Cache, Patch, Rewrite}
+
+  @standard [System, DateTime, NaiveDateTime, Date, Time, :calendar]
+  @reads [
+    os: [:system_time, :timestamp],
+    erlang: ~w(system_time time_offset timestamp now universaltime localtime date time)a
+  ]
+
+  @doc "Loads the rewritten modules. Returns a note for each that reads the clock and stays as it is."
+  @spec prepare(map) :: [String.t()]
+  def prepare(_) do
+    standard = for module <- @standard, do: to_string(:code.which(module))
+    files = Enum.flat_map(directories(), &beams/1)
+    versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
+    # Dependencies change less often than the project, and take longer.
+    {own, others} = Enum.split_with(files, &own?/1)
+
+    results =
+      for {name, files} <- [standard: standard, dependencies: others, project: own],
+          key = {Cache.stamp(files), versions},
+          result <- Cache.fetch("clock-#{name}.drill", key, fn -> rewrite_all(files) end),
+          do: result
+
+    for {module, result} <- results, {:error, why} <- [load(module, result)] do
+      "The wall clock is not stepped in #{inspect(module)}: #{why}."
+    end
+  end
+
+  @spec shift(%{offsetMs: integer}) :: nil
+  def shift(%{offsetMs: offset}) do
+    :persistent_term.put(__MODULE__, offset)
+    nil
+  end
+
+  @doc "The code of a module that has no file, with its reads of the clock replaced."
+  @spec rewritten(binary) :: binary
+  def rewritten(beam), do: with({:ok, code} <- rewrite(beam), do: code, else: (_ -> beam))
+
+  @doc false
+  @spec read(:os | :erlang, atom, [term]) :: term
+  def read(module, function, arguments) do
+    case :persistent_term.get(__MODULE__, 0) do
+      0 -> apply(module, function, arguments)
+      offset -> shifted(module, function, arguments, offset)
+    end
+  end
+
+  defp shifted(module, function, arguments, offset)
+       when function in [:system_time, :time_offset] do
+    native =
+      apply(module, function, []) + :erlang.convert_time_unit(offset, :millisecond, :native)
+
+    :erlang.convert_time_unit(native, :native, List.first(arguments, :native))
+  end
+
+  defp shifted(module, function, [], offset) when function in [:timestamp, :now] do
+    {mega, seconds, micro} = apply(module, function, [])
+    time = (mega * 1_000_000 + seconds) * 1_000_000 + micro + offset * 1_000
+    {div(time, 1_000_000_000_000), rem(div(time, 1_000_000), 1_000_000), rem(time, 1_000_000)}
+  end
+
+  defp shifted(:erlang, :universaltime, [], offset),
+    do:
+      :calendar.system_time_to_universal_time(
+        :os.system_time(:millisecond) + offset,
+        :millisecond
+      )
+
+  defp shifted(:erlang, :localtime, [], offset),
+    do: :erlang.universaltime_to_localtime(shifted(:erlang, :universaltime, [], offset))
+
+  defp shifted(:erlang, :date, [], offset), do: elem(shifted(:erlang, :localtime, [], offset), 0)
+  defp shifted(:erlang, :time, [], offset), do: elem(shifted(:erlang, :localtime, [], offset), 1)
+
+  # The code path without OTP, Elixir, the agent and the consolidated protocols.
+  defp directories do
+    installed = [:code.lib_dir(), Path.dirname(:code.lib_dir(:elixir))]
+    installed = for directory <- installed, do: Path.expand(directory) <> "/"
+
+    for directory <- :code.get_path(),
+        directory = Path.expand(directory),
+        Path.basename(directory) == "ebin" and not String.starts_with?(directory, installed),
+        directory != Path.dirname(:code.which(__MODULE__)),
+        uniq: true,
+        do: directory
+  end
+
+  defp beams(directory) do
+    for {:ok, names} <- [File.ls(directory)],
+        name <- Enum.sort(names),
+        String.ends_with?(name, ".beam"),
+        do: directory <> "/" <> name
+  end
+
+  defp own?(file) do
+    application = file |> Path.dirname() |> Path.dirname() |> Path.basename()
+    Enum.any?(Netsplit.Node.project().applications, &(Atom.to_string(&1) == application))
+  end
+
+  # Of two files for one module, the first on the code path counts.
+  defp rewrite_all(files) do
+    files
+    |> Enum.uniq_by(&Path.basename/1)
+    |> Task.async_stream(&{String.to_atom(Path.basename(&1, ".beam")), rewrite(File.read!(&1))},
+      timeout: :infinity
+    )
+    |> Enum.flat_map(fn {:ok, {_, result} = entry} ->
+      if result == :unchanged, do: [], else: [entry]
+    end)
+  end
+
+  defp rewrite(beam) do
+    if Rewrite.calls?(beam, [:os, :erlang], &reads?/2),
+      do: Rewrite.replace_calls(beam, &replacement/2),
+      else: :unchanged
+  end
+
+  defp reads?(module, function), do: function in Keyword.get(@reads, module, [])
+
+  defp replacement(module, function) do
+    if reads?(module, function) do
+      {:calls_and_captures,
+       fn arguments, at ->
+         list = List.foldr(arguments, {nil, at}, &{:cons, at, &1, &2})
+
+         Rewrite.remote_call(
+           __MODULE__,
+           :read,
+           [{:atom, at, module}, {:atom, at, function}, list],
+           at
+         )
+       end}
+    end
+  end
+
+  defp load(module, {:ok, code}) do
+    cond do
+      Patch.wrapped?(module) ->
+        {:error, "the lab has patched it to isolate the application"}
+
+      not :code.soft_purge(module) ->
+        {:error, "a process runs its old code"}
+
+      true ->
+        :code.unstick_mod(module)
+
+        with {:error, why} <- :code.load_binary(module, :code.which(module), code),
+             do: {:error, inspect(why)}
+    end
+  end
+
+  defp load(_module, error), do: error
+end

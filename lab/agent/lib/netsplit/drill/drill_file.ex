@@ -1,0 +1,116 @@
+defmodule Netsplit.Drill.DrillFile do
+  @moduledoc "Reads a `.drill.exs` file, format version 1, without running any of it."
+
+  import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2]
+
+  @version 1
+  @code [:setup, :write, :observe]
+  @invariants %{at_most_one: "at-most-one", always: "always"}
+
+  @doc "`scenarios` are the names that a drill may list, and `max_nodes` is the lab's limit."
+  @spec parse(%{text: String.t(), scenarios: [String.t()], max_nodes: pos_integer}) :: map
+  def parse(%{text: text} = limits),
+    do: Netsplit.Source.parse_file(text, @version, :drills, &drill(&1, limits))
+
+  defp drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
+    start = %{name: name, line: line(form), invariants: []}
+    drill = Enum.reduce(forms(body), start, &add(&2, &1, form, limits))
+    statement = fn key -> Enum.find(forms(body), &(elem(&1, 0) == key)) end
+
+    cond do
+      drill[:write] && !drill[:observe] ->
+        invalid(
+          statement.(:write),
+          "`write` needs `observe`, which returns the stored values of `i`"
+        )
+
+      drill[:split] && drill[:nodes] && Enum.sum(drill.split) != drill.nodes ->
+        invalid(
+          statement.(:split),
+          "the sides of `split` must add up to `nodes`, which is #{drill.nodes}"
+        )
+
+      true ->
+        drill
+    end
+  end
+
+  defp drill(form, _limits),
+    do: invalid(form, ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require` or `def`))
+
+  defp add(drill, {key, _, [name, code]} = form, _, _)
+       when is_map_key(@invariants, key) and is_binary(name),
+       do: add_invariant(drill, @invariants[key], name, code, form)
+
+  defp add(drill, {:unique_name, _, [name]} = form, _, _),
+    do: add_invariant(drill, "unique-name", Macro.to_string(name), name, form)
+
+  defp add(drill, {key, _, _} = form, _, limits) when is_atom(key) do
+    value = value(form, limits) || invalid(form, expected(key, limits))
+    if is_map_key(drill, key), do: invalid(form, "`#{key}` is given twice")
+    Map.put(drill, key, value)
+  end
+
+  defp add(_drill, {_, _, _} = form, _, limits), do: invalid(form, expected(:unknown, limits))
+
+  defp add(_drill, _literal, drill_form, limits),
+    do: invalid(drill_form, expected(:unknown, limits))
+
+  defp add_invariant(drill, kind, name, code, form) do
+    if Enum.any?(drill.invariants, &(&1.name == name)),
+      do: invalid(form, "another invariant of this drill has the same name. Rename one.")
+
+    invariant = %{kind: kind, name: name, expression: %{code(code, form) | line: line(form)}}
+    %{drill | invariants: drill.invariants ++ [invariant]}
+  end
+
+  defp code([do: code], form), do: source(code, line(form))
+  defp code(code, form), do: source(code, line(form))
+
+  defp value({key, _, [code]} = form, _limits) when key in @code, do: code(code, form)
+  defp value({:nodes, _, [count]}, limits), do: if(count in 2..limits.max_nodes, do: count)
+  defp value({:repeat, _, [count]}, _limits) when is_integer(count) and count > 0, do: count
+
+  defp value({:split, _, [[_, _ | _] = sides]}, limits) do
+    if Enum.all?(sides, &(is_integer(&1) and &1 > 0)) and Enum.sum(sides) <= limits.max_nodes,
+      do: sides
+  end
+
+  defp value({:scenarios, _, [[_ | _] = names]}, limits) do
+    names = for name <- names, do: is_atom(name) && String.replace(Atom.to_string(name), "_", "-")
+    if Enum.all?(names, &(&1 in limits.scenarios)), do: names
+  end
+
+  defp value({:settle, _, [text]}, _limits) when is_binary(text) do
+    with true <- text =~ ~r/^\d{1,9}(\.\d+)?(ms|s|m|h)$/,
+         {number, unit} when number > 0 <- Float.parse(text) do
+      ceil(number * %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}[unit])
+    else
+      _ -> nil
+    end
+  end
+
+  defp value(_form, _limits), do: nil
+
+  defp expected(key, _) when key in @code, do: "`#{key}` takes one expression or a `do` block"
+  defp expected(:nodes, limits), do: "`nodes` is a number from 2 to #{limits.max_nodes}"
+  defp expected(:repeat, _), do: "`repeat` is a number from 1 up"
+  defp expected(:settle, _), do: ~s(`settle` takes a duration such as "30s" or "2m")
+  defp expected(:unique_name, _), do: "`unique_name` takes one cluster-wide name"
+
+  defp expected(:split, limits),
+    do:
+      "`split` takes the sizes of two or more sides, such as [3, 2], with at most #{limits.max_nodes} nodes in all"
+
+  defp expected(:scenarios, limits) do
+    "`scenarios` takes a list of " <>
+      Enum.map_join(limits.scenarios, ", ", &":#{String.replace(&1, "-", "_")}")
+  end
+
+  defp expected(key, _) when is_map_key(@invariants, key),
+    do: ~s(`#{key}` takes a name and an expression: #{key} "NAME", EXPRESSION)
+
+  defp expected(_key, _) do
+    "expected nodes, split, scenarios, repeat, settle, setup, write, observe, at_most_one, always or unique_name"
+  end
+end

@@ -1,0 +1,143 @@
+defmodule Netsplit.Drill.Libraries do
+  @moduledoc """
+  Reads the names, leaders and views that this node has. It reads ETS where it can, because the
+  libraries' own functions may ask other nodes or wait for a process that hangs.
+  """
+
+  @compile {:no_warn_undefined, Phoenix.Tracker.State}
+
+  alias Netsplit.Drill.Text
+
+  @type fact ::
+          {:name, atom, String.t(), pid | String.t()} | {:view, atom, String.t(), [String.t()]}
+
+  @oban_peers [Oban.Peers.Database, Oban.Peers.Postgres, Oban.Peers.Global]
+
+  @doc "What can be read without waiting. `processes` are the local ones, with their modules."
+  @spec read([{pid, module}]) :: [fact]
+  def read(processes) do
+    Enum.concat([
+      global(),
+      Enum.flat_map(named(processes, Horde.RegistryImpl), &horde/1),
+      Enum.flat_map(named(processes, :pg), &pg/1),
+      Enum.flat_map(rows(:syn_table_names), &syn/1),
+      swarm(),
+      mnesia(),
+      Enum.flat_map(rows(:ra_leaderboard), &ra/1)
+    ])
+  end
+
+  @doc "What only a library's process knows: a description, and a function that asks it."
+  @spec questions([{pid, module}]) :: [{String.t(), function}]
+  def questions(processes) do
+    supervisors =
+      for name <- named(processes, Horde.DynamicSupervisorImpl) do
+        {"the members of #{inspect(name)}", fn -> [horde_members(name, ask(name, :members))] end}
+      end
+
+    trackers =
+      for name <- named(processes, Phoenix.Tracker.Shard),
+          do: {"the tracker #{inspect(name)}", fn -> tracker(name) end}
+
+    peers =
+      for {pid, module} <- processes,
+          module in @oban_peers,
+          do: {"Oban's leader", fn -> oban(pid) end}
+
+    supervisors ++ trackers ++ peers
+  end
+
+  defp global do
+    for name <- :global.registered_names(),
+        pid <- [:global.whereis_name(name)],
+        is_pid(pid),
+        do: {:name, :global, Text.name(name), pid}
+  end
+
+  # `Horde.Registry.lookup/2` hides the keys of nodes that are not members, and so does this.
+  defp horde(registry) do
+    members = for {member, _} <- rows(:"members_#{registry}"), do: member
+
+    names =
+      for {key, member, {pid, _value}} <- rows(:"keys_#{registry}"),
+          member in members,
+          do: {:name, :horde, Text.name({registry, key}), pid}
+
+    [horde_members(registry, members) | names]
+  end
+
+  defp horde_members(name, members), do: {:view, :horde, inspect(name), labels(members)}
+
+  defp pg(scope) do
+    for {group, [_ | _] = members, _local} <- rows(scope),
+        do: {:view, :pg, Text.name({scope, group}), Enum.map(members, &Text.pid/1)}
+  end
+
+  defp syn({{:syn_registry_by_name, scope}, table}),
+    do: for(row <- rows(table), do: {:name, :syn, Text.name({scope, elem(row, 0)}), elem(row, 1)})
+
+  defp syn({{:syn_pg_by_name, scope}, table}) do
+    groups = Enum.group_by(rows(table), &elem(elem(&1, 0), 0), &Text.pid(elem(elem(&1, 0), 1)))
+    for {group, members} <- groups, do: {:view, :pg, Text.name({scope, group}), members}
+  end
+
+  defp syn(_other), do: []
+
+  defp swarm do
+    for {:entry, name, pid, _monitor, _meta, _clock} <- rows(:swarm_registry),
+        do: {:name, :swarm, Text.name(name), pid}
+  end
+
+  # While Mnesia is not running, `:mnesia.system_info/1` would call the other nodes.
+  defp mnesia do
+    for {_, :running} <- rows(:mnesia_gvar, :mnesia_status),
+        {_, nodes} <- rows(:mnesia_gvar, {:current, :db_nodes}),
+        do: {:view, :mnesia, "running_db_nodes", Enum.map(nodes, &Text.label/1)}
+  end
+
+  defp ra({cluster, _leader, members}) do
+    leaders =
+      for {server, node} when node == node() <- members,
+          state <- rows(:ra_state, server),
+          elem(state, 1) == :leader,
+          pid = Process.whereis(server),
+          do: {:name, :ra, Text.name(cluster), pid}
+
+    [{:view, :ra, Text.name(cluster), labels(members)} | leaders]
+  end
+
+  defp tracker(shard) do
+    members =
+      for {{topic, pid, key}, _meta, _tag} <-
+            Phoenix.Tracker.State.online_list(ask(shard, {:list, nil})),
+          do: "#{Text.name({topic, key})} #{Text.pid(pid)}"
+
+    [{:view, :tracker, inspect(shard), members}]
+  end
+
+  defp oban(peer) do
+    case :sys.get_state(peer, :infinity) do
+      %{leader?: true, conf: %{name: name}} -> [{:name, :oban, Text.name(name), peer}]
+      _follower -> []
+    end
+  end
+
+  defp ask(name, request), do: GenServer.call(name, request, :infinity)
+  defp labels(servers), do: for({_name, node} <- servers, do: Text.label(node))
+
+  defp named(processes, module) do
+    for {pid, ^module} <- processes,
+        {:registered_name, name} when is_atom(name) <- [Process.info(pid, :registered_name)],
+        do: name
+  end
+
+  defp rows(table), do: read_table(table, &:ets.tab2list/1)
+  defp rows(table, key), do: read_table(table, &:ets.lookup(&1, key))
+
+  # A table is absent while its library is not running, and may go at any time.
+  defp read_table(table, read) do
+    if :ets.whereis(table) == :undefined, do: [], else: read.(table)
+  rescue
+    ArgumentError -> []
+  end
+end

@@ -1,0 +1,124 @@
+defmodule Netsplit.Drill.Look do
+  @moduledoc """
+  Takes what this node sees at one moment, and reports the end of each process that held a name.
+
+  Whatever may hang is a question, which runs in a process of its own. One that has not answered in
+  time is `unread`, and is not asked again while it runs: it delays one look, not each of them.
+  """
+
+  use GenServer
+
+  alias Netsplit.Drill.{Evaluation, Libraries, Processes, Program, Text}
+
+  @wait 1_000
+  # Longer than the default timeout of a call.
+  @give_up 6_000
+
+  @spec start() :: GenServer.on_start()
+  def start, do: GenServer.start(__MODULE__, nil, name: __MODULE__)
+
+  @spec take() :: map
+  def take, do: GenServer.call(__MODULE__, :take, :infinity)
+
+  @impl true
+  def init(nil), do: {:ok, %{modules: %{}, holders: MapSet.new(), late: [], remote: %{}}}
+
+  @impl true
+  def handle_call(:take, _from, state) do
+    {processes, modules} = Processes.list(state.modules)
+    {answers, late} = ask(Libraries.questions(processes) ++ Program.questions(), state.late)
+    facts = answers ++ Libraries.read(processes)
+
+    local = for {:name, _, _, pid} when is_pid(pid) and node(pid) == node() <- facts, do: pid
+    holders = Enum.into(local, state.holders)
+    Enum.each(MapSet.difference(holders, state.holders), &Process.monitor/1)
+    # A holder that has started since the first list must not look dead.
+    {processes, modules} = Processes.list(modules)
+
+    names =
+      for {:name, registry, name, holder} <- facts do
+        %{
+          registry: registry,
+          name: name,
+          pid: if(is_pid(holder), do: Text.pid(holder), else: holder)
+        }
+      end
+
+    views =
+      for {:view, kind, name, members} <- facts,
+          do: %{kind: kind, name: name, members: Enum.sort(members)}
+
+    look = %{
+      peers: Node.list() |> Enum.map(&Text.label/1) |> Enum.sort(),
+      names: Enum.sort_by(names, &{&1.registry, &1.name, &1.pid}),
+      views: Enum.sort_by(views, &{&1.kind, &1.name}),
+      processes: Processes.describe(processes, holders, &whereis(&1, state.remote)),
+      broken: Enum.sort(for {:broken, name} <- facts, do: name),
+      unread: Enum.sort(for {:unread, text} <- facts, uniq: true, do: text)
+    }
+
+    {:reply, look, %{state | modules: modules, holders: holders, late: late}}
+  end
+
+  @impl true
+  def handle_info({:DOWN, _, :process, pid, reason}, state) do
+    # `:noproc` is for a holder that was dead when it was first seen.
+    if MapSet.member?(state.holders, pid) and reason != :noproc do
+      report = %{
+        kind: "holder-down",
+        pid: Text.pid(pid),
+        reason: Text.shorten(Text.value(reason))
+      }
+
+      Netsplit.Control.emit(:drill_report, report)
+    end
+
+    {:noreply, %{state | holders: MapSet.delete(state.holders, pid)}}
+  end
+
+  def handle_info({:whereis, name, from}, state) do
+    tell(from, {:is, {name, node()}, Process.whereis(name)})
+    {:noreply, state}
+  end
+
+  def handle_info({:is, name, pid}, state), do: {:noreply, put_in(state.remote[name], pid)}
+  def handle_info(_late_answer, state), do: {:noreply, state}
+
+  # The other node's agent answers in time for the next look.
+  defp whereis({name, node}, remote) do
+    tell(node, {:whereis, name, node()})
+    remote[{name, node}]
+  end
+
+  defp tell(node, message),
+    do: Process.send({__MODULE__, node}, message, [:noconnect, :nosuspend])
+
+  defp ask(questions, late) do
+    late = Enum.filter(late, fn {_, pid} -> Process.alive?(pid) end)
+    deadline = System.monotonic_time(:millisecond) + @wait
+
+    running =
+      for {what, question} <- questions,
+          not List.keymember?(late, what, 0),
+          do: {what, Evaluation.start(question)}
+
+    results =
+      for {what, task} <- running,
+          do:
+            {what, task,
+             Evaluation.await(task, max(deadline - System.monotonic_time(:millisecond), 0))}
+
+    slow = for {what, {pid, _}, :timeout} <- results, do: {what, pid}
+    for {_, pid} <- slow, do: :timer.kill_after(@give_up - @wait, pid)
+
+    answers =
+      Enum.flat_map(results, fn
+        {_, _, {:ok, facts}} -> facts
+        {what, _, {:error, why}} -> [{:unread, "#{what}: #{why}"}]
+        {_, _, :timeout} -> []
+      end)
+
+    late = slow ++ late
+    {answers ++ for({what, _} <- late, do: {:unread, "#{what}: no answer"}), late}
+  end
+end

@@ -1,0 +1,77 @@
+defmodule Netsplit.Drill.Outline do
+  @moduledoc "Reads from a module's debug info what it defines, calls and mentions, with the lines."
+
+  @typedoc "An atom has no line of its own in Elixir, so it gets that of the code around it."
+  @type fact ::
+          {{:def, atom, arity} | {:call, module, atom, arity} | {:atom, atom}, non_neg_integer}
+  @type t :: %{source: Path.t(), line: pos_integer, facts: [fact]}
+
+  @doc "The facts are in the order of their lines. Without debug info there are none."
+  @spec read(Path.t()) :: t
+  def read(file) do
+    beam = File.read!(file)
+    {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
+
+    {line, facts} =
+      case {elixir(beam), beam} do
+        {%{definitions: definitions} = module, _} ->
+          line = module[:line] || :erl_anno.line(module[:anno] || 1)
+          {line, Enum.flat_map(definitions, &definition/1)}
+
+        {nil, beam} ->
+          {1,
+           with({:ok, forms} <- Netsplit.Rewrite.forms(beam), do: erlang(forms), else: (_ -> []))}
+      end
+
+    %{source: to_string(info[:source]), line: line, facts: List.keysort(facts, 1)}
+  end
+
+  @doc "The debug info of an Elixir module, in which macros, aliases and imports are expanded."
+  @spec elixir(binary) :: map | nil
+  def elixir(beam) do
+    case :beam_lib.chunks(beam, [:debug_info]) do
+      {:ok, {_, [debug_info: {_, _, {:elixir_v1, module, _}}]}} -> module
+      _other -> nil
+    end
+  end
+
+  @doc "The facts of expanded Elixir code, the outermost first."
+  @spec facts(Macro.t(), non_neg_integer) :: [fact]
+  def facts({{:., _, [module, function]}, meta, arguments}, line) when is_atom(module) do
+    line = meta[:line] || line
+    [{{:call, module, function, length(arguments)}, line} | facts(arguments, line)]
+  end
+
+  def facts({:&, _, [{:/, _, [{{:., _, [module, function]}, meta, []}, arity]}]}, line)
+      when is_atom(module),
+      do: [{{:call, module, function, arity}, meta[:line] || line}]
+
+  def facts({form, meta, arguments}, line) when is_list(arguments),
+    do: facts(if(is_atom(form), do: arguments, else: [form | arguments]), meta[:line] || line)
+
+  def facts({left, right}, line), do: facts([left, right], line)
+  def facts(list, line) when is_list(list), do: Enum.flat_map(list, &facts(&1, line))
+  def facts(atom, line) when is_atom(atom), do: [{{:atom, atom}, line}]
+  def facts(_leaf, _line), do: []
+
+  # A clause with `:file` was quoted elsewhere, and has the lines of that file.
+  defp definition({{name, arity}, _kind, _meta, clauses}) do
+    for {meta, _arguments, _guards, body} <- clauses,
+        meta[:file] == nil,
+        line <- List.wrap(meta[:line]),
+        fact <- [{{:def, name, arity}, line} | facts(body, line)],
+        do: fact
+  end
+
+  defp erlang({:function, at, name, arity, clauses}),
+    do: [{{:def, name, arity}, :erl_anno.line(at)} | erlang(clauses)]
+
+  defp erlang({:call, at, {:remote, _, {:atom, _, module}, {:atom, _, function}}, arguments}),
+    do: [{{:call, module, function, length(arguments)}, :erl_anno.line(at)} | erlang(arguments)]
+
+  defp erlang({:attribute, _, _, _}), do: []
+  defp erlang({:atom, at, atom}), do: [{{:atom, atom}, :erl_anno.line(at)}]
+  defp erlang(form) when is_tuple(form), do: erlang(Tuple.to_list(form))
+  defp erlang(forms) when is_list(forms), do: Enum.flat_map(forms, &erlang/1)
+  defp erlang(_leaf), do: []
+end

@@ -1,0 +1,204 @@
+defmodule Netsplit.Drill.Places do
+  @moduledoc "Finds lines in the user's code. Paths are relative to the root of the Mix project."
+
+  alias Netsplit.Cache
+  alias Netsplit.Drill.Outline
+
+  @type place :: %{path: Path.t(), line: pos_integer}
+
+  @naming [
+    {:global, :register_name},
+    {:global, :re_register_name},
+    {Horde.Registry, :register},
+    {:syn, :register},
+    {Swarm, :register_name}
+  ]
+
+  # For each library, in order of preference: calls that set it up, then any use of a module.
+  @landmarks [
+    global: [{:global, [:register_name, :re_register_name]}, :global],
+    horde: [Horde.DynamicSupervisor, Horde.Registry, Horde.Cluster],
+    syn: [{:syn, [:add_node_to_scopes, :register]}, :syn],
+    swarm: [{Swarm, [:register_name, :whereis_or_register_name]}, Swarm],
+    oban: [Oban],
+    ra: [{:ra, [:start_cluster, :start_or_restart_cluster, :start_server]}, :ra, :khepri],
+    pg: [{:pg, [:join]}, {:syn, [:join]}, :pg, Phoenix.PubSub],
+    tracker: [Phoenix.Tracker, Phoenix.Presence],
+    mnesia: [
+      {:mnesia, [:start, :create_schema, :change_config, :create_table, :add_table_copy]},
+      Pow.Store.Backend.MnesiaCache,
+      Mnesiac.Supervisor,
+      Memento,
+      Memento.Table,
+      Amnesia,
+      :mnesia
+    ]
+  ]
+
+  @doc "Indexes the user's modules. Only the first node after a change reads their debug info."
+  @spec load() :: :ok
+  def load do
+    %{applications: applications, root: root} = Netsplit.Node.project()
+
+    files =
+      for application <- applications,
+          ebin = Application.app_dir(application, "ebin"),
+          module <- Application.spec(application, :modules),
+          into: %{},
+          do: {module, Path.join(ebin, "#{module}.beam")}
+
+    starters = for name <- applications, {module, _} <- [Application.spec(name, :mod)], do: module
+    versions = for module <- [__MODULE__, Outline], do: module.module_info(:md5)
+    key = {Cache.stamp(Enum.sort(Map.values(files))), versions, starters, root}
+    index = Cache.fetch("places.drill", key, fn -> index(files, starters) end)
+    :persistent_term.put(__MODULE__, Map.put(index, :files, files))
+  end
+
+  @spec landmarks() :: %{atom => place}
+  def landmarks, do: index().landmarks
+
+  @spec own?(term) :: boolean
+  def own?(module), do: is_map_key(index().modules, module)
+
+  @doc "Where one of the user's modules names or starts its process."
+  @spec module(term) :: place | nil
+  def module(module), do: index().modules[module]
+
+  @doc "Where a supervisor of the user lists a library's module or a process name."
+  @spec child(term) :: place | nil
+  def child(atom) do
+    with %{} = place <- index().children[atom], do: refine(place, atom)
+  end
+
+  @spec function(module, atom, arity) :: place | nil
+  def function(module, name, arity) do
+    with %{} = place <- module(module) do
+      %{facts: facts, line: first} = Outline.read(index().files[module])
+      %{place | line: find(facts, &(&1 == {:def, name, arity})) || first}
+    end
+  end
+
+  @doc "The innermost frame in the user's code."
+  @spec frame(list) :: place | nil
+  def frame(stack) do
+    Enum.find_value(stack, fn frame ->
+      with {module, _, _, location} when is_list(location) <- frame,
+           %{path: path} <- module(module),
+           line when is_integer(line) and line > 0 <- location[:line],
+           true <- Path.basename(to_string(location[:file])) == Path.basename(path) do
+        %{path: path, line: line}
+      else
+        _ -> nil
+      end
+    end)
+  end
+
+  @doc "Adds a place to a reply, if there is one."
+  @spec put(map, atom, place | nil) :: map
+  def put(map, key \\ :place, place), do: if(place, do: Map.put(map, key, place), else: map)
+
+  defp index, do: :persistent_term.get(__MODULE__)
+
+  defp index(files, starters) do
+    root = Netsplit.Node.project().root
+
+    outlines =
+      for {module, file} <- files, File.exists?(file) do
+        outline = Outline.read(file)
+        path = Path.relative_to(outline.source, root)
+
+        Map.merge(outline, %{
+          module: module,
+          path: path,
+          facts: Enum.uniq_by(outline.facts, &elem(&1, 0))
+        })
+      end
+
+    # The application and its supervisors set libraries up; other modules only use them.
+    outlines = Enum.sort_by(outlines, &{not supervises?(&1), &1.path, &1.line})
+
+    landmarks =
+      for {library, uses} <- @landmarks,
+          place = Enum.find_value(uses, &first_use(outlines, &1)),
+          into: %{application: application(outlines, starters)},
+          do: {library, place}
+
+    children =
+      for outline <- Enum.reverse(outlines),
+          supervises?(outline),
+          {{:atom, atom}, line} <- outline.facts,
+          String.starts_with?(Atom.to_string(atom), "Elixir."),
+          into: %{},
+          do: {atom, place(outline, line)}
+
+    %{
+      modules: Map.new(outlines, &{&1.module, start(&1)}),
+      landmarks: landmarks,
+      children: children
+    }
+  end
+
+  defp supervises?(%{facts: facts}),
+    do:
+      find(facts, &match?({:call, Supervisor, name, _} when name in [:start_link, :init], &1)) !=
+        nil
+
+  defp start(%{facts: facts} = outline) do
+    line =
+      find(facts, &match?({:call, module, name, _} when {module, name} in @naming, &1)) ||
+        find(facts, &starts_behaviour?/1) ||
+        find(facts, &match?({:def, :start_link, _}, &1)) ||
+        find(facts, &match?({:def, :init, _}, &1))
+
+    place(outline, line || outline.line)
+  end
+
+  defp starts_behaviour?({:call, module, name, _}) when name in [:start_link, :start],
+    do: module in [GenServer, Agent, Supervisor, GenStateMachine, :gen_server, :gen_statem]
+
+  defp starts_behaviour?(_fact), do: false
+
+  defp application(outlines, starters) do
+    case Enum.find(outlines, &(&1.module in starters)) do
+      nil -> %{path: "mix.exs", line: 1}
+      outline -> place(outline, find(outline.facts, &(&1 == {:def, :start, 2})) || outline.line)
+    end
+  end
+
+  defp first_use(outlines, {module, names}) do
+    Enum.find_value(outlines, fn outline ->
+      line =
+        find(
+          outline.facts,
+          &Enum.any?(names, fn name -> match?({:call, ^module, ^name, _}, &1) end)
+        )
+
+      line && place(outline, line)
+    end)
+  end
+
+  defp first_use(outlines, module) do
+    Enum.find_value(outlines, fn outline ->
+      line = find(outline.facts, &(&1 == {:atom, module} or match?({:call, ^module, _, _}, &1)))
+      line && refine(place(outline, line), module)
+    end)
+  end
+
+  # Moves a place from the start of the code around an atom to the line that has it.
+  defp refine(%{path: path, line: line} = place, atom) do
+    word = ~r/^[^#]*#{Regex.escape(inspect(atom))}(?!\w|\.[A-Z])/
+
+    with {:ok, text} <- File.read(Path.expand(path, Netsplit.Node.project().root)),
+         lines = text |> String.split("\n") |> Enum.drop(line - 1),
+         offset when offset != nil <- Enum.find_index(lines, &(&1 =~ word)) do
+      %{place | line: line + offset}
+    else
+      _ -> place
+    end
+  end
+
+  defp find(facts, wanted?),
+    do: Enum.find_value(facts, fn {fact, line} -> if wanted?.(fact), do: line end)
+
+  defp place(outline, line), do: %{path: outline.path, line: max(line, 1)}
+end

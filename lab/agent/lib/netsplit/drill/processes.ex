@@ -1,0 +1,138 @@
+defmodule Netsplit.Drill.Processes do
+  @moduledoc "Finds the module of each local process, and the call that it waits in. Sends them nothing."
+
+  alias Netsplit.Drill.{Places, Text}
+
+  @watched [
+    Swarm.Tracker,
+    Horde.RegistryImpl,
+    Horde.DynamicSupervisorImpl,
+    Horde.ProcessesSupervisor,
+    DeltaCrdt.CausalCrdt,
+    Phoenix.Tracker.Shard,
+    :erpc
+  ]
+
+  @calls [
+    gen: :do_call,
+    gen_statem: :call_clean,
+    gen_server: :rec_nodes,
+    gen_server: :do_multi_call,
+    gen_server: :mc_recv,
+    erpc: :call,
+    erpc: :receive_response,
+    erpc: :mcall_receive_replies,
+    "Elixir.Task": :await,
+    "Elixir.Task": :await_receive,
+    "Elixir.Task": :await_many
+  ]
+
+  # In words. A backtrace prints every term on the stack.
+  @largest_heap 500_000
+
+  @doc """
+  Lists the local processes with their modules. Also returns those whose module will not change, to
+  be passed in the next time.
+  """
+  @spec list(%{pid => module}) :: {[{pid, module}], %{pid => module}}
+  def list(known) do
+    processes =
+      for pid <- Process.list(),
+          {module, final?} <- [if(known[pid], do: {known[pid], true}, else: identify(pid))],
+          do: {pid, module, final?}
+
+    {for({pid, module, _} <- processes, do: {pid, module}),
+     for({pid, module, true} <- processes, into: %{}, do: {pid, module})}
+  end
+
+  # A process that has not run yet has not recorded its initial call.
+  defp identify(pid) do
+    with [status: status, initial_call: spawned, dictionary: dictionary] <-
+           Process.info(pid, [:status, :initial_call, :dictionary]) do
+      recorded = with {_, call} <- List.keyfind(dictionary, :"$initial_call", 0), do: call
+      {module(recorded) || spawned_module(pid, spawned), status == :waiting}
+    end
+  end
+
+  @doc "The module of an initial call as `:proc_lib` records it."
+  @spec module(term) :: module | nil
+  def module({:supervisor, module, _}), do: module
+  def module({module, _, _}) when is_atom(module), do: module
+  def module(_other), do: nil
+
+  defp spawned_module(pid, {:erlang, :apply, 2}) do
+    case Process.info(pid, :current_stacktrace) do
+      {_, [_ | _] = stack} -> elem(List.last(stack), 0)
+      _ -> :erlang
+    end
+  end
+
+  defp spawned_module(_pid, {module, _, _}), do: module
+
+  @doc """
+  Describes the user's processes, the `holders`, and the processes of watched libraries that wait.
+  `whereis` finds a process that is registered on another node.
+  """
+  @spec describe([{pid, module}], MapSet.t(pid), ({atom, node} -> pid | nil)) :: map
+  def describe(processes, holders, whereis) do
+    for {pid, module} <- processes,
+        listed? <- [Places.own?(module) or MapSet.member?(holders, pid)],
+        listed? or module in @watched,
+        {:current_function, current} <- [Process.info(pid, :current_function)],
+        waits <- [if(calling?(current), do: waits(pid, whereis))],
+        listed? or waits != nil,
+        into: %{} do
+      process = Places.put(%{module: inspect(module)}, Places.module(module))
+      {Text.pid(pid), if(waits, do: Map.put(process, :waits, waits), else: process)}
+    end
+  end
+
+  defp calling?(frame), do: is_tuple(frame) and {elem(frame, 0), elem(frame, 1)} in @calls
+
+  defp waits(pid, whereis) do
+    with [current_stacktrace: [top | _] = stack, monitors: monitors, total_heap_size: heap] <-
+           Process.info(pid, [:current_stacktrace, :monitors, :total_heap_size]),
+         true <- calling?(top),
+         {_, trace} <-
+           Process.info(pid, if(heap > @largest_heap, do: :reductions, else: :backtrace)) do
+      # The reference of the call is on the stack, and nothing else shows it.
+      trace = to_string(trace)
+      references = Regex.scan(~r/#Ref<[\d.]+>/, trace)
+      id = Text.digest(if references == [], do: trace, else: references)
+      waits = Places.put(%{id: id}, Places.frame(stack))
+
+      case callee(monitors, trace, whereis) do
+        nil -> waits
+        callee -> Map.put(waits, :on, Text.pid(callee))
+      end
+    else
+      _ -> nil
+    end
+  end
+
+  # A call monitors its callee. Among several monitors, it is the one that the call's frames name.
+  defp callee(monitors, trace, whereis) do
+    frames = trace |> String.split("Return addr", parts: 3) |> Enum.take(2) |> Enum.join()
+
+    candidates =
+      with [_, _ | _] = targets <- for({:process, target} <- monitors, uniq: true, do: target),
+           do: Enum.filter(targets, &named_in?(frames, &1))
+
+    case candidates do
+      [pid] when is_pid(pid) -> pid
+      [{name, node}] when node == node() -> Process.whereis(name)
+      [remote] -> whereis.(remote)
+      _unknown -> nil
+    end
+  end
+
+  defp named_in?(frames, {name, _node}), do: String.contains?(frames, Atom.to_string(name))
+
+  defp named_in?(frames, pid) do
+    name =
+      with true <- node(pid) == node(), {_, name} <- Process.info(pid, :registered_name), do: name
+
+    String.contains?(frames, to_string(:erlang.pid_to_list(pid))) or
+      (name not in [false, nil, []] and named_in?(frames, {name, node()}))
+  end
+end

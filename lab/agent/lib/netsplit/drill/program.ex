@@ -1,0 +1,229 @@
+defmodule Netsplit.Drill.Program do
+  @moduledoc """
+  Compiles and runs the expressions of a drill.
+
+  They become one function, which runs the setup and returns the others as closures, so that they
+  see its variables. With a setup, nothing else runs on a node before it has those closures.
+  """
+
+  alias Netsplit.Drill.{Clock, Evaluation, Outline, Places, Text}
+  alias Netsplit.Source
+
+  @module Netsplit.Drill.Expressions
+  @closures {__MODULE__, :closures}
+  @observe_timeout 10_000
+  @refusals [:error, :timeout, :aborted, :badrpc]
+
+  @doc "Returns the targets and the invariants. Raises if an expression cannot run."
+  @spec compile(map) :: map
+  def compile(program) do
+    invariants = Enum.with_index(program[:invariants] || [], &Map.put(&1, :key, &2))
+
+    parts =
+      for(key <- [:setup, :observe, :write], program[key], do: {key, program[key]}) ++
+        for invariant <- invariants, do: {invariant.key, invariant.expression}
+
+    names = for %{kind: "unique-name", key: key} <- invariants, do: key
+    beam = if parts != [], do: build(program[:prelude], parts, names)
+    calls = if beam, do: calls(beam), else: %{}
+    for {key, source} <- parts, call <- calls[key] || [], do: check(call, source)
+    targets = Map.new(calls, fn {key, calls} -> {key, target(calls)} end)
+
+    code = beam && Clock.rewritten(beam)
+    if code != beam, do: load(code)
+    :persistent_term.put(__MODULE__, %{code: code, invariants: invariants})
+    :persistent_term.put(@closures, %{})
+    if beam != nil and program[:setup] == nil, do: :persistent_term.put(@closures, closures())
+
+    %{
+      targets: Map.filter(targets, fn {key, place} -> is_atom(key) and place != nil end),
+      invariants: Enum.map(invariants, &describe(&1, targets[&1.key]))
+    }
+  end
+
+  defp build(prelude, parts, names) do
+    path = Enum.find_value(parts, fn {_, source} -> source[:place][:path] end)
+    file = Path.expand(path || "nofile", Netsplit.Node.project().root)
+    quoted = Map.new(parts, fn {key, source} -> {key, Source.quoted(source, file)} end)
+    {setup, quoted} = Map.pop(quoted, :setup)
+    {names, quoted} = Map.split(quoted, names)
+    closures = for {key, code} <- quoted, do: {key, closure(key, code)}
+
+    module =
+      quote do
+        defmodule unquote(@module) do
+          unquote(Source.quoted(prelude, file))
+
+          def __names__, do: %{unquote_splicing(Map.to_list(names))}
+
+          def __drill__ do
+            unquote(setup)
+            %{unquote_splicing(closures)}
+          end
+        end
+      end
+
+    case Source.compile(module, file) do
+      {:ok, modules} -> Keyword.fetch!(modules, @module)
+      %{error: error, line: line} -> raise "#{at(path, line)}the drill does not compile: #{error}"
+    end
+  end
+
+  defp closure(:write, code),
+    do: quote(do: fn unquote({:i, [generated: true], nil}) -> unquote(code) end)
+
+  defp closure(_key, code), do: quote(do: fn -> unquote(code) end)
+
+  defp at(nil, _line), do: ""
+  defp at(path, line) when line in [nil, 0], do: "#{path}: "
+  defp at(path, line), do: "#{path}:#{line}: "
+
+  # The remote calls of each part, the outermost first.
+  defp calls(beam) do
+    definitions = (Outline.elixir(beam) || %{})[:definitions] || []
+
+    for {{:__drill__, 0}, _, _, [{_, _, _, body}]} <- definitions,
+        {{:%{}, _, closures}, setup} = List.pop_at(Source.forms(body), -1),
+        {key, code} <- [{:setup, setup} | closures],
+        into: %{},
+        do: {key, for({{:call, m, f, arity}, _} <- Outline.facts(code, 0), do: {m, f, arity})}
+  end
+
+  # `and` and `or` may expand to operators of `:erlang`, which are not functions.
+  defp check({module, name, arity}, source) do
+    unless module == :erlang or
+             (Code.ensure_loaded?(module) and function_exported?(module, name, arity)) do
+      raise "#{at(source[:place][:path], source[:place][:line])}`#{Text.one_line(source.text)}` calls " <>
+              "#{Exception.format_mfa(module, name, arity)}, which is undefined or private."
+    end
+  end
+
+  defp target(calls),
+    do: Enum.find_value(calls, fn {m, f, arity} -> Places.function(m, f, arity) end)
+
+  defp describe(%{kind: kind, key: key, expression: expression} = invariant, target) do
+    name =
+      if kind == "unique-name",
+        do: registered(apply(@module, :__names__, [])[key]),
+        else: invariant.name
+
+    %{kind: kind, name: name} |> Places.put(expression[:place]) |> Places.put(:target, target)
+  end
+
+  defp registered({:global, name}), do: Text.name(name)
+  defp registered({:via, _registry, name}), do: Text.name(name)
+  defp registered(name), do: Text.name(name)
+
+  defp closures, do: apply(@module, :__drill__, [])
+
+  defp load(code) do
+    :code.purge(@module)
+    {:module, _} = :code.load_binary(@module, ~c"drill", code)
+  end
+
+  @doc "Runs the setup. Its process lives on, so that the tables and processes that it owns do too."
+  @spec setup() :: String.t()
+  def setup do
+    live_on = fn ->
+      # The end of one linked process must not end the others.
+      Process.flag(:trap_exit, true)
+      Process.sleep(:infinity)
+    end
+
+    case Evaluation.await(Evaluation.start(&closures/0, live_on), :infinity) do
+      {:ok, closures} ->
+        :persistent_term.put(@closures, closures)
+        Base.encode64(:erlang.term_to_binary({:persistent_term.get(__MODULE__).code, closures}))
+
+      {:error, why} ->
+        raise "the setup failed: #{why}"
+    end
+  end
+
+  @doc "Takes what `setup/0` returned on any node."
+  @spec bind(String.t()) :: nil
+  def bind(encoded) do
+    {code, closures} = :erlang.binary_to_term(Base.decode64!(encoded))
+
+    # A closure runs only with the code that made it, and a macro may expand differently on each node.
+    if :beam_lib.md5(code) != {:ok, {@module, apply(@module, :module_info, [:md5])}},
+      do: load(code)
+
+    :persistent_term.put(@closures, closures)
+    nil
+  end
+
+  @doc "The invariants, as questions of a look."
+  @spec questions() :: [{String.t(), function}]
+  def questions do
+    for %{kind: kind, name: name, key: key} <- :persistent_term.get(__MODULE__).invariants,
+        holds? = part(key),
+        do: {"the invariant #{inspect(name)}", fn -> facts(kind, name, holds?.()) end}
+  end
+
+  defp facts("always", name, value) when value in [nil, false], do: [{:broken, name}]
+  defp facts("at-most-one", name, true), do: [{:name, :role, name, Text.label(node())}]
+  defp facts(kind, _name, value) when kind == "always" or value in [nil, false], do: []
+
+  # `{:error, :no_quorum}` and `:follower` are truthy, and would make every node a leader.
+  defp facts(_kind, _name, value),
+    do: raise("it returned #{Text.value(value)}, not true or false")
+
+  @spec observes?() :: boolean
+  def observes?, do: part(:observe) != nil
+
+  @spec observe() :: map
+  def observe do
+    case Evaluation.run(part!(:observe), @observe_timeout) do
+      {:ok, value} -> if part(:write), do: counters(value), else: summary(Text.value(value))
+      {:error, why} -> %{error: why}
+      :timeout -> %{error: "it did not return within #{div(@observe_timeout, 1_000)} s"}
+    end
+  end
+
+  defp summary(text), do: %{text: Text.shorten(text), digest: Text.digest(text)}
+
+  defp counters(value) do
+    items = items(value)
+
+    if items != nil and Enum.all?(items, &is_integer/1) do
+      %{values: Enum.sort(items)}
+    else
+      %{
+        error:
+          "it returned #{Text.shorten(Text.value(value))}. With `write`, it must return the stored " <>
+            "values of `i`: a list, a MapSet or the keys of a map, also inside `{:ok, …}`"
+      }
+    end
+  end
+
+  defp items({:ok, value}), do: items(value)
+  defp items(%MapSet{} = set), do: MapSet.to_list(set)
+  defp items(map) when is_map(map) and not is_struct(map), do: Map.keys(map)
+  defp items(list) when length(list) >= 0, do: list
+  defp items(_other), do: nil
+
+  @spec write(integer, timeout) :: map
+  def write(i, timeout) do
+    write = part!(:write)
+
+    case Evaluation.run(fn -> write.(i) end, timeout) do
+      {:ok, value} ->
+        if refused?(value), do: unacknowledged(Text.value(value)), else: %{acknowledged: true}
+
+      {:error, why} ->
+        unacknowledged(why)
+
+      :timeout ->
+        unacknowledged("no answer within #{timeout} ms")
+    end
+  end
+
+  defp refused?(value) when tuple_size(value) > 0, do: elem(value, 0) in @refusals
+  defp refused?(value), do: value in [nil, false, :error, :timeout]
+
+  defp unacknowledged(answer), do: %{acknowledged: false, answer: Text.shorten(answer)}
+
+  defp part(key), do: :persistent_term.get(@closures)[key]
+  defp part!(key), do: part(key) || raise("this node has no `#{key}` yet: the setup has not run.")
+end

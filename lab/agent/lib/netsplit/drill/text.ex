@@ -1,0 +1,118 @@
+defmodule Netsplit.Drill.Text do
+  @moduledoc "Prints terms so that every node prints the same. `inspect/1` does not, for pids and maps."
+
+  @inspected [Date, Time, NaiveDateTime, DateTime, Decimal, Range, Regex]
+  @longest 300
+
+  @spec put_labels(%{String.t() => String.t()}) :: :ok
+  def put_labels(labels), do: :persistent_term.put(__MODULE__, labels)
+
+  @spec label(node) :: String.t()
+  def label(node) do
+    name = Atom.to_string(node)
+    :persistent_term.get(__MODULE__)[name] || hd(String.split(name, "@"))
+  end
+
+  @doc "The creation number tells the processes of a restarted node from those before."
+  @spec pid(pid) :: String.t()
+  def pid(pid) do
+    encoded = :erlang.term_to_binary(pid)
+    <<id::32, serial::32, creation::32>> = binary_part(encoded, byte_size(encoded), -12)
+    "#{label(node(pid))}/#{id}.#{serial}.#{Integer.to_string(creation, 36)}"
+  end
+
+  @doc "A registered name or a group. Different terms give different texts."
+  @spec name(term) :: String.t()
+  def name(term) do
+    text = IO.iodata_to_binary(print(term, &identity/1))
+    if byte_size(text) > @longest, do: "#{shorten(text)} #{digest(text)}", else: text
+  end
+
+  @doc "A value in full, without the identity of its pids, references, ports and functions."
+  @spec value(term) :: String.t()
+  def value(term), do: IO.iodata_to_binary(print(term, &kind/1))
+
+  @doc "Why a process or an expression failed, on one line."
+  @spec failure(:error | :exit | :throw, term, Exception.stacktrace()) :: String.t()
+  def failure(kind, reason, stack) do
+    kind |> Exception.format_banner(reason, stack) |> String.trim_leading("** ") |> one_line()
+  end
+
+  @doc "Leaves out stack traces, and what differs each time that the same thing fails."
+  @spec one_line(String.t()) :: String.t()
+  def one_line(text) do
+    text
+    |> String.split("\n")
+    |> Enum.reject(&(&1 =~ ~r/^\s{4,}(\(\w+ [^)]*\) |\S+\.(exs?|erl):\d+: )/))
+    |> Enum.map_join(" ", &String.trim/1)
+    |> String.replace(~r/#(PID|Reference|Port)<[\d.]+>/, "#\\1<>")
+    |> String.replace("** ", "")
+    |> shorten()
+  end
+
+  @spec shorten(String.t()) :: String.t()
+  def shorten(text) do
+    case String.split_at(text, @longest) do
+      {_, ""} -> text
+      {start, _} -> start <> "…"
+    end
+  end
+
+  @spec digest(iodata) :: String.t()
+  def digest(data), do: data |> :erlang.md5() |> binary_part(0, 8) |> Base.encode16(case: :lower)
+
+  defp print(%struct{} = term, _opaque) when struct in @inspected, do: inspect(term)
+
+  defp print(%MapSet{} = set, opaque),
+    do: ["MapSet.new([", sorted(MapSet.to_list(set), &print(&1, opaque)), "])"]
+
+  defp print(%struct{} = map, opaque),
+    do: [?%, inspect(struct), ?{, pairs(Map.drop(map, [:__struct__, :__meta__]), opaque), ?}]
+
+  defp print(%{} = map, opaque), do: ["%{", pairs(map, opaque), ?}]
+
+  defp print(tuple, opaque) when is_tuple(tuple),
+    do: [?{, items(Tuple.to_list(tuple), opaque), ?}]
+
+  defp print(list, opaque) when is_list(list) do
+    if Keyword.keyword?(list),
+      do: [?[, Enum.map_intersperse(list, ", ", &keyword(&1, opaque)), ?]],
+      else: [?[, items(list, opaque), ?]]
+  end
+
+  defp print(term, _opaque) when is_atom(term) or is_number(term) or is_bitstring(term),
+    do: inspect(term, limit: :infinity, printable_limit: :infinity)
+
+  defp print(term, opaque), do: opaque.(term)
+
+  defp items([], _opaque), do: []
+  defp items([last], opaque), do: print(last, opaque)
+
+  defp items([head | [_ | _] = tail], opaque),
+    do: [print(head, opaque), ", ", items(tail, opaque)]
+
+  defp items([head | tail], opaque), do: [print(head, opaque), " | ", print(tail, opaque)]
+
+  defp pairs(map, opaque) do
+    pairs = Map.to_list(map)
+
+    if Keyword.keyword?(pairs),
+      do: sorted(pairs, &keyword(&1, opaque)),
+      else:
+        sorted(pairs, fn {key, value} -> [print(key, opaque), " => ", print(value, opaque)] end)
+  end
+
+  defp keyword({key, value}, opaque),
+    do: [Macro.inspect_atom(:key, key), ?\s, print(value, opaque)]
+
+  defp sorted(items, print),
+    do: items |> Enum.map(&IO.iodata_to_binary(print.(&1))) |> Enum.sort() |> Enum.join(", ")
+
+  defp identity(pid) when is_pid(pid), do: "#PID<#{pid(pid)}>"
+  defp identity(term), do: String.replace(kind(term), "<>", "<#{:erlang.phash2(term)}>")
+
+  defp kind(term) when is_pid(term), do: "#PID<>"
+  defp kind(term) when is_reference(term), do: "#Reference<>"
+  defp kind(term) when is_port(term), do: "#Port<>"
+  defp kind(term) when is_function(term), do: "#Function<>"
+end
