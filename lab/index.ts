@@ -5,6 +5,7 @@ export { parseHistoryFile } from './drill/history-file';
 export { judge } from './drill/judge';
 export { htmlOf } from './drill/picture/document';
 export { pictureOf } from './drill/picture/picture';
+export { drillFilesIn, findDrillFiles, planDrillFiles, planExpressions } from './drill/written';
 export { LabError } from './error';
 export { openLab } from './nodes/lab';
 export { findProjectRoot } from './nodes/project';

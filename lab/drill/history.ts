@@ -33,7 +33,7 @@ export interface Process {
 export interface Holder {
   /** `role` is an `at_most_one` invariant, and `oban` and `ra` are leaders. A node lists those only while it holds them. */
   readonly registry: 'global' | 'horde' | 'syn' | 'swarm' | 'oban' | 'ra' | 'role';
-  /** As `inspect` prints it. */
+  /** As `inspect` prints it. For Horde and syn it is `{registry or scope, key}`, as in a `:via` tuple. */
   readonly name: string;
   /** For a role, the node's label. */
   readonly pid: Pid;

@@ -1,9 +1,6 @@
 /** Scenarios that the user wrote: on the command line, or in race files. */
-import { readFileSync, realpathSync } from 'node:fs';
-import path from 'node:path';
-import { LabError } from '../error';
-import { entriesOf } from '../nodes/directories';
 import { request } from '../nodes/protocol';
+import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
 import type { Planner } from './race';
 import type { FailureKind, Scenario, Source } from './scenario';
 
@@ -13,17 +10,7 @@ export interface Calls {
   readonly observe?: string | undefined;
 }
 
-/** A race file, absolute, and the line of the one race in it to run. */
-export interface RaceFileArgument {
-  readonly file: string;
-  readonly line?: number;
-}
-
-interface Text {
-  readonly text: string;
-  readonly quoted: string;
-  readonly line: number;
-}
+export type RaceFileArgument = FileArgument;
 
 interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'observe', Text>> {
   readonly name: string;
@@ -36,10 +23,7 @@ interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'observe', Text>> {
   readonly pause_in?: readonly string[];
 }
 
-const parse = request<{ text: string }, { prelude: Text; races: readonly Race[] } | { error: string; line: number }>(
-  'Netsplit.Race.RaceFile',
-  'parse',
-);
+const parse = request<{ text: string }, Parsed<Race>>('Netsplit.Race.RaceFile', 'parse');
 
 const oneLine = ({ text }: Source): string => text.trim().replace(/\s+/g, ' ');
 
@@ -62,29 +46,17 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
   return async () => ({ scenarios });
 }
 
-/** The race files in `test/netsplit`, also of the children of an umbrella. */
-export function findRaceFiles(root: string): readonly string[] {
-  const projects = [root, ...entriesOf(path.join(root, 'apps')).map((name) => path.join(root, 'apps', name))];
-  return projects.flatMap((project) => raceFilesIn(path.join(project, 'test', 'netsplit')));
-}
-
-export function raceFilesIn(directory: string): readonly string[] {
-  return [...entriesOf(directory)].sort().flatMap((name) => (name.endsWith('.race.exs') ? [path.join(directory, name)] : []));
-}
+export const findRaceFiles = (root: string) => findFiles('race', root);
+export const raceFilesIn = (directory: string) => filesIn('race', directory);
 
 export function planFiles(files: readonly RaceFileArgument[]): Planner {
   return async ({ lab, node }) => {
     const scenarios = new Map<string, Scenario>();
-    for (const { file, line } of files) {
-      const shown = path.relative(lab.project.root, realpathSync(file));
-      const parsed = await (await node()).call(parse, { text: readFileSync(file, 'utf8').replace(/^\uFEFF/, '') });
-      if ('error' in parsed) throw new LabError(`${shown}:${parsed.line}: ${parsed.error}`);
-      const twice = parsed.races.find((race, index) => parsed.races.findIndex(({ name }) => name === race.name) < index);
-      if (twice) throw new LabError(`${shown}:${twice.line}: another race in this file has the same name. Rename one.`);
-      const races = line === undefined ? parsed.races : parsed.races.filter((race) => race.line <= line).slice(-1);
-      if (races.length === 0)
-        throw new LabError(`${shown} has no \`race "NAME" do … end\`${line === undefined ? '' : ` at line ${line}`}. See docs/lab.md.`);
-      for (const scenario of races.flatMap((race) => scenariosOf(race, parsed.prelude, shown))) scenarios.set(scenario.id, scenario);
+    for (const file of files) {
+      const { shown, prelude, blocks } = await readWritten('race', lab.project.root, file, async (text) =>
+        (await node()).call(parse, { text }),
+      );
+      for (const scenario of blocks.flatMap((race) => scenariosOf(race, prelude, shown))) scenarios.set(scenario.id, scenario);
     }
     return { scenarios: [...scenarios.values()] };
   };

@@ -32,7 +32,4 @@ defmodule Netsplit.Drill do
 
   @spec write(%{i: integer, timeoutMs: timeout}) :: map
   def write(%{i: i, timeoutMs: timeout}), do: Program.write(i, timeout)
-
-  @spec flush(map) :: nil
-  def flush(_), do: Reports.flush()
 end

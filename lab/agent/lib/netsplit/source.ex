@@ -4,11 +4,11 @@ defmodule Netsplit.Source do
   @prelude [:alias, :import, :require, :use, :def, :defp, :@]
 
   @doc """
-  Reads a file without running any of it. Returns its prelude, and under `key` what `read` makes of
+  Reads a file without running any of it. Returns its prelude, and as `blocks` what `read` makes of
   each other form. `read` may call `invalid/2`.
   """
-  @spec parse_file(String.t(), pos_integer, atom, (Macro.t() -> map)) :: map
-  def parse_file(text, version, key, read) do
+  @spec parse_file(String.t(), pos_integer, (Macro.t() -> map)) :: map
+  def parse_file(text, version, read) do
     {versions, forms} = Enum.split_with(forms(quoted!(text)), &match?({:version, _, [_]}, &1))
 
     for {:version, _, [other]} = form <- versions, other != version do
@@ -19,8 +19,8 @@ defmodule Netsplit.Source do
       Enum.split_with(forms, &match?({name, _, [_ | _]} when name in @prelude, &1))
 
     %{
-      :prelude => source({:__block__, [], prelude}, line(List.first(prelude))),
-      key => Enum.map(rest, read)
+      prelude: source({:__block__, [], prelude}, line(List.first(prelude))),
+      blocks: Enum.map(rest, read)
     }
   catch
     {:invalid, line, message} -> %{error: message, line: line}

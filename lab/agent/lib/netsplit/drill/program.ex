@@ -42,6 +42,10 @@ defmodule Netsplit.Drill.Program do
   end
 
   defp build(prelude, parts, names) do
+    for {_, source} <- parts, source[:quoted] == nil, error = Source.syntax_error(source) do
+      raise "`#{source.text}` is not valid Elixir: #{error}"
+    end
+
     path = Enum.find_value(parts, fn {_, source} -> source[:place][:path] end)
     file = Path.expand(path || "nofile", Netsplit.Node.project().root)
     quoted = Map.new(parts, fn {key, source} -> {key, Source.quoted(source, file)} end)

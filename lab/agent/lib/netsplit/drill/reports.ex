@@ -40,20 +40,16 @@ defmodule Netsplit.Drill.Reports do
     :ok
   end
 
-  @doc "Returns when the reports of what has happened so far have been sent."
-  @spec flush() :: nil
-  def flush do
-    # The controller replies to a failed start before it logs it.
-    :sys.get_state(:application_controller, 1_000)
-    GenServer.call(__MODULE__, :flush, :infinity)
-  catch
-    :exit, _ -> nil
-  end
-
   @doc false
   @spec filter(:logger.log_event(), nil) :: :ignore | :stop
   def filter(%{level: level, msg: message, meta: meta}, nil) do
-    if event = event(message, meta), do: GenServer.cast(__MODULE__, event)
+    case event(message, meta) do
+      nil -> :ok
+      # The CLI must have it before it learns that a boot has failed, or the node ends.
+      {:exit, _, _} = event -> GenServer.call(__MODULE__, event)
+      event -> GenServer.cast(__MODULE__, event)
+    end
+
     if hidden?(level, meta), do: :stop, else: :ignore
   catch
     # Logger removes a filter that fails.
@@ -107,7 +103,10 @@ defmodule Netsplit.Drill.Reports do
   def init(nil), do: {:ok, %{sent: %{}, blame: Blame.new()}}
 
   @impl true
-  def handle_call(:flush, _from, state), do: {:reply, nil, state}
+  def handle_call(event, _from, state) do
+    {:noreply, state} = handle_cast(event, state)
+    {:reply, :ok, state}
+  end
 
   @impl true
   def handle_cast(event, state) do

@@ -10,7 +10,7 @@ defmodule Netsplit.Race.RaceFile do
   @kinds [:hangs, :raises, :answers]
 
   @spec parse(%{text: String.t()}) :: map
-  def parse(%{text: text}), do: Source.parse_file(text, @version, :races, &race/1)
+  def parse(%{text: text}), do: Source.parse_file(text, @version, &race/1)
 
   defp race({:race, _, [name, [do: body]]} = form) when is_binary(name) do
     race = Enum.reduce(forms(body), %{name: name, line: line(form)}, &add(&2, &1, form))

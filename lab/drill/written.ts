@@ -1,0 +1,76 @@
+/** Drills that the user wrote: on the command line, or in drill files. */
+import { type Lab, maxNodes } from '../nodes/lab';
+import type { LabNode } from '../nodes/node';
+import { request } from '../nodes/protocol';
+import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
+import type { Invariant, ScenarioName } from './history';
+import type { DrillSpec, Expression } from './spec';
+
+type Planner = (lab: Lab) => Promise<readonly DrillSpec[]>;
+
+interface Drill extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat'>, Partial<Record<'setup' | 'observe' | 'write', Text>> {
+  readonly name: string;
+  readonly line: number;
+  /** In milliseconds. */
+  readonly settle?: number;
+  readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Text })[];
+}
+
+const scenarios: readonly ScenarioName[] = [
+  'boot',
+  'boot-together',
+  'meet',
+  'console',
+  'cut',
+  'kill',
+  'kill-in-cut',
+  'freeze',
+  'clock',
+  'rolling',
+  'replace',
+];
+
+const parse = request<{ text: string; scenarios: readonly ScenarioName[]; max_nodes: number }, Parsed<Drill>>(
+  'Netsplit.Drill.DrillFile',
+  'parse',
+);
+
+export const findDrillFiles = (root: string) => findFiles('drill', root);
+export const drillFilesIn = (directory: string) => filesIn('drill', directory);
+
+/** The first node checks the expressions when it compiles them, before the application starts. */
+export function planExpressions(spec: DrillSpec): Planner {
+  return async () => [spec];
+}
+
+export function planDrillFiles(files: readonly FileArgument[]): Planner {
+  return async (lab) => {
+    const [node] = (await lab.boot(1)) as [LabNode];
+    try {
+      const specs = new Map<string, DrillSpec>();
+      for (const file of files) {
+        const { shown, prelude, blocks } = await readWritten('drill', lab.project.root, file, (text) =>
+          node.call(parse, { text, scenarios, max_nodes: maxNodes }),
+        );
+        for (const drill of blocks) specs.set(`${shown}:${drill.name}`, specOf(drill, prelude, shown));
+      }
+      return [...specs.values()];
+    } finally {
+      await node.stop();
+    }
+  };
+}
+
+function specOf({ line, settle, setup, observe, write, invariants, ...settings }: Drill, prelude: Text, path: string): DrillSpec {
+  const expressionOf = ({ line, ...code }: Text): Expression => ({ ...code, place: { path, line } });
+  return {
+    ...settings,
+    place: { path, line },
+    prelude: expressionOf(prelude),
+    invariants: invariants.map((invariant) => ({ ...invariant, expression: expressionOf(invariant.expression) })),
+    ...(settle !== undefined && { settleMs: settle }),
+    ...(setup && { setup: expressionOf(setup) }),
+    ...(observe && { observe: expressionOf(observe) }),
+    ...(write && { write: expressionOf(write) }),
+  };
+}
