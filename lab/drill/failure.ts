@@ -16,8 +16,9 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const all = [...cause.sightings, ...cause.consequences];
   const problems = cause.sightings.map(({ problem }) => problem);
   const { kind } = first.problem;
-  const place =
-    first.problem.place ?? cause.consequences.find(({ problem }) => problem.place)?.problem.place ?? history.landmarks.application;
+  // A library's process may hold the name for the user's process below it.
+  const below = kind === 'no-holder' ? cause.consequences.find(({ problem }) => problem.kind === 'runs-nowhere') : undefined;
+  const place = first.problem.place ?? below?.problem.place ?? history.landmarks.application;
   const details = [...new Set(all.flatMap(({ problem }) => problem.details))];
   const sameKind = problems.filter((problem) => problem.kind === kind);
   const nodes = [...new Set(sameKind.flatMap(({ nodes }) => nodes))].sort();

@@ -1,0 +1,268 @@
+/** The oracles of a drill: no alarm on the histories of a correct application, and exactly one for each planted fault. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import fc from 'fast-check';
+import { labRules } from '../../core/lint/lab-rules';
+import type { DrillEvent, DrillHistory, Holder, Look, Process } from '../../lab/drill/history';
+import { judge } from '../../lab/drill/judge';
+import { isDamaged } from '../../lab/oracles/drill/index';
+import { replay, stateOf } from '../../lab/oracles/drill/state';
+import { type Cluster, type Design, designs, historyOf, type Plant, placeOf, processOf } from '../support/drill-model';
+
+const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
+
+/** A node that stays up and runs no singleton. */
+const other = ({ up, owners }: Cluster) => [...up].reverse().find((node) => !owners.includes(node) && node !== up[0]) ?? up.at(-1) ?? '';
+const onOther = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): Plant => ({
+  distort: (look, label, cluster) => (label === other(cluster) ? { ...look, ...change(look, label, cluster) } : look),
+});
+const without = (look: Look, ...modules: string[]): Look => ({
+  ...look,
+  names: look.names.filter(({ pid }) => !modules.some((module) => pid.endsWith(module))),
+  processes: Object.fromEntries(Object.entries(look.processes).filter(([, { module }]) => !modules.includes(module))),
+});
+const running = (look: Look, pid: string, process: Process) => ({ processes: { ...look.processes, [pid]: process } });
+const values = (look: Look, change: (stored: readonly number[]) => readonly number[]): Look =>
+  look.observed && 'values' in look.observed ? { ...look, observed: { values: change(look.observed.values) } } : look;
+const crash = (cluster: Cluster, node: string) =>
+  cluster.report(node, { kind: 'crash', module: 'Peers', reason: '{:erpc, :timeout}', place: placeOf('Peers') });
+const leader = (label: string): Holder => ({ registry: 'role', name: 'leader', pid: label });
+const billingLost: Plant = { distort: (look) => without(look, 'Billing') };
+
+/** What is planted, the rule and the module that must be reported, and what the design must have for it. */
+const faults: readonly (readonly [string, string, string, Plant, Partial<Design>?])[] = [
+  ['a name without a holder', 'process-lost', 'Billing', billingLost],
+  ['a lost name and the singleton below it', 'process-lost', 'Billing', { distort: (look) => without(look, 'Billing', 'Clock') }],
+  ['a singleton that runs nowhere', 'process-lost', 'Clock', { distort: (look) => without(look, 'Clock') }],
+  ['a lost process of the setup', 'process-lost', 'Game', { distort: (look) => without(look, 'Game') }, { registry: 'horde' }],
+  [
+    'no new leader',
+    'process-lost',
+    'Election',
+    { distort: (look) => ({ ...look, names: look.names.filter(({ registry }) => registry !== 'role') }) },
+  ],
+  ['a singleton that runs twice', 'process-duplicated', 'Clock', onOther((look, label) => running(look, `${label}/x`, processOf('Clock')))],
+  [
+    'a name with two holders',
+    'process-duplicated',
+    'Billing',
+    onOther((look, label) => ({
+      names: look.names.map((holder) => (holder.name === 'Billing' ? { ...holder, pid: `${label}/x` } : holder)),
+      ...running(look, `${label}/x`, processOf('Billing')),
+    })),
+  ],
+  [
+    'a twin without its name',
+    'process-duplicated',
+    'Billing',
+    {
+      distort: (look, label, cluster) =>
+        label === 'a' ? { ...look, ...running(look, cluster.pid('a', 'Billing'), processOf('Billing')) } : look,
+    },
+    { scenarios: ['cut'] },
+  ],
+  ['a name that one node does not know', 'views-differ', 'Billing', onOther((look) => ({ names: without(look, 'Billing').names }))],
+  ['a group that one node lacks', 'views-differ', 'Worker', onOther(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') }))],
+  ['a broken mesh, with what follows', 'views-differ', 'Application', onOther(() => ({ peers: [], views: [] }))],
+  [
+    'a split Mnesia',
+    'mnesia-split',
+    'Tables',
+    onOther(({ views }, label) => ({ views: views.map((view) => (view.kind === 'mnesia' ? { ...view, members: [label] } : view)) })),
+  ],
+  [
+    'a cycle of calls',
+    'deadlock',
+    'Sync',
+    {
+      distort: (look, label, { up }) => {
+        const waits = { id: '1', on: `${up[(up.indexOf(label) + 1) % up.length]}/x` };
+        return { ...look, ...running(look, `${label}/x`, processOf('Sync', { waits })) };
+      },
+    },
+  ],
+  ['a new crash', 'process-crashes', 'Peers', { act: (cluster) => cluster.up.map((node) => crash(cluster, node)) }],
+  [
+    'crashes that end the application',
+    'application-exits',
+    'Peers',
+    {
+      ...billingLost,
+      act: (cluster) => {
+        const node = other(cluster);
+        for (const each of [...cluster.up, node, node]) crash(cluster, each);
+        cluster.report(node, { kind: 'supervisor-gave-up', supervisor: 'Root', module: 'Peers', place: placeOf('Peers') });
+        cluster.report(node, { kind: 'application-exit', application: 'shop', reason: ':shutdown' });
+        cluster.leave(node, 'exited');
+      },
+    },
+  ],
+  [
+    'a node that cannot boot',
+    'boot-fails',
+    'Billing',
+    {
+      act: (cluster) =>
+        cluster.emit({ type: 'node', node: 'f', state: 'boot-failed', reason: 'already started', place: placeOf('Billing') }),
+    },
+  ],
+  [
+    'a node that cannot stop',
+    'stop-hangs',
+    'Application',
+    { act: (cluster) => cluster.emit({ type: 'node', node: 'f', state: 'stop-hung' }) },
+  ],
+  ['lost state', 'state-lost', 'Read', { distort: (look) => ({ ...look, observed: { text: '[]', digest: 'd0' } }) }, { data: 'state' }],
+  [
+    'state that cannot be read',
+    'state-lost',
+    'Read',
+    onOther(() => ({ observed: { error: 'exit: timeout' } })),
+    { data: 'state', nodes: 4 },
+  ],
+  ['a lost write', 'write-lost', 'Write', { distort: (look) => values(look, (stored) => stored.slice(1)) }, { data: 'writes' }],
+  ['a write that one node lacks', 'write-lost', 'Write', onOther((look) => values(look, (stored) => stored.slice(1))), { data: 'writes' }],
+  ['a duplicated write', 'write-duplicated', 'Write', { distort: (look) => values(look, (stored) => [1, ...stored]) }, { data: 'writes' }],
+  [
+    'an unacknowledged write on one node only',
+    'state-differs',
+    'Read',
+    {
+      ...onOther((look) => values(look, (stored) => [...stored, 9999])),
+      act: (cluster) => cluster.emit({ type: 'write', since: cluster.at, node: 'b', value: 9999, outcome: 'indeterminate' }),
+    },
+    { data: 'writes' },
+  ],
+  ['two leaders', 'invariant-broken', 'Election', { distort: (look, label) => ({ ...look, names: [...look.names, leader(label)] }) }],
+  ['a false invariant', 'invariant-broken', 'Stock', onOther(() => ({ broken: ['in stock'] }))],
+];
+
+test('a correct application gives no alarm', () => {
+  const property = fc.property(designs, (design) => {
+    const history = historyOf(design);
+    const { failures, status, watched } = judge(history);
+    assert.deepEqual(failures, []);
+    assert.equal(status, 'passed');
+    assert.equal((watched.writes?.lost ?? 0) + (watched.writes?.duplicated ?? 0), 0);
+    assert.ok(history.clusters.every((timeline) => !isDamaged(history, timeline)));
+  });
+  fc.assert(property, { seed: 1, numRuns: 25 });
+});
+
+for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
+  test(`${name} gives one finding`, () => {
+    const property = fc.property(designs, (generated) => {
+      const design = { ...generated, ...needs };
+      const { failures, status } = judge(historyOf(design, [plant]));
+      assert.deepEqual(
+        failures.map((failure) => [failure.rule, failure.place, failure.scenario]),
+        [[`drill-${rule}`, placeOf(module), design.scenarios.at(-1)]],
+      );
+      assert.equal(status, 'failed');
+      assert.match(failures[0]?.message ?? '', /^.{20,159}\.$/);
+    });
+    fc.assert(property, { seed, numRuns: 2 });
+  });
+}
+
+test('each rule of a drill has a planted fault', () => {
+  const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') ? [id] : []));
+  assert.deepEqual([...new Set(faults.map(([, rule]) => `drill-${rule}`))].sort(), ids);
+});
+
+test('an intermittent failure is counted, and damages only its cluster', () => {
+  const history = historyOf(plain, [{}, billingLost, {}]);
+  const { failures, scenarios } = judge(history);
+  assert.deepEqual(
+    failures.map(({ message, runs, cluster }) => ({ message, runs, cluster })),
+    [
+      {
+        message: 'Billing has no registered process after node a is killed: no node takes over, so calls to it fail.',
+        runs: { failed: 1, of: 3 },
+        cluster: 1,
+      },
+    ],
+  );
+  assert.deepEqual(scenarios[0]?.runs, { failed: 1, of: 3 });
+  assert.deepEqual(
+    history.clusters.map((timeline) => isDamaged(history, timeline)),
+    [false, true, false],
+  );
+});
+
+const edited = (history: DrillHistory, change: (event: DrillEvent) => DrillEvent | readonly DrillEvent[]): DrillHistory => {
+  const [control = history.control, ...clusters] = [history.control, ...history.clusters].map(({ repetition, events }) => ({
+    repetition,
+    events: structuredClone(events).flatMap(change),
+  }));
+  return { ...history, control, clusters };
+};
+const withLooks = (history: DrillHistory, change: (look: Look, label: string) => Look) =>
+  edited(history, (event) =>
+    event.type === 'look'
+      ? { ...event, changed: Object.fromEntries(Object.entries(event.changed).map(([label, look]) => [label, change(look, label)])) }
+      : event,
+  );
+
+test('nine lost games are one finding, however long their names are', () => {
+  const history = historyOf({ ...plain, registry: 'horde' }, [{ distort: (look) => without(look, 'Game') }]);
+  const nine = (holder: Holder) => [...'123456789'].map((id) => ({ ...holder, name: `{:game, "${id.repeat(200)}"}` }));
+  const { failures } = judge(
+    withLooks(history, (look) => ({
+      ...look,
+      names: look.names.flatMap((holder) => (holder.pid.endsWith('Game') ? nine(holder) : holder)),
+    })),
+  );
+  assert.deepEqual(
+    failures.map(({ message, details }) => [message, details.length]),
+    [['9 names of Game have no registered process after node a is killed: no node takes over, so calls to them fail.', 9]],
+  );
+});
+
+test('two holders during a cut are a note, and a failure only with unique_name', () => {
+  const history = historyOf({ ...plain, scenarios: ['cut'] });
+  assert.match(
+    judge(history).scenarios[0]?.notes.join() ?? '',
+    /While the nodes were apart, .*Billing.* had more than one holder, on nodes a and b/,
+  );
+  const { failures } = judge({ ...history, drill: { ...history.drill, invariants: [{ kind: 'unique-name', name: 'Billing' }] } });
+  assert.deepEqual(
+    failures.map(({ message, place }) => [message, place]),
+    [['Split brain during a partition: Billing is held on nodes a and b at the same time.', placeOf('Billing')]],
+  );
+});
+
+test('with nothing to watch, a drill has only survived', () => {
+  const history = withLooks(historyOf(plain), (look) => ({ ...look, names: [], views: [], processes: {} }));
+  const { status, coverage } = judge({ ...history, drill: { ...history.drill, invariants: [], expressions: {} } });
+  assert.equal(status, 'survived');
+  assert.match(coverage.join('\n'), /Not watched: no cluster-wide name.*\nNot watched: state and writes/);
+});
+
+test('what could not be checked is inconclusive, and says why', () => {
+  const reasonOf = (history: DrillHistory) => {
+    const { status, scenarios, failures } = judge(history);
+    assert.deepEqual([status, failures], ['inconclusive', []]);
+    return scenarios[0]?.reason ?? '';
+  };
+  const history = historyOf({ ...plain, data: 'writes' });
+  const refused = edited(history, (event) => (event.type === 'write' ? { ...event, outcome: 'indeterminate', answer: ':error' } : event));
+  assert.match(reasonOf(refused), /^No write was acknowledged.*:error/);
+  const leaderless = withLooks(history, (look) => ({ ...look, names: look.names.filter(({ registry }) => registry !== 'role') }));
+  assert.match(reasonOf(leaderless), /"leader" was never true/);
+
+  const lost = historyOf(plain, [billingLost]);
+  const killedAt = lost.clusters[0]?.events.find((event) => event.type === 'node' && event.state === 'killed')?.at ?? 0;
+  const silent = edited(lost, (event) => (event.type === 'look' && event.at > killedAt ? { ...event, answered: ['c'] } : event));
+  assert.equal(reasonOf(silent), 'node b did not answer');
+  const stopped = { why: 'interrupted', message: 'Interrupted.' } as const;
+  assert.equal(reasonOf({ ...edited(lost, (event) => (event.at > killedAt + 2000 ? [] : event)), stopped }), 'Interrupted.');
+});
+
+test('the state of a growing timeline is that of a replay', () => {
+  const [{ events } = { events: [] }] = historyOf({ ...plain, data: 'writes' }).clusters;
+  for (const length of [5, 20, events.length, 9]) {
+    const timeline = { repetition: 1, events: events.slice(0, length) };
+    assert.deepEqual(stateOf(timeline), [...replay(timeline)].at(-1)?.[1]);
+  }
+});
