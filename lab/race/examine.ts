@@ -62,7 +62,7 @@ export class Examination {
     const notes = [
       ...this.#notes,
       ...(masked.length > 0 ? [`Not compared, because they differ from run to run: ${masked.join(', ')}.`] : []),
-      ...(this.#unfollowed > 0 ? [`${this.#unfollowed} schedules could not be followed, and are not counted.`] : []),
+      ...(this.#unfollowed > 0 ? ['Some schedules could not be followed, and are not counted.'] : []),
     ];
     const switches = this.#switches.length > 0 ? Math.min(...this.#switches) : 0;
     return { failures: this.failures, accepted: [...this.#accepted], schedules: this.#schedules, switches, nodes: this.#explored, notes };
