@@ -56,8 +56,9 @@ export function digestOf(parts: readonly (string | Buffer)[]): string {
   return parts.reduce((hash, part) => hash.update(`${part.length} `).update(part), createHash('sha256')).digest('hex');
 }
 
-function removeOldest(folder: string): void {
-  const files = readdirSync(folder).flatMap((name) => (/^[0-9a-f]{64}$/.test(name) ? [path.join(folder, name)] : []));
+/** Keeps the newest of the files whose names match. */
+export function removeOldest(folder: string, names = /^[0-9a-f]{64}$/): void {
+  const files = readdirSync(folder).flatMap((name) => (names.test(name) ? [path.join(folder, name)] : []));
   const newestFirst = files.map((file) => ({ file, written: statSync(file).mtimeMs })).sort((a, b) => b.written - a.written);
   for (const { file } of newestFirst.slice(maxEntries)) rmSync(file, { force: true });
 }

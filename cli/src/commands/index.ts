@@ -4,6 +4,7 @@ import { check } from './check';
 import type { Command } from './command';
 import { decide } from './decide';
 import { doctor } from './doctor';
+import { drill } from './drill';
 import { explain } from './explain';
 import { init } from './init';
 import { learn } from './learn';
@@ -17,6 +18,7 @@ import { simulate } from './simulate';
 export const commands: Readonly<Record<string, Command>> = {
   check,
   race,
+  drill,
   rules,
   explain,
   review,

@@ -1,0 +1,102 @@
+/** `netsplit drill`: cut, kill and restart a real cluster of the application, and report what does not recover. */
+import type { DrillRun } from '../../../lab/drill/result';
+import { scenarioList } from '../../../lab/drill/scenarios/index';
+import type { DrillSpec } from '../../../lab/drill/spec';
+import type * as Lab from '../../../lab/index';
+import { describeFlags, describeRows, type Parsed } from '../arguments';
+import { cachePicture, checkPaths, historyText, readHistory, writeAsked } from '../drill/files';
+import { judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
+import { jsonDrills } from '../drill/json';
+import { checkRenderFlags, drillFilesOf, flags, readExpressions, readOverrides } from '../drill/options';
+import { drillNarration } from '../drill/progress';
+import { coverageOf, describeRun, formatDrill } from '../drill/text';
+import type { ExitStatus, Host } from '../host';
+import { labCommand, type Reporter } from '../lab/command';
+import { readRunOptions } from '../lab/flags';
+import { withLab } from '../lab/load';
+import { runInLab } from '../lab/run';
+import { saveFiles } from '../lab/save';
+
+const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
+
+Usage: netsplit drill [FLAG…] [FILE[:LINE]…]
+       netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]…
+       netsplit drill [FLAG…] --render HISTORY
+
+FILE is a drill file or a directory of them (default: test/netsplit/*.drill.exs). Without any, it watches the
+applications, cluster-wide names and membership through all scenarios. Flags override what a drill file says.
+
+This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
+other stores are real. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
+
+Scenarios:
+${describeRows(scenarioList)}
+
+Flags:
+${describeFlags(flags)}
+
+Exit status: 0 no findings at or above --fail-on; 1 findings; 2 could not run, or could not tell.
+
+Examples:
+  netsplit drill
+  netsplit drill --scenario cut --scenario kill --repeat 5
+  netsplit drill --split 3,2 --scenario cut --at-most-one 'Shop.Election.leader?()' --save
+  netsplit drill --setup 'game = Games.start()' --observe 'Games.score(game)'
+  netsplit drill --write 'Shop.add(i)' --observe 'Shop.all()' --html drill.html --history drill.json
+  netsplit drill --render drill.json --format sarif
+`;
+
+export const drill = labCommand({ summary: 'cut and kill a real cluster of the application, and show what breaks', help, flags, run });
+
+async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<ExitStatus> {
+  const { cwd } = host;
+  const saved = parsed.value('render');
+  if (saved !== undefined) checkRenderFlags(parsed);
+  const overrides = readOverrides(parsed);
+  const spec: DrillSpec = { ...readExpressions(parsed), ...overrides };
+  const asked = { ...readRunOptions(parsed), overrides };
+  checkPaths(parsed, cwd);
+
+  return withLab(host, async (lab) => {
+    if (saved !== undefined) return report({ root: rootOf(cwd, lab), histories: readHistory(saved, cwd, lab) }, parsed, host, lab, reporter);
+    const files = drillFilesOf(parsed, lab, cwd);
+    const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
+    const narration = drillNarration((history) => judged(history, lab));
+    const result = await runInLab(parsed, host, narration, (options) => lab.drill(planner, { ...asked, ...options }));
+    const status = await report(result, parsed, host, lab, reporter);
+    if (parsed.has('save')) saveFiles('drill', [lab.drillFileOf(spec)], result.root, host);
+    return status;
+  });
+}
+
+/** A history can be rendered outside its project. Its places are then shown as they are. */
+function rootOf(cwd: string, lab: typeof Lab): string {
+  try {
+    return lab.findProjectRoot(cwd);
+  } catch {
+    return cwd;
+  }
+}
+
+async function report({ root, histories }: DrillRun, parsed: Parsed, host: Host, lab: typeof Lab, reporter: Reporter): Promise<ExitStatus> {
+  const unwritten = [...writeAsked(parsed, 'history', () => historyText(histories), host.cwd)];
+  const drills = histories.map((history) => judged(history, lab));
+  const results = drills.map(({ result }) => result);
+  const html = () => lab.htmlOf(drills.map(({ picture }) => picture()));
+  unwritten.push(...writeAsked(parsed, 'html', html, host.cwd));
+  const { report: found, status } = await reporter({
+    root,
+    isSaved: parsed.has('render'),
+    occurrences: occurrencesOf(drills),
+    problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten],
+    hasStopped: stopOf(drills) !== undefined,
+    ran: describeRun(results),
+    coverage: () => coverageOf(results),
+    pretty: (all, shown, colours) => formatDrill(all, results, shown, colours),
+    json: (all, shown) => jsonDrills(all, drills, shown),
+  });
+  const hasFindings = found.results.some(({ findings }) => findings.length > 0);
+  const picture = hasFindings && host.stdout.isTTY && !parsed.has('html') && cachePicture(html(), root, host.env);
+  if (picture) host.note(`the picture shows what happened on each node: ${picture}`);
+  return status;
+}

@@ -1,0 +1,85 @@
+/** The history and the picture of a drill on disk. */
+import { mkdirSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { decodeText } from '../../../core/text/encoding';
+import type { DrillHistory, HistoryFile } from '../../../lab/drill/history';
+import type * as Lab from '../../../lab/index';
+import { readRegularFile } from '../../../server/src/disk.node';
+import type { Parsed } from '../arguments';
+import { folderOf, removeOldest } from '../cache';
+import { Failure } from '../failure';
+import type { Host } from '../host';
+import type { Problem } from '../lab/command';
+import { checkWritable, writing } from '../lab/save';
+import { placeOf, writeFile } from '../write';
+
+const nouns = { history: 'the history', html: 'the picture' } as const;
+
+/** Before the long run: both can be written, and no file is named for two things. */
+export function checkPaths(parsed: Parsed, cwd: string): void {
+  const reports = parsed.values('output-file').map((value) => ['output-file', value.slice(value.indexOf(':') + 1)] as const);
+  const others = ['render', 'history', 'html', 'baseline', 'write-baseline', 'config'].map((flag) => [flag, parsed.value(flag)] as const);
+  const named = new Map<string, string>();
+  for (const [flag, file] of [...others, ...reports]) {
+    if (file === undefined) continue;
+    if (flag === 'history' || flag === 'html') checkWritable(nouns[flag], file, cwd);
+    const place = realPlace(path.resolve(cwd, file), cwd);
+    if (named.has(place)) throw new Failure(`\`--${named.get(place)}\` and \`--${flag}\` name the same file, \`${file}\`.`);
+    named.set(place, flag);
+  }
+}
+
+function realPlace(file: string, cwd: string): string {
+  try {
+    return placeOf(file, cwd);
+  } catch {
+    return file;
+  }
+}
+
+/** Writes the file of a flag, if it is given. A file that cannot be written does not cost the report of the run. */
+export function writeAsked(parsed: Parsed, flag: keyof typeof nouns, textOf: () => string, cwd: string): readonly Problem[] {
+  const file = parsed.value(flag);
+  if (file === undefined) return [];
+  const text = textOf();
+  try {
+    writing(nouns[flag], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
+    return [];
+  } catch (error) {
+    return [{ message: (error as Failure).message }];
+  }
+}
+
+export function historyText(drills: readonly DrillHistory[]): string {
+  return `${JSON.stringify({ format: 'netsplit-drill-history', version: 1, drills } satisfies HistoryFile)}\n`;
+}
+
+const mostHistoryBytes = 256 * 1024 * 1024;
+
+export function readHistory(file: string, cwd: string, lab: typeof Lab): readonly DrillHistory[] {
+  const bytes = readRegularFile(path.resolve(cwd, file), mostHistoryBytes);
+  if ('kind' in bytes) throw new Failure(`the history \`${file}\` cannot be read: ${bytes.reason}.`);
+  const decoded = decodeText(bytes);
+  if ('reason' in decoded) throw new Failure(`the history \`${file}\` cannot be read: it is ${decoded.reason}.`);
+  try {
+    return lab.parseHistoryFile(decoded.text).drills;
+  } catch (error) {
+    throw error instanceof lab.LabError ? new Failure(`${file}: ${error.message}`) : error;
+  }
+}
+
+/** Writes a picture into Netsplit's cache, which keeps the newest ones. Returns its path, or nothing if the cache cannot be written. */
+export function cachePicture(html: string, root: string, env: Host['env']): string | undefined {
+  try {
+    const named = path.join(folderOf(env), 'pictures');
+    mkdirSync(named, { recursive: true, mode: 0o700 });
+    const folder = realpathSync(named);
+    const time = new Date().toISOString().slice(0, 19).replace(/[-:]/g, '');
+    const file = path.join(folder, `${path.basename(root).replace(/[^\w.-]/g, '_')}-${time}-${process.pid}.html`);
+    writeFile(file, html, 'anything', folder, 0o600);
+    removeOldest(folder, /\.html$/);
+    return file;
+  } catch {
+    return undefined;
+  }
+}

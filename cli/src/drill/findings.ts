@@ -1,0 +1,58 @@
+/** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
+import type { DrillHistory } from '../../../lab/drill/history';
+import type { Picture } from '../../../lab/drill/picture/picture';
+import type { DrillFailure, DrillResult } from '../../../lab/drill/result';
+import type * as Lab from '../../../lab/index';
+import type { Problem } from '../lab/command';
+import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
+import { severities } from '../report';
+
+export interface Judged {
+  readonly history: DrillHistory;
+  readonly result: DrillResult;
+  picture(): Picture;
+}
+
+export function judged(history: DrillHistory, lab: typeof Lab): Judged {
+  const result = lab.judge(history);
+  let picture: Picture | undefined;
+  return { history, result, picture: () => (picture ??= lab.pictureOf(history, result)) };
+}
+
+export type DrillFinding = LabFinding<DrillFailure, DrillResult>;
+
+export const drillFindingsOf = labFindingsOf<DrillFailure, DrillResult>;
+
+export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+
+/** The most severe first, and of those the one with the fewest steps. */
+export function occurrencesOf(drills: readonly Judged[]): readonly Occurrence<DrillFailure, DrillResult>[] {
+  const rankOf = ({ severity }: DrillFailure) => severities.indexOf(severity);
+  return drills
+    .flatMap(({ result }) => result.failures.map((failure) => ({ failure, source: result, related: relatedOf(failure) })))
+    .sort((a, b) => rankOf(a.failure) - rankOf(b.failure) || a.failure.steps.length - b.failure.steps.length);
+}
+
+function relatedOf({ steps }: DrillFailure): Occurrence['related'] {
+  return steps.flatMap(({ at, node, text, place }) =>
+    place ? [{ message: `At ${seconds(at)}${node === undefined ? '' : ` on node ${node}`}: ${text}`, place }] : [],
+  );
+}
+
+/** The first reason why the run ended early. */
+export const stopOf = (drills: readonly Judged[]): DrillHistory['stopped'] => drills.find(({ history }) => history.stopped)?.history.stopped;
+
+export function problemsOf(drills: readonly Judged[], isShard: boolean): readonly Problem[] {
+  const inconclusive = drills.flatMap(({ result: { drill, scenarios } }) => {
+    const reasons = new Map<string, string[]>();
+    for (const { status, scenario, reason = '' } of scenarios)
+      if (status === 'inconclusive') reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
+    const prefix = drills.length > 1 ? `${drill.name}: ` : '';
+    return [...reasons].map(([reason, names]) => ({ message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place }));
+  });
+  const stop = stopOf(drills);
+  const problems = [...inconclusive, ...(stop ? [{ message: `not all scenarios ran: ${stop.message}` }] : [])];
+  const scenarios = drills.flatMap(({ result }) => result.scenarios);
+  if (problems.length > 0 || scenarios.some(({ status }) => status !== 'not-run') || (isShard && drills.length === 0)) return problems;
+  return [{ message: `no scenario could be judged${scenarios[0]?.reason ? `: ${scenarios[0].reason}` : '.'}` }];
+}

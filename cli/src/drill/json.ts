@@ -1,0 +1,47 @@
+/** A run of `netsplit drill` for programs: the JSON of `check` with the drills added. See docs/drill.md. */
+import type { Outline } from '../../../lab/drill/history';
+import type { DrillFailure } from '../../../lab/drill/result';
+import { jsonReport } from '../format/json';
+import { jsonPlace, type Shown } from '../lab/findings';
+import { amountsOf } from '../lab/text';
+import type { Report } from '../report';
+import { drillFindingsOf, type Judged, stopOf } from './findings';
+import { statuses } from './text';
+
+export function jsonDrills(report: Report, drills: readonly Judged[], shown: Shown): object {
+  const { findings, summary, ...rest } = jsonReport(report);
+  const details = drillFindingsOf(report).map(({ finding: { failure, occurrences } }) => ({
+    drill: { ...jsonFailure(failure, shown), drills: [...new Set(occurrences.map(({ source }) => source.drill.id))] },
+  }));
+  const results = drills.map(({ result }) => result);
+  const scenarios = results.flatMap((result) => result.scenarios);
+  const stop = stopOf(drills);
+  return {
+    ...rest,
+    findings: findings.map((finding, index) => ({ ...finding, ...details[index] })),
+    drills: drills.map((drill) => jsonDrill(drill, shown)),
+    ...(stop && { stopped: stop.why }),
+    summary: { ...summary, drills: amountsOf(statuses, results), scenarios: amountsOf(statuses, scenarios) },
+  };
+}
+
+export function jsonOutline({ id, name, place }: Outline, shown: Shown): object {
+  return { id, name, ...jsonPlace(place, shown) };
+}
+
+export function jsonDrill({ history, result: { drill, failures, ...rest }, picture }: Judged, shown: Shown): object {
+  return {
+    ...jsonOutline(drill, shown),
+    nodes: drill.nodes,
+    split: drill.split,
+    repeat: drill.repeat,
+    settle: history.settle,
+    ...rest,
+    failures: failures.map((failure) => jsonFailure(failure, shown)),
+    picture: picture(),
+  };
+}
+
+function jsonFailure({ place, steps, ...rest }: DrillFailure, shown: Shown): object {
+  return { ...rest, ...jsonPlace(place, shown), steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })) };
+}

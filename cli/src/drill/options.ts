@@ -1,0 +1,115 @@
+/** The flags of `netsplit drill`, and what they ask of the lab. Whatever can be wrong without Elixir is found here. */
+import type { ScenarioName } from '../../../lab/drill/history';
+import { scenarioNames } from '../../../lab/drill/scenarios/index';
+import type { DrillSpec } from '../../../lab/drill/spec';
+import type * as Lab from '../../../lab/index';
+import { asChoice, type Flags, type Parsed } from '../arguments';
+import { Failure } from '../failure';
+import { bootFlags, budgetFlags, duration, type FileArgument, namedFiles, reportFlags, wholeNumber } from '../lab/flags';
+
+const runFlags: Flags = {
+  scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
+  nodes: { value: 'N', help: 'nodes in the cluster, 2 to 9 (default: 3, or the sum of --split)' },
+  split: { value: 'SIZES', help: 'the sides of a cut, such as 3,2; the holder of the names is on the smallest' },
+  repeat: { value: 'N', help: 'run the scenarios this often, for failures that depend on timing (default: 1)' },
+  setup: { value: 'EXPR', help: 'creates state, once on the first node; the other expressions see its variables' },
+  observe: { value: 'EXPR', help: 'reads the state on each node: it must survive each fault, and agree' },
+  write: {
+    value: 'EXPR',
+    help: 'stores the counter `i`, on every node throughout; --observe returns the stored\ncounters, and no acknowledged one may be lost or duplicated',
+  },
+  'at-most-one': { value: 'EXPR', repeatable: true, help: 'must be true on at most one node, also during a cut; may be repeated' },
+  settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
+  save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
+  history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
+  ...budgetFlags('drills'),
+  ...bootFlags,
+};
+
+export const flags: Flags = {
+  ...runFlags,
+  html: { value: 'PATH', help: 'write the picture, a lane per node, as one self-contained HTML file' },
+  render: { value: 'HISTORY', help: 'report a saved history; runs nothing and needs no Elixir' },
+  ...reportFlags,
+};
+
+export function checkRenderFlags(parsed: Parsed): void {
+  const flag = Object.keys(runFlags).find((name) => parsed.has(name));
+  const stray = flag === undefined ? parsed.positionals[0] : `--${flag}`;
+  if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
+}
+
+const [leastNodes, mostNodes] = [2, 9];
+
+/** What holds for every drill, in place of what its file says. */
+export function readOverrides(parsed: Parsed): DrillSpec {
+  const given = wholeNumber(parsed, 'nodes', mostNodes, leastNodes);
+  const split = splitOf(parsed.value('split'), given);
+  const nodes = split?.reduce((sum, size) => sum + size) ?? given;
+  const scenarios = scenariosOf(parsed.values('scenario'));
+  const repeat = wholeNumber(parsed, 'repeat', 100);
+  const settleMs = duration(parsed, 'settle');
+  return {
+    ...(nodes && { nodes }),
+    ...(split && { split }),
+    ...(scenarios.length > 0 && { scenarios }),
+    ...(repeat && { repeat }),
+    ...(settleMs && { settleMs }),
+  };
+}
+
+function splitOf(value: string | undefined, nodes: number | undefined): readonly number[] | undefined {
+  if (value === undefined) return undefined;
+  const sizes = value.split(/[,|]/).map((size) => (/^[1-9]\d?$/.test(size.trim()) ? Number(size) : 0));
+  if (sizes.length < 2 || sizes.includes(0))
+    throw new Failure(`\`--split\` must be the sizes of two or more sides, such as 3,2; got \`${value}\`.`);
+  const sum = sizes.reduce((total, size) => total + size);
+  if (nodes !== undefined && sum !== nodes) throw new Failure(`\`--split ${value}\` has ${sum} nodes, but \`--nodes\` is ${nodes}.`);
+  if (sum > mostNodes) throw new Failure(`\`--split ${value}\` has ${sum} nodes, but a drill has at most ${mostNodes}.`);
+  return sizes;
+}
+
+/** Also takes `cut,kill`, and the underscores of a drill file. */
+function scenariosOf(values: readonly string[]): readonly ScenarioName[] {
+  const words = values.flatMap((value) => value.split(','));
+  const names = words.map((word) => asChoice(word.trim().replaceAll('_', '-'), scenarioNames, '`--scenario`'));
+  const twice = names.find((name, index) => names.indexOf(name) < index);
+  if (twice) throw new Failure(`the scenario \`${twice}\` is named twice. To run it again, use \`--repeat\`.`);
+  return names;
+}
+
+const expressionFlags = ['setup', 'observe', 'write', 'at-most-one'];
+
+export function readExpressions(parsed: Parsed): DrillSpec {
+  const blank = expressionFlags.find((flag) => parsed.values(flag).some((text) => text.trim() === ''));
+  if (blank) throw new Failure(`\`--${blank}\` needs a value: \`--${blank} EXPR\`.`);
+  if (parsed.has('write') && !parsed.has('observe'))
+    throw new Failure('`--write` requires `--observe`, which returns the list of the counters that are stored.');
+  const [setup, observe, write] = ['setup', 'observe', 'write'].map((flag) => parsed.value(flag));
+  const roles = new Map(parsed.values('at-most-one').map((text) => [text.trim().replace(/\s+/g, ' '), { text }]));
+  return {
+    ...(setup && { setup: { text: setup } }),
+    ...(observe && { observe: { text: observe } }),
+    ...(write && { write: { text: write } }),
+    ...(roles.size > 0 && { invariants: [...roles].map(([name, expression]) => ({ kind: 'at-most-one', name, expression })) }),
+  };
+}
+
+/** The drill files to run. None means the one drill that the flags describe. */
+export function drillFilesOf(parsed: Parsed, lab: typeof Lab, cwd: string): readonly FileArgument[] {
+  const { positionals } = parsed;
+  const [first] = positionals;
+  const own = [...expressionFlags, 'save'].find((flag) => parsed.has(flag));
+  if (first === undefined) return own ? [] : lab.findDrillFiles(lab.findProjectRoot(cwd)).map((file) => ({ file }));
+  const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word));
+  if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
+  if (own) throw new Failure(`\`--${own}\` cannot be combined with files; got \`${first}\`.${own === 'save' ? '' : ' Quote each expression.'}`);
+  const files = namedFiles(parsed, cwd, { name: 'drill', filesIn: lab.drillFilesIn, adviceFor });
+  if (files.length === 0) throw new Failure(`there are no drill files (*.drill.exs) in ${positionals.join(', ')}.`);
+  return files;
+}
+
+function adviceFor(file: string): string {
+  if (file.endsWith('.race.exs')) return ' Run it with `netsplit race`.';
+  return file.endsWith('.json') ? ' For a saved history, use `--render`.' : '';
+}

@@ -1,0 +1,18 @@
+/** How the events of `netsplit drill` are shown. */
+import type { DrillHistory } from '../../../lab/drill/history';
+import type { DrillProgress } from '../../../lab/drill/result';
+import type { Narration } from '../lab/progress';
+import type { Judged } from './findings';
+import { jsonDrill, jsonOutline } from './json';
+
+export function drillNarration(judge: (history: DrillHistory) => Judged): Narration<DrillProgress> {
+  return {
+    isFrequent: false,
+    json(event, shown) {
+      if (event.type === 'planned') return { scenarios: event.drills.map((drill) => jsonOutline(drill, shown)) };
+      if (event.type === 'started') return { id: event.drill.id };
+      return event.type === 'finished' ? { scenario: jsonDrill(judge(event.history), shown) } : event;
+    },
+    status: (event) => (event.type === 'progress' ? [event.text.replace(/\.$/, '')] : []),
+  };
+}

@@ -1,0 +1,81 @@
+/** A run of `netsplit drill` for people: each failure with what led to it, then each drill's scenarios and what was watched. */
+import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
+import type { Shown } from '../lab/findings';
+import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
+import { count, type Report, severities } from '../report';
+import { type Colours, oneLine } from '../terminal';
+import { type DrillFinding, drillFindingsOf, seconds } from './findings';
+
+export const statuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
+
+const mostSteps = 30;
+
+export function formatDrill(report: Report, results: readonly DrillResult[], shown: Shown, colours: Colours): string {
+  const findings = [...drillFindingsOf(report)]
+    .sort((a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity))
+    .map(({ path, finding }) => [...findingHead(report, path, finding, colours), '', ...story(finding, results.length > 1, shown, colours)]);
+  const blocks = [...findings, ...results.map((result) => summaryOf(result, shown, colours)), [colours.bold(report.conclusion ?? '')]];
+  return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${count(of, 'run')}`;
+
+function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, shown: Shown, colours: Colours): readonly string[] {
+  const rows = failure.steps.map(({ at, node = '', text, place }) => ({
+    time: seconds(at),
+    node: oneLine(node),
+    text: oneLine(text),
+    where: place ? `  ${colours.dim(oneLine(`${shown(place.path)}:${place.line}`))}` : '',
+  }));
+  const kept = withoutMiddle(rows, mostSteps, (text) => ({ time: '', node: '', text, where: '' }));
+  const widest = (part: 'time' | 'node') => Math.max(0, ...kept.map((row) => row[part].length));
+  const steps = kept.map(
+    ({ time, node, text, where }) =>
+      `  ${colours.dim(time.padStart(widest('time')))}  ${colours.bold(node.padEnd(widest('node')))}${widest('node') > 0 ? '  ' : ''}${text}${where}`,
+  );
+  const seen = occurrences.map(
+    ({ failure: { scenario, runs }, source }) => `${scenario}${hasSeveral ? ` of "${source.drill.name}"` : ''} (${describeRuns(runs)})`,
+  );
+  const [first, ...others] = new Set(seen);
+  return [
+    ...steps,
+    ...(steps.length > 0 ? [''] : []),
+    ...failure.details.map((text) => `  ${oneLine(text)}`),
+    colours.dim(oneLine(`  scenario: ${first}${others.length > 0 ? `; also ${others.join(', ')}` : ''}`)),
+  ];
+}
+
+/** A line for each scenario, then what was and was not watched. */
+function summaryOf({ drill, scenarios, coverage }: DrillResult, shown: Shown, colours: Colours): readonly string[] {
+  const paints: Partial<Record<DrillStatus, Colours['dim']>> = { failed: colours.red, passed: colours.green, inconclusive: colours.yellow };
+  const width = (texts: readonly string[]) => Math.max(0, ...texts.map(({ length }) => length));
+  const nameWidth = width(scenarios.map(({ scenario }) => scenario));
+  const statusWidth = width(scenarios.map(({ status }) => status));
+  const timeWidth = width(scenarios.map(({ durationMs }) => seconds(durationMs)));
+  const lines = scenarios.flatMap(({ scenario, status, reason, runs, notes, durationMs }) => {
+    const time = status === 'not-run' ? '' : seconds(durationMs);
+    const times = status === 'failed' ? describeRuns(runs) : runs.of > 1 ? count(runs.of, 'run') : undefined;
+    const [remark = '', ...more] = [times, reason?.split('\n')[0], ...notes].flatMap((text) => (text ? [oneLine(text)] : []));
+    const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth));
+    return [
+      `  ${scenario.padEnd(nameWidth)}  ${word}  ${colours.dim(time.padStart(timeWidth))}  ${remark}`.trimEnd(),
+      ...more.map((text) => `${' '.repeat(nameWidth + statusWidth + timeWidth + 8)}${text}`),
+    ];
+  });
+  const where = drill.place ? ` (${shown(drill.place.path)}:${drill.place.line})` : '';
+  const shape = `${count(drill.nodes, 'node')}, split ${drill.split.join(' | ')}`;
+  return [`${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`, ...lines, ...coverage.map(oneLine)];
+}
+
+/** `2 drills, 9 scenarios: 1 failed, 8 passed.` */
+export function describeRun(results: readonly DrillResult[]): string {
+  const scenarios = results.flatMap((result) => result.scenarios);
+  if (scenarios.length === 0) return 'No scenario ran.';
+  const drills = results.length > 1 ? `${count(results.length, 'drill')}, ` : '';
+  return `${drills}${count(scenarios.length, 'scenario')}: ${describeAmounts(amountsOf(statuses, scenarios))}.`;
+}
+
+/** What was and was not watched, a sentence a line. */
+export function coverageOf(results: readonly DrillResult[]): readonly string[] {
+  return results.flatMap(({ drill, coverage }) => coverage.map((text) => (results.length > 1 ? `${drill.name}: ${text}` : text)));
+}
