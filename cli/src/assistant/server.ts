@@ -9,7 +9,7 @@ import type { Question, Situation } from '../../../design/decide/types';
 import { parseArguments } from '../arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
-import { race } from './race';
+import { registerLabTools } from './lab-tools';
 import { check, decide, explainRule, reviewCluster } from './tools';
 
 declare const NETSPLIT_VERSION: string;
@@ -100,49 +100,7 @@ export async function serve(args: readonly string[]): Promise<void> {
     ({ text, path }) => answer(diagnose(cwd, text, path)),
   );
 
-  if (parsed.has('allow-run')) registerRace(server, cwd);
+  if (parsed.has('allow-run')) registerLabTools(server, cwd);
 
   await server.connect(new StdioServerTransport());
-}
-
-function registerRace(server: McpServer, cwd: string): void {
-  // The SDK's transport does not notice that its client has gone.
-  const gone = new AbortController();
-  process.stdin.once('close', () => gone.abort()).once('end', () => gone.abort());
-  process.stdout.on('error', () => gone.abort());
-  const expression = z.string().min(1);
-
-  server.registerTool(
-    'race',
-    {
-      description:
-        'Runs the user’s code: interleaves two calls on real nodes and a scratch database. Mail, HTTP and other stores are real. Use it when you must confirm a race or its fix. Default: all race files.',
-      inputSchema: z.strictObject({
-        setup: z.string().optional().describe('Elixir that runs before each schedule; `calls` and `observe` see its variables'),
-        calls: z.array(expression).min(1).optional().describe('Elixir expressions: one races with itself, more in all pairs'),
-        observe: z.string().optional().describe('Elixir that reads state outside the database; rows are always compared'),
-        files: z.array(expression).min(1).optional().describe('Race files (`*.race.exs[:LINE]`), or test files with `fromTests`'),
-        fromTests: z.boolean().optional().describe('Run `mix test`, and race its calls that write through Ecto'),
-        timeBudget: z.int().min(1).max(86_400).default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),
-        path: z.string().optional().describe('Directory of the Mix project; `files` and results are relative to it'),
-      }),
-      annotations: {
-        title: 'Run the project’s code to find races',
-        readOnlyHint: false,
-        destructiveHint: true,
-        idempotentHint: false,
-        openWorldHint: true,
-      },
-    },
-    (request, { signal, sendNotification, _meta }) => {
-      const progressToken = _meta?.progressToken;
-      let progress = 0;
-      const report = (message: string) => {
-        if (progressToken === undefined) return;
-        const params = { progressToken, progress: ++progress, message };
-        sendNotification({ method: 'notifications/progress', params }).catch(() => gone.abort());
-      };
-      return answer(race(cwd, request, AbortSignal.any([signal, gone.signal]), report));
-    },
-  );
 }

@@ -1,0 +1,37 @@
+/** What the answers of the tools `race` and `drill` have in common. */
+import type { Place } from '../../../lab/race/scenario';
+import { describeAmounts } from '../lab/text';
+import { count } from '../report';
+import { oneLine } from '../terminal';
+
+export interface JsonLab<Finding> {
+  readonly findings: readonly (Finding & { readonly rule: string; readonly severity: string })[];
+  readonly summary: { readonly suppressed: number; readonly scenarios: Readonly<Record<string, number>> };
+}
+
+export const most = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
+
+/** Errors come first. `notes` is what the command wrote to stderr: why it could not tell. */
+export function findingsAndSummary<Finding>(
+  { findings, summary }: JsonLab<Finding>,
+  notes: string,
+  failureOf: (finding: Finding) => Place & { readonly message: string; readonly details: readonly string[] },
+): readonly string[] {
+  const sorted = [...findings].sort((a, b) => Number(b.severity === 'error') - Number(a.severity === 'error'));
+  const texts = sorted.map((finding, index) => {
+    const { path, line, message, details } = failureOf(finding);
+    const head = `${path}:${line}: ${finding.severity}[${finding.rule}] ${message}`;
+    return [head, ...(index < most.withSteps ? details : [])].map(oneLine).join('\n  ');
+  });
+  const found = findings.length > 0 ? count(findings.length, 'finding') : 'No findings';
+  const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
+  return [
+    ...capped(texts, most.findings),
+    `${found}${suppressed}. Scenarios: ${describeAmounts(summary.scenarios) || 'none'}.`,
+    ...(notes === '' ? [] : capped(notes.split('\n'), most.lines)),
+  ];
+}
+
+export function capped(lines: readonly string[], limit: number): readonly string[] {
+  return lines.length <= limit ? lines : [...lines.slice(0, limit), `… and ${lines.length - limit} more`];
+}

@@ -1,0 +1,92 @@
+/** What the tools `race` and `drill` share: runs the command in a process of its own, and reads its events. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { statSync } from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { Failure } from '../failure';
+import { openProject } from './project';
+
+export interface LabRequest {
+  readonly files?: readonly string[] | undefined;
+  readonly timeBudget: number;
+  readonly path?: string | undefined;
+}
+
+/** A call of a tool. An abort stops the nodes. */
+export interface Call {
+  readonly cwd: string;
+  readonly signal: AbortSignal;
+  progress(message: string): void;
+}
+
+type Event =
+  | { readonly type: 'message'; readonly text: string }
+  | { readonly type: 'planned' | 'started' | 'finished' }
+  | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly schedules?: number; readonly text?: string }
+  | { readonly type: 'report' }
+  | { readonly type: 'error'; readonly message: string };
+
+/** Clients time out without progress, and compiling or recording can be silent for minutes. */
+const heartbeatMs = 10_000;
+
+/** Throws a Failure if the run could not tell. `answerOf` gets the command's JSON and what it wrote to stderr. */
+export async function runLab<Json>(
+  command: readonly string[],
+  request: LabRequest,
+  { cwd, signal, progress }: Call,
+  answerOf: (report: Json, notes: string) => string,
+): Promise<string> {
+  const { mustHold } = await openProject(cwd);
+  const { path: given = '.', files = [], timeBudget } = request;
+  const args = [...command, '--format=events', `--time-budget=${timeBudget}s`, '--', ...files];
+  const directory = path.resolve(cwd, given);
+  mustHold(given);
+  if (!statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw new Failure(`\`${given}\` is not a directory.`);
+  for (const file of files) mustHold(path.resolve(directory, file.replace(/:\d{1,9}$/, '')));
+  signal.throwIfAborted();
+
+  // This bundle has the command too; the extension ships no other. It stops when the IPC channel closes, so also if this process is killed.
+  const child = spawn(process.execPath, [__filename, ...args], {
+    cwd: directory,
+    stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+  });
+  const stop = () => child.kill('SIGTERM');
+  signal.addEventListener('abort', stop);
+  let stage = 'Starting';
+  const heartbeat = setInterval(() => progress(stage), heartbeatMs);
+  const setStage = (message: string) => {
+    stage = message;
+    progress(message);
+  };
+  try {
+    const [last, stderr, [status]] = await Promise.all([
+      readEvents(child.stdout as Readable, setStage),
+      text(child.stderr as Readable),
+      once(child, 'close'),
+    ]);
+    if (last?.type === 'error') throw new Failure(last.message);
+    const notes = stderr.replace(/^netsplit: /gm, '').trim();
+    if (last?.type !== 'report') throw new Failure(notes || 'The run ended without a report.');
+    const answer = answerOf(last as Json, notes);
+    if (status !== 0 && status !== 1) throw new Failure(answer);
+    return answer;
+  } finally {
+    clearInterval(heartbeat);
+    signal.removeEventListener('abort', stop);
+    stop();
+  }
+}
+
+/** Returns the last event. */
+async function readEvents(input: Readable, progress: (message: string) => void): Promise<Event | undefined> {
+  let last: Event | undefined;
+  for await (const line of createInterface({ input })) {
+    last = JSON.parse(line) as Event;
+    if (last.type === 'message') progress(last.text);
+    if (last.type === 'progress') progress(`Scenario ${last.finished + 1} of ${last.total}, ${last.text ?? `run ${last.schedules}`}`);
+  }
+  return last;
+}
