@@ -1,6 +1,6 @@
 /**
- * What editors start: `mcp` for assistants, `race` for the Testing view, else the language server, also in a browser's worker. They are one file, so
- * that the extension carries the parser and the rules once. Each runs as a process of its own.
+ * What editors start: `mcp` for assistants, `race` and `drill` for the Testing view, else the language server, also in a browser's worker. They are
+ * one file, so that the extension carries the parser and the rules once. Each runs as a process of its own.
  */
 const command = typeof process === 'object' ? process.argv?.[2] : undefined;
 
@@ -8,6 +8,10 @@ if (command === 'mcp') void import('./assistant/server').then(({ serve }) => ser
 else if (command === 'race')
   void Promise.all([import('./process'), import('./commands/race')]).then(([{ runAsProcess }, { race }]) =>
     runAsProcess(race.run, process.argv.slice(3)),
+  );
+else if (command === 'drill')
+  void Promise.all([import('./process'), import('./commands/drill')]).then(([{ runAsProcess }, { drill }]) =>
+    runAsProcess(drill.run, process.argv.slice(3)),
   );
 else void import('../../server/src/main');
 

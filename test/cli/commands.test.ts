@@ -22,6 +22,7 @@ test('help: of everything, and of every command', async (t) => {
   assert.deepEqual(commands, [
     'check',
     'race',
+    'drill',
     'rules',
     'explain',
     'review',

@@ -52,26 +52,30 @@ test('the tools only read, and say in few words when to use them', async (t) => 
   }
 });
 
-test('without --allow-run, race cannot be called', async (t) => {
+test('without --allow-run, race and drill cannot be called', async (t) => {
   const { call } = await connect(t, directory(t, { 'mix.exs': mix }));
-  const { text, failed } = await call('race', { calls: [':ok'] });
-  assert.ok(failed);
-  assert.match(text, /Tool race not found/);
+  for (const tool of ['race', 'drill']) {
+    const { text, failed } = await call(tool, { setup: ':ok' });
+    assert.ok(failed);
+    assert.match(text, new RegExp(`Tool ${tool} not found`));
+  }
 });
 
-test('with --allow-run there is race, which says that it runs code', async (t) => {
+test('with --allow-run there are race and drill, which say that they run code', async (t) => {
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed });
   const { client, call } = await connect(t, directory(t, {}), ['--allow-run', root]);
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
   const { tools } = await client.listTools();
-  const [race, ...others] = tools.filter(({ annotations }) => !annotations?.readOnlyHint);
-  assert.deepEqual([race?.name, others], ['race', []]);
-  assert.deepEqual([race?.annotations?.destructiveHint, race?.annotations?.openWorldHint], [true, true]);
-  assert.match(race?.description ?? '', /^Runs the user’s code\b.+Use it when/);
-  assert.ok(wordsOf(race?.description ?? '') <= 40);
+  const running = tools.filter(({ annotations }) => !annotations?.readOnlyHint);
+  assert.deepEqual(running.map(({ name }) => name), ['race', 'drill']);
+  for (const { name, annotations, description = '' } of running) {
+    assert.deepEqual([annotations?.destructiveHint, annotations?.openWorldHint], [true, true]);
+    assert.match(description, /^Runs the user’s code\b.+Use it when/);
+    assert.ok(wordsOf(description) <= 40, name);
+  }
 });
 
-test('race refuses bad arguments before anything runs', async (t) => {
+test('race and drill refuse bad arguments before anything runs', async (t) => {
   const elsewhere = directory(t, { 'mix.exs': mix, 'a.race.exs': '' });
   const root = directory(t, { 'mix.exs': mix });
   symlinkSync(path.join(elsewhere, 'a.race.exs'), path.join(root, 'link.race.exs'));
@@ -87,6 +91,15 @@ test('race refuses bad arguments before anything runs', async (t) => {
     [{ files: ['--save'] }, /`--save`: no such file/],
   ] as const) {
     const { text, failed } = await call('race', args);
+    assert.ok(failed, text);
+    assert.match(text, expected);
+  }
+  for (const [args, expected] of [
+    [{ scenarios: ['cutt'] }, /"cut"/],
+    [{ nodes: 4, split: [3, 2] }, /has 5 nodes/],
+    [{ path: elsewhere }, /outside of the project/],
+  ] as const) {
+    const { text, failed } = await call('drill', args);
     assert.ok(failed, text);
     assert.match(text, expected);
   }

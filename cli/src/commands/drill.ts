@@ -61,7 +61,7 @@ async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<Exit
     if (saved !== undefined) return report({ root: rootOf(cwd, lab), histories: readHistory(saved, cwd, lab) }, parsed, host, lab, reporter);
     const files = drillFilesOf(parsed, lab, cwd);
     const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
-    const narration = drillNarration((history) => judged(history, lab));
+    const narration = drillNarration((history) => judged(history, rootOf(cwd, lab), lab));
     const result = await runInLab(parsed, host, narration, (options) => lab.drill(planner, { ...asked, ...options }));
     const status = await report(result, parsed, host, lab, reporter);
     if (parsed.has('save')) saveFiles('drill', [lab.drillFileOf(spec)], result.root, host);
@@ -80,7 +80,7 @@ function rootOf(cwd: string, lab: typeof Lab): string {
 
 async function report({ root, histories }: DrillRun, parsed: Parsed, host: Host, lab: typeof Lab, reporter: Reporter): Promise<ExitStatus> {
   const unwritten = [...writeAsked(parsed, 'history', () => historyText(histories), host.cwd)];
-  const drills = histories.map((history) => judged(history, lab));
+  const drills = histories.map((history) => judged(history, root, lab));
   const results = drills.map(({ result }) => result);
   const html = () => lab.htmlOf(drills.map(({ picture }) => picture()));
   unwritten.push(...writeAsked(parsed, 'html', html, host.cwd));

@@ -1,4 +1,8 @@
 /** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
+import path from 'node:path';
+import type { Place } from '../../../lab/race/scenario';
+import { disk } from '../../../server/src/disk.node';
+import { isWithin } from '../paths';
 import type { DrillHistory } from '../../../lab/drill/history';
 import type { Picture } from '../../../lab/drill/picture/picture';
 import type { DrillFailure, DrillResult } from '../../../lab/drill/result';
@@ -13,10 +17,16 @@ export interface Judged {
   picture(): Picture;
 }
 
-export function judged(history: DrillHistory, lab: typeof Lab): Judged {
+export function judged(history: DrillHistory, root: string, lab: typeof Lab): Judged {
   const result = lab.judge(history);
   let picture: Picture | undefined;
-  return { history, result, picture: () => (picture ??= lab.pictureOf(history, result)) };
+  return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
+}
+
+function lineAt({ path: file, line }: Place, root: string): string | undefined {
+  const absolute = path.resolve(root, file);
+  const source = isWithin(root, absolute) ? disk.read(absolute) : undefined;
+  return source?.kind === 'text' ? source.text.split(/\r\n?|\n/)[line - 1] : undefined;
 }
 
 export type DrillFinding = LabFinding<DrillFailure, DrillResult>;
