@@ -53,16 +53,15 @@ function relatedOf({ steps }: DrillFailure): Occurrence['related'] {
 export const stopOf = (drills: readonly Judged[]): DrillHistory['stopped'] => drills.find(({ history }) => history.stopped)?.history.stopped;
 
 export function problemsOf(drills: readonly Judged[], isShard: boolean): readonly Problem[] {
+  const stop = stopOf(drills);
   const inconclusive = drills.flatMap(({ result: { drill, scenarios } }) => {
     const reasons = new Map<string, string[]>();
     for (const { status, scenario, reason = '' } of scenarios)
-      if (status === 'inconclusive') reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
+      if (status === 'inconclusive' && reason !== stop?.message) reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
     const prefix = drills.length > 1 ? `${drill.name}: ` : '';
     return [...reasons].map(([reason, names]) => ({ message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place }));
   });
-  const stop = stopOf(drills);
-  const problems = [...inconclusive, ...(stop ? [{ message: `not all scenarios ran: ${stop.message}` }] : [])];
-  const scenarios = drills.flatMap(({ result }) => result.scenarios);
-  if (problems.length > 0 || scenarios.some(({ status }) => status !== 'not-run') || (isShard && drills.length === 0)) return problems;
-  return [{ message: `no scenario could be judged${scenarios[0]?.reason ? `: ${scenarios[0].reason}` : '.'}` }];
+  if (drills.length === 0) return isShard ? [] : [{ message: 'no drill ran.' }];
+  const missed = stop?.message ?? drills.flatMap(({ result }) => result.scenarios).find(({ status }) => status === 'not-run')?.reason;
+  return [...inconclusive, ...(missed === undefined ? [] : [{ message: `not all scenarios ran: ${missed}` }])];
 }
