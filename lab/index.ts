@@ -1,6 +1,7 @@
 /** The entry of `dist/lab.js`, which only commands that run the user's application load: see `cli/src/lab/load.ts`. */
 
 export { drill, drillMixEnv } from './drill/drill';
+export { drillFileOf } from './drill/drill-file';
 export { parseHistoryFile } from './drill/history-file';
 export { judge } from './drill/judge';
 export { htmlOf } from './drill/picture/document';

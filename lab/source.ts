@@ -15,7 +15,12 @@ export function clause(keyword: string, source: string | undefined, name?: strin
 /** `shop_cart_add` for `Shop.Cart.add`. */
 export function fileStemOf(names: readonly string[]): string | undefined {
   const words = names.map((name) => name.replace(/([a-z\d])([A-Z])/g, '$1_$2'));
-  return words.join(' ').toLowerCase().match(/[a-z\d]+/g)?.join('_').slice(0, 80);
+  return words
+    .join(' ')
+    .toLowerCase()
+    .match(/[a-z\d]+/g)
+    ?.join('_')
+    .slice(0, 80);
 }
 
 const closesItsQuotes = (line: string): boolean => !/["'~]/.test(line.replace(/"(?:[^"\\#]|\\.)*"/g, ''));

@@ -67,7 +67,10 @@ test('with --allow-run there are race and drill, which say that they run code', 
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
   const { tools } = await client.listTools();
   const running = tools.filter(({ annotations }) => !annotations?.readOnlyHint);
-  assert.deepEqual(running.map(({ name }) => name), ['race', 'drill']);
+  assert.deepEqual(
+    running.map(({ name }) => name),
+    ['race', 'drill'],
+  );
   for (const { name, annotations, description = '' } of running) {
     assert.deepEqual([annotations?.destructiveHint, annotations?.openWorldHint], [true, true]);
     assert.match(description, /^Runs the user’s code\b.+Use it when/);

@@ -8,10 +8,10 @@ import { serializable } from '../../lab/oracles/serializable';
 import { isAccepted } from '../../lab/race/accepted';
 import { describeFailure } from '../../lab/race/failure';
 import { raceFileOf } from '../../lab/race/race-file';
-import { elixirString } from '../../lab/source';
 import type { Scenario } from '../../lab/race/scenario';
 import { firstSchedules, isMirrored, type Schedule, sharesState, successors } from '../../lab/race/search';
 import { isInShard } from '../../lab/shard';
+import { elixirString } from '../../lab/source';
 
 const startedAt = Date.UTC(2030, 0, 1);
 const atom = (name: string): Term => ({ atom: `:${name}` });

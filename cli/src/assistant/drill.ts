@@ -18,7 +18,8 @@ export interface DrillRequest extends LabRequest {
   readonly atMostOne?: string | undefined;
 }
 
-type JsonFailure = Omit<DrillFailure, 'place' | 'steps'> & Place & { readonly steps: readonly (Omit<DrillStep, 'place'> & Partial<Place>)[] };
+type JsonFailure = Omit<DrillFailure, 'place' | 'steps'> &
+  Place & { readonly steps: readonly (Omit<DrillStep, 'place'> & Partial<Place>)[] };
 
 interface JsonDrills extends JsonLab<{ readonly drill: JsonFailure }> {
   readonly drills: readonly (Pick<DrillResult, 'scenarios' | 'coverage'> & { readonly name: string })[];
@@ -26,7 +27,17 @@ interface JsonDrills extends JsonLab<{ readonly drill: JsonFailure }> {
 
 export function drill(request: DrillRequest, call: Call): Promise<string> {
   const { scenarios, nodes, split, repeat, settle, setup, observe, write, atMostOne } = request;
-  const values = { scenario: scenarios?.join(), nodes, split: split?.join(), repeat, settle, setup, observe, write, 'at-most-one': atMostOne };
+  const values = {
+    scenario: scenarios?.join(),
+    nodes,
+    split: split?.join(),
+    repeat,
+    settle,
+    setup,
+    observe,
+    write,
+    'at-most-one': atMostOne,
+  };
   const flags = Object.entries(values).flatMap(([flag, value]) => (value ? [`--${flag}=${value}`] : []));
   return runLab(['drill', ...flags], request, call, drillAnswer);
 }
@@ -45,5 +56,9 @@ function detailsOf({ scenario, runs, steps, details }: JsonFailure): readonly st
   const lines = steps.map(
     ({ at, node, text, path, line }) => `${(at / 1000).toFixed(1)}s ${node ? `${node}: ` : ''}${text}${path ? ` ${path}:${line}` : ''}`,
   );
-  return [`In ${scenario}, ${runs.failed} of ${runs.of} runs:`, ...withoutMiddle(lines, most.steps, String), ...capped(details, most.lines)];
+  return [
+    `In ${scenario}, ${runs.failed} of ${runs.of} runs:`,
+    ...withoutMiddle(lines, most.steps, String),
+    ...capped(details, most.lines),
+  ];
 }

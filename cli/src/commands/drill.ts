@@ -1,6 +1,6 @@
 /** `netsplit drill`: cut, kill and restart a real cluster of the application, and report what does not recover. */
 import type { DrillRun } from '../../../lab/drill/result';
-import { scenarioList } from '../../../lab/drill/scenarios/index';
+import { scenarios } from '../../../lab/drill/scenarios/index';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type * as Lab from '../../../lab/index';
 import { describeFlags, describeRows, type Parsed } from '../arguments';
@@ -26,11 +26,11 @@ Usage: netsplit drill [FLAG…] [FILE[:LINE]…]
 FILE is a drill file or a directory of them (default: test/netsplit/*.drill.exs). Without any, it watches the
 applications, cluster-wide names and membership through all scenarios. Flags override what a drill file says.
 
-This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
+This runs your code, with MIX_ENV=dev unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
 other stores are real. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
 
 Scenarios:
-${describeRows(scenarioList)}
+${describeRows(Object.entries(scenarios).map(([name, { description }]) => [name, description]))}
 
 Flags:
 ${describeFlags(flags)}
@@ -58,7 +58,8 @@ async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<Exit
   checkPaths(parsed, cwd);
 
   return withLab(host, async (lab) => {
-    if (saved !== undefined) return report({ root: rootOf(cwd, lab), histories: readHistory(saved, cwd, lab) }, parsed, host, lab, reporter);
+    if (saved !== undefined)
+      return report({ root: rootOf(cwd, lab), histories: readHistory(saved, cwd, lab) }, parsed, host, lab, reporter);
     const files = drillFilesOf(parsed, lab, cwd);
     const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
     const narration = drillNarration((history) => judged(history, rootOf(cwd, lab), lab));

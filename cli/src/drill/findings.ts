@@ -1,14 +1,14 @@
 /** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
 import path from 'node:path';
-import type { Place } from '../../../lab/race/scenario';
-import { disk } from '../../../server/src/disk.node';
-import { isWithin } from '../paths';
 import type { DrillHistory } from '../../../lab/drill/history';
 import type { Picture } from '../../../lab/drill/picture/picture';
 import type { DrillFailure, DrillResult } from '../../../lab/drill/result';
 import type * as Lab from '../../../lab/index';
+import type { Place } from '../../../lab/race/scenario';
+import { disk } from '../../../server/src/disk.node';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
+import { isWithin } from '../paths';
 import { severities } from '../report';
 
 export interface Judged {
@@ -50,18 +50,22 @@ function relatedOf({ steps }: DrillFailure): Occurrence['related'] {
 }
 
 /** The first reason why the run ended early. */
-export const stopOf = (drills: readonly Judged[]): DrillHistory['stopped'] => drills.find(({ history }) => history.stopped)?.history.stopped;
+export const stopOf = (drills: readonly Judged[]): DrillHistory['stopped'] =>
+  drills.find(({ history }) => history.stopped)?.history.stopped;
 
+/** A scenario that cannot apply to the application is no problem, unless no other ran. */
 export function problemsOf(drills: readonly Judged[], isShard: boolean): readonly Problem[] {
-  const stop = stopOf(drills);
-  const inconclusive = drills.flatMap(({ result: { drill, scenarios } }) => {
+  const inconclusive = drills.flatMap(({ history, result: { drill, scenarios } }) => {
     const reasons = new Map<string, string[]>();
     for (const { status, scenario, reason = '' } of scenarios)
-      if (status === 'inconclusive' && reason !== stop?.message) reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
+      if (status === 'inconclusive' && reason !== history.stopped?.message) reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
     const prefix = drills.length > 1 ? `${drill.name}: ` : '';
     return [...reasons].map(([reason, names]) => ({ message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place }));
   });
-  if (drills.length === 0) return isShard ? [] : [{ message: 'no drill ran.' }];
-  const missed = stop?.message ?? drills.flatMap(({ result }) => result.scenarios).find(({ status }) => status === 'not-run')?.reason;
-  return [...inconclusive, ...(missed === undefined ? [] : [{ message: `not all scenarios ran: ${missed}` }])];
+  const missed = drills.flatMap(({ history: { stopped, skipped = [] }, result }) => {
+    const isExcused = (name: string) => (isShard || result.status !== 'not-run') && skipped.some(({ scenario }) => scenario === name);
+    return stopped?.message ?? result.scenarios.find(({ status, scenario }) => status === 'not-run' && !isExcused(scenario))?.reason ?? [];
+  });
+  if (drills.length === 0 && !isShard) return [{ message: 'no drill ran.' }];
+  return [...inconclusive, ...[...new Set(missed)].map((reason) => ({ message: `not all scenarios ran: ${reason}` }))];
 }

@@ -3,9 +3,10 @@ import type { ScenarioName } from '../../../lab/drill/history';
 import { scenarioNames } from '../../../lab/drill/scenarios/index';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type * as Lab from '../../../lab/index';
+import type { FileArgument } from '../../../lab/written';
 import { asChoice, type Flags, type Parsed } from '../arguments';
 import { Failure } from '../failure';
-import { bootFlags, budgetFlags, duration, type FileArgument, namedFiles, reportFlags, wholeNumber } from '../lab/flags';
+import { bootFlags, budgetFlags, duration, namedFiles, reportFlags, wholeNumber } from '../lab/flags';
 
 const runFlags: Flags = {
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
@@ -22,7 +23,7 @@ const runFlags: Flags = {
   settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
   save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
-  ...budgetFlags('drills'),
+  ...budgetFlags('drills and their chains of default scenarios'),
   ...bootFlags,
 };
 
@@ -103,7 +104,8 @@ export function drillFilesOf(parsed: Parsed, lab: typeof Lab, cwd: string): read
   if (first === undefined) return own ? [] : lab.findDrillFiles(lab.findProjectRoot(cwd)).map((file) => ({ file }));
   const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word));
   if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
-  if (own) throw new Failure(`\`--${own}\` cannot be combined with files; got \`${first}\`.${own === 'save' ? '' : ' Quote each expression.'}`);
+  if (own)
+    throw new Failure(`\`--${own}\` cannot be combined with files; got \`${first}\`.${own === 'save' ? '' : ' Quote each expression.'}`);
   const files = namedFiles(parsed, cwd, { name: 'drill', filesIn: lab.drillFilesIn, adviceFor });
   if (files.length === 0) throw new Failure(`there are no drill files (*.drill.exs) in ${positionals.join(', ')}.`);
   return files;

@@ -13,7 +13,11 @@ const mostSteps = 30;
 export function formatDrill(report: Report, results: readonly DrillResult[], shown: Shown, colours: Colours): string {
   const findings = [...drillFindingsOf(report)]
     .sort((a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity))
-    .map(({ path, finding }) => [...findingHead(report, path, finding, colours), '', ...story(finding, results.length > 1, shown, colours)]);
+    .map(({ path, finding }) => [
+      ...findingHead(report, path, finding, colours),
+      '',
+      ...story(finding, results.length > 1, shown, colours),
+    ]);
   const blocks = [...findings, ...results.map((result) => summaryOf(result, shown, colours)), [colours.bold(report.conclusion ?? '')]];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

@@ -1,6 +1,8 @@
 /** The flags that `race` and `drill` share, and the kinds of value that their own flags take. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
+import type { Shard } from '../../../lab/shard';
+import type { FileArgument } from '../../../lab/written';
 import { type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import { formatNames } from '../format/formats';
@@ -66,17 +68,11 @@ export function duration(parsed: Parsed, flag: string): number | undefined {
   return ms;
 }
 
-function shardOf(value: string | undefined): { readonly index: number; readonly count: number } | undefined {
+function shardOf(value: string | undefined): Shard | undefined {
   if (value === undefined) return undefined;
   const [index = 0, count = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(value)?.slice(1).map(Number) ?? [];
   if (index < 1 || index > count) throw new Failure(`\`--shard\` must be I/N with I from 1 to N, such as 2/4; got \`${value}\`.`);
   return { index, count };
-}
-
-/** A race file or a drill file, absolute, and the line of the one race or drill in it to run. */
-export interface FileArgument {
-  readonly file: string;
-  readonly line?: number;
 }
 
 interface FileKind {

@@ -27,6 +27,8 @@ export const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   replace,
 };
 
+export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];
+
 /** Chains of about the same length, which can run side by side. Some failures show only at a kill that follows a cut. */
 export const defaultChains: readonly (readonly ScenarioName[])[] = [
   ['boot', 'console', 'cut', 'kill'],
@@ -34,4 +36,4 @@ export const defaultChains: readonly (readonly ScenarioName[])[] = [
   ['meet', 'rolling', 'clock'],
 ];
 
-export const defaultScenarios = (Object.keys(scenarios) as ScenarioName[]).filter((name) => defaultChains.flat().includes(name));
+export const defaultScenarios = scenarioNames.filter((name) => defaultChains.flat().includes(name));
