@@ -178,29 +178,35 @@ function mnesia({ subject }: Site, claim: string, faults: readonly string[]): Dr
 /** As source, the constant name that the module registers nearest to the finding. Undefined if it is made at run time. */
 function clusterName({ file, module, range }: Site): string | undefined {
   if (!module) return undefined;
+  // Where a library has several registries or scopes, a drill knows a name as `{registry, key}`.
+  const isScoped = (registry: string) => registry === 'Horde.Registry' || registry === ':syn';
   const names = [
-    ...registrationsIn(file, module).map(({ call, name }) => ({ call, term: name })),
+    ...registrationsIn(file, module).map(({ call, registry, name }) => ({
+      call,
+      parts: isScoped(registry) ? call.args.slice(0, call.args.indexOf(name) + 1) : [name],
+    })),
     ...callsIn(file, module).flatMap((call) => {
       const name = nameOfStart(file, call);
       if (!name) return [];
-      // A name of a registry with several instances or scopes is `{instance, key}`.
       const term = definitionOf(file, name.term);
-      const isScoped = name.registry === 'Horde.Registry' || name.registry === ':syn';
-      return { call, term: (isScoped && term.kind === 'tuple' && term.items[1]) || term };
+      return { call, parts: isScoped(name.registry) && term.kind === 'tuple' ? term.items.slice(0, 2) : [term] };
     }),
   ];
   const distance = ({ call }: (typeof names)[number]) => (contains(call.range, range) ? 0 : Math.abs(call.range.start - range.start));
   const [nearest] = names.sort((a, b) => distance(a) - distance(b));
-  return nearest && constantOf(file, nearest.term);
+  const [first, ...more] = nearest?.parts ?? [];
+  return first && (more.length === 0 ? constantOf(file, first) : tupleOf(file, [first, ...more]));
 }
 
 function constantOf(file: FileFacts, term: Expr, depth = 4): string | undefined {
   const e = definitionOf(file, term);
   if (e.kind === 'alias') return isAlias(e.name) ? e.name : undefined;
-  if (e.kind === 'tuple' && depth > 0) {
-    const items = e.items.map((item) => constantOf(file, item, depth - 1));
-    return items.includes(undefined) ? undefined : `{${items.join(', ')}}`;
-  }
+  if (e.kind === 'tuple' && depth > 0) return tupleOf(file, e.items, depth - 1);
   const isLiteral = e.kind === 'atom' || e.kind === 'integer' || (e.kind === 'string' && e.parts.every((part) => typeof part === 'string'));
   return isLiteral && !textOf(file, e.range).includes('\n') ? textOf(file, e.range) : undefined;
+}
+
+function tupleOf(file: FileFacts, terms: readonly Expr[], depth?: number): string | undefined {
+  const items = terms.map((term) => constantOf(file, term, depth));
+  return items.includes(undefined) ? undefined : `{${items.join(', ')}}`;
 }

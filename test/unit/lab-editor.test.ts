@@ -161,7 +161,7 @@ test('a constant name is unique, and a name that is made at run time needs a set
     ['{:global, __MODULE__}', 'MyApp.Boss'],
     ['{:global, @name}', ':billing'],
     ['{:global, {@name, "eu", 1}}', '{:billing, "eu", 1}'],
-    ['{:via, Horde.Registry, {MyApp.Registry, @name}}', ':billing'],
+    ['{:via, Horde.Registry, {MyApp.Registry, @name, :value}}', '{MyApp.Registry, :billing}'],
   ] as const)
     assert.deepEqual(drillCode('global-singleton-no-takeover', start(name)), ['scenarios [:kill, :rolling]', `unique_name ${unique}`]);
   for (const name of ['{:global, {:room, id}}', '{:global, "room:#{id}"}'])
@@ -175,6 +175,8 @@ test('a drill of a name conflict allows two holders during the cut, so that it p
   const body = 'def init(_), do: :global.register_name(:boss, self(), &:global.random_notify_name/3)';
   assert.deepEqual(drillCode('global-conflict-message-unhandled', body), ['scenarios [:cut, :meet]']);
   assert.deepEqual(drillCode('global-default-resolver-kills', body), ['scenarios [:cut, :meet]', 'unique_name :boss']);
+  const scoped = drillDraft('syn-wall-clock-conflict', 'def init(_), do: :syn.register(:jobs, :boss, self())');
+  assert.match(scoped?.text ?? '', /# .*unique_name \{:jobs, :boss\}/);
 });
 
 test('the examples of each rule give a drill file that parses and has one drill, and other rules give none', () => {
