@@ -21,6 +21,7 @@ const runFlags: Flags = {
   },
   'at-most-one': { value: 'EXPR', repeatable: true, help: 'must be true on at most one node, also during a cut; may be repeated' },
   settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
+  'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
   save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
   ...budgetFlags('drills and their chains of default scenarios'),
@@ -100,12 +101,14 @@ export function readExpressions(parsed: Parsed): DrillSpec {
 export function drillFilesOf(parsed: Parsed, lab: typeof Lab, cwd: string): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;
-  const own = [...expressionFlags, 'save'].find((flag) => parsed.has(flag));
+  const own = [...expressionFlags, 'save', 'no-files'].find((flag) => parsed.has(flag));
   if (first === undefined) return own ? [] : lab.findDrillFiles(lab.findProjectRoot(cwd)).map((file) => ({ file }));
   const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word));
   if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
   if (own)
-    throw new Failure(`\`--${own}\` cannot be combined with files; got \`${first}\`.${own === 'save' ? '' : ' Quote each expression.'}`);
+    throw new Failure(
+      `\`--${own}\` cannot be combined with files; got \`${first}\`.${expressionFlags.includes(own) ? ' Quote each expression.' : ''}`,
+    );
   const files = namedFiles(parsed, cwd, { name: 'drill', filesIn: lab.drillFilesIn, adviceFor });
   if (files.length === 0) throw new Failure(`there are no drill files (*.drill.exs) in ${positionals.join(', ')}.`);
   return files;
