@@ -59,8 +59,8 @@ export function chartOf(scene: Scene, steps: readonly NumberedStep[], title: str
     axis(scale, lanesTop, bottom),
     ...scene.cuts.map((cut) => cutView(cut, lanes, scale) + spanView(cut, networkY, scale)),
     stepLines(steps, lanes, lanesBottom, scale),
-    ...lanes.map(({ node, states, y }) => rowView({ title: node, spans: states, y }, scale)),
-    ...rows.map((row) => rowView(row, scale)),
+    ...lanes.map(({ states, y }) => spansView(states, y, scale)),
+    ...rows.map(({ spans, y }) => spansView(spans, y, scale)),
     ...lanes.flatMap((lane) => lane.marks.map((mark) => markView(mark, lane.y, scale))),
     stepMarkers(steps, lanes, scale),
   ];
@@ -138,14 +138,19 @@ export function describeMark({ at, detail }: Mark): string {
   return `${seconds(at)}: ${detail}`;
 }
 
-function rowView({ spans, isBlamed, y }: PlacedRow, scale: Scale): string {
-  const isUrgent = ({ kind }: Span) => ['lost', 'duplicated', 'broken', ...(isBlamed ? ['many', 'none', 'wrong'] : [])].includes(kind);
-  const sorted = [...spans].sort((a, b) => Number(isUrgent(a)) - Number(isUrgent(b)));
-  return `<g${isBlamed ? ' class="blamed"' : ''}>${sorted.map((span) => spanView(span, y, scale, isUrgent(span))).join('')}</g>`;
+function isUrgent({ kind, isBlamed }: Span): boolean {
+  return isBlamed ?? ['lost', 'duplicated', 'broken'].includes(kind);
+}
+
+function spansView(spans: readonly Span[], y: number, scale: Scale): string {
+  return [...spans]
+    .sort((a, b) => Number(isUrgent(a)) - Number(isUrgent(b)))
+    .map((span) => (span.isBlamed ? `<g class="blamed">${spanView(span, y, scale)}</g>` : spanView(span, y, scale)))
+    .join('');
 }
 
 /** An urgent span is never narrower than its glyph. */
-function spanView(span: Span, y: number, scale: Scale, isUrgent = false): string {
+function spanView(span: Span, y: number, scale: Scale): string {
   const from = scale.percent(span.from);
   const width = Math.max(0.4, scale.percent(span.to) - from);
   const middle = percent(from + width / 2);
@@ -155,12 +160,12 @@ function spanView(span: Span, y: number, scale: Scale, isUrgent = false): string
   const padding = kind === 'down' ? 8 : -4;
   const texts = height < 14 ? [] : [label, short, glyph];
   const fitting = (pixels: number) => texts.find((each) => each && widthOf(each) + padding <= (width * pixels) / 100);
-  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent ? glyph : undefined));
+  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent(span) ? glyph : undefined));
   const labels = [...new Set(chosen)].map((each) => {
     if (each === undefined) return '';
     const [first, after] = [chosen.indexOf(each), chosen.lastIndexOf(each) + 1];
     const shown = `${first > 0 ? ` from-${plotWidths[first]}` : ''}${after < chosen.length ? ` below-${plotWidths[after]}` : ''}`;
-    const chip = isUrgent && each === glyph ? pinned(middle, y, bar(kind, -9, 18, 0, shown)) : '';
+    const chip = isUrgent(span) && each === glyph ? pinned(middle, y, bar(kind, -9, 18, 0, shown)) : '';
     return chip + text(middle, y + 4, each, `on on-${kind}${shown}`, 'middle');
   });
   return group(describeSpan(span), [bar(kind, percent(from), percent(width), y), ...labels]);

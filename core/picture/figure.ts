@@ -17,7 +17,7 @@ function legendOf({ cuts, lanes, summaries }: Scene): string {
   const rows = [...summaries, ...lanes.flatMap((lane) => lane.rows)];
   const kindsOf = (spans: readonly { readonly kind: string }[]) => new Set(spans.map(({ kind }) => kind));
   const shown = kindsOf([...cuts, ...lanes.flatMap(({ states, marks }) => [...states, ...marks]), ...rows.flatMap(({ spans }) => spans)]);
-  const blamed = kindsOf(rows.flatMap(({ spans, isBlamed }) => (isBlamed ? spans : [])));
+  const blamed = kindsOf(rows.flatMap(({ spans }) => spans.filter(({ isBlamed }) => isBlamed)));
   const entry = (kind: string, shape: string, meaning: string): string =>
     shown.has(kind)
       ? `<li><svg${blamed.has(kind) ? ' class="blamed"' : ''} width="22" height="20" aria-hidden="true">${shape}</svg>${meaning}</li>`

@@ -42,6 +42,8 @@ export interface Span extends Stretch {
   readonly short?: string;
   /** For the tooltip and the text alternative, in place of the label. */
   readonly detail?: string;
+  /** A failure is about it. The same may be by design at another time. */
+  readonly isBlamed?: true;
 }
 
 export interface Cut extends Span {
@@ -58,8 +60,6 @@ export interface Mark {
 export interface Row {
   readonly title: string;
   readonly spans: readonly Span[];
-  /** A failure is about it. */
-  readonly isBlamed?: true;
 }
 
 export interface Lane {

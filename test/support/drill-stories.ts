@@ -17,10 +17,11 @@ export function links(at: number, state: 'silent' | 'closed' | 'open', ...sides:
   return { at, type: 'links', state, sides: sides.map((side) => [...side]) };
 }
 
+/** `storyOf` fills in who answered. */
 export function look(at: number, looks: Readonly<Record<Label, Partial<Look>>>): DrillEvent {
-  const empty = { peers: [], names: [], views: [], processes: {}, broken: [], unread: [] };
+  const empty = { peers: [...'abcdefghi'], names: [], views: [], processes: {}, broken: [], unread: [] };
   const changed = Object.fromEntries(Object.entries(looks).map(([label, own]) => [label, { ...empty, ...own }]));
-  return { at, type: 'look', since: at - 5, answered: Object.keys(looks), changed };
+  return { at, type: 'look', since: at - 5, answered: [], changed };
 }
 
 export const leads = (label: Label): Partial<Look> => ({ names: [{ registry: 'role', name: 'leader', pid: label }] });
@@ -35,9 +36,32 @@ export function boot(labels: string): readonly DrillEvent[] {
   return [...labels].flatMap((label, index) => [node(index * 300, label, 'booting'), node(index * 300 + 600, label, 'up')]);
 }
 
-/** The events are sorted. Scenarios without a failure have passed. */
+/** Sorts the events, and lets every node that is up answer each look. */
+function timelineOf(events: readonly DrillEvent[]): readonly DrillEvent[] {
+  const up = new Set<Label>();
+  const seen = new Set<Label>();
+  return [...events]
+    .sort((a, b) => a.at - b.at)
+    .map((event) => {
+      if (event.type === 'node') up[event.state === 'up' ? 'add' : 'delete'](event.node);
+      if (event.type !== 'look') return event;
+      const fresh = Object.fromEntries([...up].filter((label) => !seen.has(label)).map((label) => [label, {}]));
+      for (const label of up) seen.add(label);
+      return { ...event, answered: [...up], changed: { ...(look(0, fresh) as typeof event).changed, ...event.changed } };
+    });
+}
+
+const outline = {
+  invariants: [
+    { kind: 'at-most-one', name: 'leader' },
+    { kind: 'always', name: 'stock is never negative' },
+  ],
+  expressions: { write: { text: 'Shop.add(i)' }, observe: { text: 'Shop.all()' } },
+} as const;
+
+/** Scenarios without a failure have passed. */
 export function storyOf(events: readonly DrillEvent[], partial: readonly Partial<DrillFailure>[] = [], name = 'drill'): Story {
-  const sorted = [...events].sort((a, b) => a.at - b.at);
+  const sorted = timelineOf(events);
   const scenarios = sorted.flatMap((event) => (event.type === 'scenario' ? [event.scenario] : []));
   const nodes = new Set(sorted.flatMap((event) => (event.type === 'node' ? [event.node] : []))).size;
   const drill = {
@@ -48,8 +72,7 @@ export function storyOf(events: readonly DrillEvent[], partial: readonly Partial
     split: [],
     scenarios,
     repeat: 1,
-    invariants: [],
-    expressions: {},
+    ...outline,
   };
   const failures = partial.map(
     (failure): DrillFailure => ({
@@ -96,6 +119,7 @@ export function twoLeaders(): Story {
     links(12_000, 'silent', 'ad', 'bce'),
     links(19_000, 'closed', 'ad', 'bce'),
     look(19_200, { b: leads('b') }),
+    look(20_400, {}),
     links(23_000, 'open'),
     look(23_600, { b: {} }),
     { at: 25_000, type: 'judged', since: 23_000, settled: true },
@@ -125,6 +149,7 @@ export function lostGames(): Story {
     scenario(0, 'kill-in-cut'),
     ...boot(labels.join('')),
     look(3500, Object.fromEntries(labels.map((label) => [label, holding(label, 'Shop.Game', games(label))]))),
+    { at: 3600, type: 'judged', since: 3000, settled: true },
     ...writes.map(({ isLost: _, ...write }) => write),
     links(6000, 'silent', 'abcd', 'efghi'),
     links(13_000, 'closed', 'abcd', 'efghi'),
@@ -162,6 +187,7 @@ export function staysSplit(): Story {
     scenario(0, 'cut'),
     ...boot('abc'),
     look(1500, { a: sees('abc', ''), b: sees('abc', ''), c: sees('abc', '') }),
+    { at: 1600, type: 'judged', since: 1200, settled: true },
     links(2000, 'silent', 'a', 'bc'),
     links(9000, 'closed', 'a', 'bc'),
     look(9100, { a: sees('a', ''), b: sees('bc', ''), c: sees('bc', '') }),

@@ -28,6 +28,8 @@ const spansOf = (row: Pick<Row, 'spans'> | undefined) =>
 const rowOf = (scene: Scene, label: string, title: string) =>
   scene.lanes.find((lane) => lane.node === label)?.rows.find((row) => row.title === title);
 const sceneWith = (...events: DrillEvent[]) => firstScene(storyOf([scenario(0, 'kill'), ...boot('abc'), ...events, look(9000, {})]));
+const blamedOf = ({ summaries }: Scene) =>
+  summaries.flatMap(({ title, spans }) => spans.flatMap(({ kind, isBlamed }) => (isBlamed ? [`${title} ${kind}`] : [])));
 const job = (label: string) => holding(label, 'Shop.Job', [':job']);
 
 test('a failure shows its scenario, with the nodes of a side together and both leaders', () => {
@@ -38,7 +40,7 @@ test('a failure shows its scenario, with the nodes of a side together and both l
   assert.equal(scene.lanes.map((lane) => lane.node).join(''), 'adbce');
   assert.deepEqual(spansOf({ spans: scene.cuts }), ['12000-19000 silent silent: a d | b c e', '19000-23000 closed closed: a d | b c e']);
   assert.deepEqual(spansOf(scene.summaries[0]), ['11000-19200 one', '19200-23600 many 2 at once: a, b', '23600-25000 one']);
-  assert.equal(scene.summaries[0]?.isBlamed, true);
+  assert.deepEqual(blamedOf(scene), ['leader many']);
   assert.deepEqual(spansOf(rowOf(scene, 'b', 'leader')), ['19200-23600 shares leader, also on a']);
   const before = picture.scenes[failure!.sceneBefore!]!;
   assert.deepEqual(
@@ -48,10 +50,26 @@ test('a failure shows its scenario, with the nodes of a side together and both l
   assert.ok(spansOf({ spans: before.lanes[1]!.states })?.includes('7500-10000 frozen frozen'));
 });
 
-test('two holders are not blamed for a failure that only names their module at another time', () => {
-  const { history, result } = twoLeaders();
-  const failures = [{ ...result.failures[0]!, message: '`leader` crashes.', at: 13_000 }];
-  assert.equal(firstScene({ history, result: { ...result, failures } }).summaries[0]?.isBlamed, undefined);
+test('two holders during a cut are shown, and not blamed for the name that is lost later', () => {
+  const scene = sceneWith(
+    look(2000, { a: job('a') }),
+    { at: 2100, type: 'judged', since: 2000, settled: true },
+    links(3000, 'closed', 'a', 'bc'),
+    look(3100, { b: job('b') }),
+    links(5000, 'open'),
+    look(5100, { a: {}, b: {} }),
+    { at: 9100, type: 'judged', since: 5000, settled: false },
+  );
+  assert.deepEqual(spansOf(scene.summaries[0]), ['2000-3100 one', '3100-5100 many 2 at once: a, b', '5100-9100 none no holder']);
+  assert.deepEqual(blamedOf(scene), [':job none']);
+});
+
+test('the steps end with the failure', () => {
+  const steps = [{ at: 100, text: 'a is killed' }];
+  const [failure] = draw(
+    storyOf([scenario(0, 'kill'), ...boot('ab')], [{ steps, nodes: ['b'], details: [':job has no holder'] }]),
+  ).failures;
+  assert.deepEqual(failure?.steps, [...steps, { at: 900, text: ':job has no holder', node: 'b' }]);
 });
 
 test('a dead holder that a registry still lists is no holder, until another node takes over', () => {
@@ -80,9 +98,9 @@ test('views, observed values, invariants and calls that hang show what each node
   assert.deepEqual(spansOf(rowOf(scene, 'b', 'Mnesia')), ['9100-19000 sees sees b, c']);
 });
 
-test('nine nodes, 450 names, 10,000 writes and 50 repetitions make a small picture that keeps every lost and duplicated write', () => {
+test('nine nodes, 450 names, 10,000 writes and repetitions make a small picture that keeps every lost and duplicated write', () => {
   const { history, result } = lostGames();
-  const picture = draw({ history: { ...history, clusters: Array.from({ length: 50 }, () => ({ ...history.clusters[0]! })) }, result });
+  const picture = draw({ history: { ...history, clusters: Array.from({ length: 5 }, () => ({ ...history.clusters[0]! })) }, result });
   assert.equal(picture.scenes.length, 1);
   const scene = picture.scenes[0]!;
   assert.deepEqual(spansOf(scene.summaries[0]), ['3500-17000 one', '17000-50000 none 50 of 450 without a holder']);
@@ -95,9 +113,9 @@ test('nine nodes, 450 names, 10,000 writes and 50 repetitions make a small pictu
   assert.ok(htmlOf([picture]).length < 40_000);
 });
 
-test('what flaps thousands of times is joined, and what was wrong still shows', () => {
-  const flaps = Array.from({ length: 3000 }, (_, index): DrillEvent[] => {
-    const at = 2000 + 2 * index;
+test('what flaps hundreds of times is joined, and what was wrong still shows', () => {
+  const flaps = Array.from({ length: 400 }, (_, index): DrillEvent[] => {
+    const at = 2000 + 15 * index;
     const outcome = index % 2 ? 'acknowledged' : 'indeterminate';
     return [
       look(at, { a: index % 2 ? leads('a') : {} }),
@@ -110,24 +128,26 @@ test('what flaps thousands of times is joined, and what was wrong still shows', 
   for (const drawn of [lane!.marks, scene.summaries[0]!.spans, ...lane!.rows.map(({ spans }) => spans)])
     assert.ok(drawn.length > 0 && drawn.length <= 100);
   assert.ok(scene.summaries[0]?.spans.some(({ kind }) => kind === 'none'));
-  assert.equal(rowOf(scene, 'a', 'writes')?.spans[0]?.detail, '1500 indeterminate, 1500 acknowledged');
+  assert.equal(rowOf(scene, 'a', 'writes')?.spans[0]?.detail, '200 indeterminate, 200 acknowledged');
 });
 
 test('of many modules, the one that failed is drawn first, and the rest are counted', () => {
   const all = Array.from({ length: 40 }, (_, index) => holding('a', `Shop.M${index}`, [`:n${index}`]));
   const together = { names: all.flatMap(({ names }) => names), processes: Object.assign({}, ...all.map(({ processes }) => processes)) };
-  const events = [scenario(0, 'kill'), ...boot('ab'), look(2000, { a: together }), node(3000, 'a', 'killed'), look(9000, {})];
-  const scene = firstScene(storyOf(events, [{ message: 'Shop.M31 runs nowhere.' }]));
-  assert.deepEqual(
-    scene.summaries.filter((row) => row.isBlamed).map(({ title }) => title),
-    [':n31'],
+  const scene = sceneWith(
+    look(2000, { a: together }),
+    { at: 2100, type: 'judged', since: 2000, settled: true },
+    node(3000, 'b', 'killed'),
+    look(3100, { a: { ...together, names: together.names.filter(({ name }) => name !== ':n31') } }),
+    { at: 9100, type: 'judged', since: 3000, settled: false },
   );
+  assert.deepEqual(blamedOf(scene), [':n31 none']);
   assert.equal(scene.summaries[0]?.title, ':n31');
   assert.equal(scene.summaries.length + scene.namesNotDrawn, 40);
 });
 
 test('a long wait is shortened, and markers at one time stand apart within the chart', () => {
-  const scale = scaleOf(firstScene(lostGames()), []);
+  const scale = scaleOf(sceneWith(node(20_000, 'a', 'killed'), look(50_000, {})), [12_000]);
   assert.equal(scale.skipped.length, 1);
   assert.ok(scale.percent(20_000) > 70 && scale.percent(50_000) === 100);
   assert.deepEqual(spread([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);

@@ -1,35 +1,40 @@
 /** What the nodes must agree on or keep true, over the life of a cluster: views, the observed value, `always` invariants, and calls that hang. */
-import type { Label, Look, Observation, Timeline } from '../history';
-import { brief, record, recordOnNodes, type Track, type Value } from './spans';
+import { type Baseline, viewKey } from '../../oracles/drill/baseline';
+import { mustSurvive } from '../../oracles/drill/observed';
+import { consoleLabel, nodeOf } from '../../oracles/drill/state';
+import { counted, shortened } from '../../oracles/drill/text';
+import { viewText } from '../../oracles/drill/views';
+import type { DrillHistory, Label, Look, Observation, Timeline } from '../history';
+import { record, recordOnNodes, type Track, type Value } from './spans';
 
 /** One check at one moment. */
-interface Reading {
-  readonly title: string;
-  readonly words: readonly string[];
+interface Reading extends Pick<Track, 'title' | 'isAbout'> {
   readonly summary: Value;
   readonly byNode: ReadonlyMap<Label, Value>;
 }
 
 const agreed: Value = { kind: 'agree' };
+const disagreed: Value = { kind: 'wrong', label: 'nodes disagree', short: 'disagree' };
 
-export function checksOf({ events }: Timeline): readonly Track[] {
+export function checksOf({ events }: Timeline, history: DrillHistory, baseline: Baseline): readonly Track[] {
   const looks = new Map<Label, Look>();
   const tracks = new Map<string, Track>();
   let expected: Observation | undefined;
   let calls = new Map<string, number>();
   for (const event of events) {
-    if (event.type === 'expected') expected = event.observed;
-    if (event.type === 'look') for (const [node, look] of Object.entries(event.changed)) looks.set(node, look);
-    else if (event.type !== 'node' || event.state === 'up' || !looks.delete(event.node)) continue;
+    if (event.type === 'expected' && mustSurvive({ history, baseline }, event.observed)) expected = event.observed;
+    if (event.type === 'look') {
+      for (const [node, look] of Object.entries(event.changed)) if (node !== consoleLabel) looks.set(node, look);
+    } else if (event.type !== 'node' || event.state === 'up' || !looks.delete(event.node)) continue;
     const ids = [...looks.values()].flatMap(({ processes }) =>
       Object.entries(processes).flatMap(([pid, { waits }]) => (waits ? [pid + waits.id] : [])),
     );
     calls = new Map(ids.map((id) => [id, calls.get(id) ?? event.at]));
     const isHanging = (id: string) => event.at - (calls.get(id) ?? event.at) >= 1000;
-    const readings = [...views(looks), ...observed(looks, expected), ...broken(looks), ...hanging(looks, isHanging)];
+    const readings = [...views(looks, baseline), ...observed(looks, expected, baseline), ...broken(looks), ...hanging(looks, isHanging)];
     const byTitle = new Map(readings.map((reading) => [reading.title, reading]));
-    for (const { title, words } of readings)
-      if (!tracks.has(title)) tracks.set(title, { title, words, names: 0, summary: [], byNode: new Map() });
+    for (const { title, isAbout } of readings)
+      if (!tracks.has(title)) tracks.set(title, { title, isAbout, names: 0, summary: [], byNode: new Map() });
     for (const [title, track] of tracks) {
       record(track.summary, event.at, byTitle.get(title)?.summary);
       recordOnNodes(track.byNode, event.at, byTitle.get(title)?.byNode ?? new Map());
@@ -53,39 +58,50 @@ function mapped<Item>(items: ReadonlyMap<Label, Item>, toValue: (item: Item) => 
   return new Map([...items].map(([node, item]) => [node, toValue(item)]));
 }
 
-function views(looks: ReadonlyMap<Label, Look>): readonly Reading[] {
+/** Except for groups and presences, a view that has never spanned nodes is each node's own. */
+function views(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): readonly Reading[] {
   const found = collect(looks, (look) =>
-    look.views.map((view) => [view.kind === 'mnesia' ? 'Mnesia' : `${view.name} members`, view] as const),
+    look.views
+      .filter((view) => view.kind === 'pg' || view.kind === 'tracker' || sharedViews.has(viewKey(view)))
+      .map((view) => [viewText(view), view] as const),
   );
-  return found.map(([title, seen]) => {
-    const words = [title.replace(/ members$/, '')];
-    if (new Set([...seen.values()].map(({ members }) => members.join('\n'))).size === 1)
-      return { title, words, summary: agreed, byNode: new Map() };
-    const byNode = mapped(seen, ({ members }) => {
-      const list = members.join(', ') || 'none';
-      return list.length <= 26
-        ? { kind: 'sees', label: `sees ${list}` }
-        : { kind: 'sees', label: `sees ${members.length}`, detail: brief(`sees ${list}`) };
-    });
-    return { title, words, summary: { kind: 'wrong', label: 'nodes disagree' }, byNode };
+  return found.flatMap(([subject, seen]): readonly Reading[] => {
+    const [view] = seen.values();
+    if (!view) return [];
+    const about: Pick<Track, 'title' | 'isAbout'> = {
+      title: view.kind === 'mnesia' ? 'Mnesia' : `${view.name} ${view.kind === 'tracker' ? 'presences' : 'members'}`,
+      isAbout: (problem) => problem.subject === subject,
+    };
+    // A node lists no empty group, and no Mnesia that has stopped.
+    const nodes = view.kind === 'pg' || view.kind === 'mnesia' ? looks.keys() : seen.keys();
+    const members = new Map([...nodes].map((node) => [node, seen.get(node)?.members ?? []]));
+    if (new Set([...members.values()].map((each) => each.join('\n'))).size === 1) return [{ ...about, summary: agreed, byNode: new Map() }];
+    const byNode = mapped(members, (each) => ({
+      kind: 'sees',
+      label: shortened(`sees ${each.join(', ') || 'none'}`, 80),
+      short: `sees ${each.length}`,
+    }));
+    return [{ ...about, summary: disagreed, byNode }];
   });
 }
 
-function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undefined): readonly Reading[] {
-  const textOf = (one: Observation) => ('text' in one ? one.text : 'error' in one ? `error: ${one.error}` : `${one.values.length} values`);
+function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undefined, baseline: Baseline): readonly Reading[] {
+  const textOf = (one: Observation) => ('text' in one ? one.text : 'error' in one ? one.error : counted(one.values.length, 'value'));
   const digestOf = (one: Observation) => ('digest' in one ? one.digest : textOf(one));
+  const summaryOf = (all: readonly Observation[]): Value => {
+    if (all.some((one) => 'error' in one)) return { kind: 'wrong', label: 'cannot be read' };
+    if (expected && all.some((one) => digestOf(one) !== digestOf(expected)))
+      return { kind: 'wrong', label: shortened(`changed from ${textOf(expected)}`, 60), short: 'changed' };
+    return new Set(all.map(digestOf)).size > 1 && !baseline.observationDrifts ? disagreed : agreed;
+  };
   return collect(looks, (look) => (look.observed ? [['observed', look.observed] as const] : [])).map(([title, seen]) => {
-    const all = [...seen.values()];
-    const digests = new Set(all.map(digestOf));
-    const hasChanged = expected !== undefined && 'digest' in expected && !digests.has(expected.digest);
-    const label = digests.size > 1 ? 'nodes disagree' : all.some((one) => 'error' in one) ? 'fails' : hasChanged ? 'changed' : undefined;
-    if (label === undefined) return { title, words: [], summary: agreed, byNode: new Map() };
-    const summary = label === 'changed' && expected ? brief(`changed: was ${textOf(expected)}`, 60) : label;
+    const summary = summaryOf([...seen.values()]);
+    const byNode = mapped(seen, (one) => ({ kind: 'sees', label: shortened(textOf(one), 60), short: shortened(textOf(one), 16) }));
     return {
       title,
-      words: [],
-      summary: { kind: 'wrong', label: summary, short: label },
-      byNode: mapped(seen, (one) => ({ kind: 'sees', label: brief(textOf(one), 40) })),
+      isAbout: ({ kind }) => kind.startsWith('state-') || kind === 'write-missing',
+      summary,
+      byNode: summary === agreed ? new Map() : byNode,
     };
   });
 }
@@ -93,7 +109,7 @@ function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undef
 function broken(looks: ReadonlyMap<Label, Look>): readonly Reading[] {
   return collect(looks, (look) => look.broken.map((name) => [name, name] as const)).map(([title, seen]) => ({
     title,
-    words: [title],
+    isAbout: ({ kind, subject }) => kind === 'always-false' && subject === `"${title}"`,
     summary: { kind: 'wrong', label: `false on ${[...seen.keys()].sort().join(', ')}`, short: 'false' },
     byNode: mapped(seen, () => ({ kind: 'wrong', label: 'false' })),
   }));
@@ -107,8 +123,8 @@ function hanging(looks: ReadonlyMap<Label, Look>, isHanging: (id: string) => boo
   );
   return found.map(([module, seen]) => ({
     title: `${module} calls`,
-    words: [module],
+    isAbout: ({ kind, subject }) => (kind === 'deadlock' || kind === 'stuck') && subject === module,
     summary: { kind: 'wrong', label: `blocked on ${[...seen.keys()].sort().join(', ')}`, short: 'blocked' },
-    byNode: mapped(seen, (callee) => ({ kind: 'wrong', label: callee ? `waits for ${callee.split('/', 1)[0]}` : 'waits' })),
+    byNode: mapped(seen, (callee) => ({ kind: 'wrong', label: callee ? `waits for node ${nodeOf(callee)}` : 'waits', short: 'waits' })),
   }));
 }

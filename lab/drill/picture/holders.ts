@@ -1,110 +1,121 @@
 /** Who held each name or role over the life of a cluster. The names of one module share a track. */
-import type { DrillEvent, Holder, Label, Look, Pid, Timeline } from '../history';
-import { brief, record, recordOnNodes, type Track, type Value } from './spans';
+import type { Baseline } from '../../oracles/drill/baseline';
+import { belongsToNode, subjectOf } from '../../oracles/drill/names';
+import { type ClusterState, isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
+import { counted, shortened } from '../../oracles/drill/text';
+import type { Label, Look, Pid, Process, Timeline } from '../history';
+import { record, recordOnNodes, type Track, type Value } from './spans';
 
 interface Group extends Pick<Track, 'summary' | 'byNode'> {
   readonly module: string | undefined;
-  readonly registry: Holder['registry'];
   readonly names: Name[];
 }
 
+/** A name, a role, or a module that runs once in a cluster without a name. */
 interface Name {
-  readonly name: string;
-  /** The live processes that have held it. */
-  readonly known: Set<Pid>;
-  holders: ReadonlySet<Pid>;
-  /** The last ones to hold it. */
-  last: ReadonlySet<Pid>;
+  readonly key: string;
+  readonly title: string;
+  /** What the oracles call it. */
+  readonly subject: string;
+  holders: readonly Pid[];
+  /** The processes that have lost it and run on. */
+  twins: readonly Pid[];
+  /** Without a holder, whether it has done its work. */
+  isRetired: boolean;
 }
 
-const leaders: readonly Holder['registry'][] = ['role', 'oban', 'ra'];
-
-function titleOf({ names, module, registry }: Group): string {
-  const name = names[0]?.name ?? '';
-  if (names.length > 1) return module ?? name;
-  return registry === 'oban' || registry === 'ra' ? `${name} leader` : name;
+function titleOf({ names, module }: Group): string {
+  return (names.length > 1 ? module : names[0]?.title) ?? '';
 }
 
-export function holdersOf({ events }: Timeline): readonly Track[] {
+export function holdersOf(timeline: Timeline, baseline: Baseline): readonly Track[] {
+  // Unlike the oracles, the picture keeps the last look of a node that is frozen or slow: it still holds what it held.
   const looks = new Map<Label, Look>();
   const groups = new Map<string, Group>();
   const names = new Map<string, Name>();
-  const finished = new Set<Pid>();
-  const processOf = (pid: Pid) => looks.get(nodeOf(pid))?.processes[pid];
 
-  function nameOf({ registry, name, pid }: Holder): Name {
-    const key = `${registry} ${name}`;
-    const known = names.get(key);
-    if (known) return known;
-    const module = leaders.includes(registry) ? undefined : processOf(pid)?.module;
-    const groupKey = module === undefined ? key : `${registry}/${module}`;
-    const group: Group = groups.get(groupKey) ?? { module, registry, names: [], summary: [], byNode: new Map() };
-    const created: Name = { name, known: new Set(), holders: new Set(), last: new Set() };
+  function add(name: Pick<Name, 'key' | 'title' | 'subject'>, module?: string): void {
+    const group: Group = groups.get(module ?? name.key) ?? { module, names: [], summary: [], byNode: new Map() };
+    const created = { ...name, holders: [], twins: [], isRetired: false };
     group.names.push(created);
-    groups.set(groupKey, group);
-    names.set(key, created);
-    return created;
+    groups.set(module ?? name.key, group);
+    names.set(name.key, created);
   }
 
-  for (const event of events) {
-    if (!apply(event, looks, finished)) continue;
-    const held = new Map<Name, Set<Pid>>();
-    for (const [node, look] of looks) {
-      for (const holder of look.names) {
-        const isLeader = leaders.includes(holder.registry);
-        if (!isLeader && !processOf(holder.pid)) continue;
-        const name = nameOf(holder);
-        held.set(name, (held.get(name) ?? new Set()).add(isLeader ? node : holder.pid));
-      }
+  for (const [event, state] of replay(timeline)) {
+    if (event.type === 'look' && Object.keys(event.changed).length > 0) {
+      for (const [node, look] of Object.entries(event.changed)) if (isRunning(state, node)) looks.set(node, look);
+    } else if (event.type !== 'node' || isRunning(state, event.node) || !looks.delete(event.node)) continue;
+    const processes = liveProcesses({ ...state, looks });
+    const held = new Map<string, readonly Pid[]>();
+    for (const [key, holders] of liveHolders({ ...state, looks })) {
+      const [first] = holders;
+      if (!first) continue;
+      held.set(
+        key,
+        holders.map(({ pid }) => pid),
+      );
+      const title = isRole(first) && first.registry !== 'role' ? `${first.name} leader` : first.name;
+      if (!names.has(key)) add({ key, title, subject: subjectOf(first) }, processes.get(first.pid)?.module);
     }
-    const holding = new Set([...held.values()].flatMap((pids) => [...pids]));
+    for (const [pid, { module }] of processes) {
+      if (!baseline.singletons.has(module)) continue;
+      held.set(module, [...(held.get(module) ?? []), pid]);
+      if (!names.has(module)) add({ key: module, title: module, subject: module });
+    }
+    const holding = new Set([...held.values()].flat());
     for (const name of names.values()) {
-      name.holders = held.get(name) ?? new Set();
-      if (name.holders.size > 0) name.last = name.holders;
-      for (const pid of name.holders) name.known.add(pid);
-      for (const pid of name.known) if (!processOf(pid)) name.known.delete(pid);
+      name.holders = held.get(name.key) ?? [];
+      Object.assign(
+        name,
+        fateOf(name, state, baseline, (pid) => (holding.has(pid) ? undefined : processes.get(pid))),
+      );
     }
-    for (const group of groups.values()) note(group, event.at, holding, finished);
+    for (const group of groups.values()) note(group, event.at);
   }
   return [...groups.values()].map((group) => ({
     title: titleOf(group),
-    words: [...(group.module ? [group.module] : []), ...group.names.map(({ name }) => name)],
+    isAbout: ({ subject, module }) =>
+      (module !== undefined && module === group.module) || group.names.some((name) => name.subject === subject),
     names: group.names.length,
     summary: group.summary,
     byNode: group.byNode,
   }));
 }
 
-/** Returns whether the holders may have changed. A frozen node keeps what it held. */
-function apply(event: DrillEvent, looks: Map<Label, Look>, finished: Set<Pid>): boolean {
-  if (event.type === 'node') return !['up', 'frozen', 'stopping'].includes(event.state) && looks.delete(event.node);
-  if (event.type === 'report' && event.report.kind === 'holder-down' && event.report.reason === ':normal') {
-    finished.add(event.report.pid);
-    return true;
-  }
-  if (event.type !== 'look') return false;
-  const changed = Object.entries(event.changed);
-  for (const [node, look] of changed) looks.set(node, look);
-  return changed.length > 0;
+function isRunning({ nodes }: ClusterState, node: Label): boolean {
+  return ['up', 'frozen', 'stopping'].includes(nodes.get(node) ?? '');
 }
 
-function nodeOf(pid: Pid): Label {
-  return pid.split('/', 1)[0] ?? pid;
+/** Locks, jobs and standbys give up their names by design. `unnamed` returns a process that lives and holds no name. */
+function fateOf(
+  { key, title }: Name,
+  state: ClusterState,
+  baseline: Baseline,
+  unnamed: (pid: Pid) => Process | undefined,
+): Pick<Name, 'twins' | 'isRetired'> {
+  const known = state.names.get(key);
+  if (!known || baseline.transientNames.has(key)) return { twins: [], isRetired: known !== undefined };
+  const twins = [...known.holders.keys()].filter((pid) => {
+    const process = unnamed(pid);
+    return process !== undefined && !baseline.standbyModules?.has(process.module);
+  });
+  return { twins, isRetired: belongsToNode(title) || known.last.some((pid) => known.exits.get(pid)?.finished) };
 }
 
-function note(group: Group, at: number, holding: ReadonlySet<Pid>, finished: ReadonlySet<Pid>): void {
+function note(group: Group, at: number): void {
   const counts = new Map<Label, Record<'holds' | 'shares' | 'twin', number>>();
   const count = (pid: Pid, kind: 'holds' | 'shares' | 'twin'): void => {
     const own = counts.get(nodeOf(pid)) ?? { holds: 0, shares: 0, twin: 0 };
     own[kind]++;
     counts.set(nodeOf(pid), own);
   };
-  for (const { holders, known } of group.names) {
-    for (const pid of holders) count(pid, holders.size > 1 ? 'shares' : 'holds');
-    for (const pid of known) if (!holding.has(pid)) count(pid, 'twin');
+  for (const { holders, twins } of group.names) {
+    for (const pid of holders) count(pid, holders.length > 1 ? 'shares' : 'holds');
+    for (const pid of twins) count(pid, 'twin');
   }
   recordOnNodes(group.byNode, at, new Map([...counts].map(([node, own]) => [node, valueOnNode(group, node, own)])));
-  const live = group.names.filter(({ holders, last }) => holders.size > 0 || ![...last].every((pid) => finished.has(pid)));
+  const live = group.names.filter(({ holders, isRetired }) => holders.length > 0 || !isRetired);
   record(group.summary, at, live.length > 0 ? summaryOf(group, live) : undefined);
 }
 
@@ -112,27 +123,27 @@ function valueOnNode(group: Group, node: Label, { holds, shares, twin }: Record<
   const kind = shares > 0 ? 'shares' : twin > 0 ? 'twin' : 'holds';
   const [only, second] = group.names;
   if (only && !second) {
-    const title = brief(titleOf(group), 40);
+    const title = shortened(titleOf(group), 40);
     if (kind === 'holds') return { kind, label: title, detail: 'holds it' };
     if (kind === 'twin') return { kind, label: 'runs on without its name', short: 'unnamed' };
-    const others = [...only.holders].map(nodeOf).filter((other) => other !== node);
+    const others = only.holders.map(nodeOf).filter((other) => other !== node);
     const short = others.length > 0 ? `also on ${others.sort().join(', ')}` : 'twice';
     return { kind, label: `${title}, ${short}`, short };
   }
   const count = holds + shares;
-  const all = `${count} ${count === 1 ? 'name' : 'names'}`;
+  const all = counted(count, 'name');
   if (kind === 'holds') return { kind, label: all, short: String(count) };
   const short = kind === 'shares' ? `${shares} held twice` : `${twin} unnamed`;
   return { kind, label: `${all}, ${short}`, short };
 }
 
 function summaryOf(group: Group, live: readonly Name[]): Value {
-  const many = live.filter(({ holders }) => holders.size > 1);
-  const none = live.filter(({ holders }) => holders.size === 0).length;
+  const many = live.filter(({ holders }) => holders.length > 1);
+  const none = live.filter(({ holders }) => holders.length === 0).length;
   if (many.length === 0 && none === 0) return { kind: 'one' };
   const kind = none > many.length ? 'none' : 'many';
   if (group.names.length === 1) {
-    const holders = [...(many[0]?.holders ?? [])].map(nodeOf).sort();
+    const holders = (many[0]?.holders ?? []).map(nodeOf).sort();
     const short = `${holders.length} at once`;
     return kind === 'none' ? { kind, label: 'no holder' } : { kind, label: `${short}: ${holders.join(', ')}`, short };
   }

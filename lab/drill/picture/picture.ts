@@ -1,11 +1,14 @@
 /** From a drill's history and result to its picture: a scene for each failure, and for one run of each other scenario. */
 import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
+import { baselineOf } from '../../oracles/drill/baseline';
+import { type Examination, examine } from '../../oracles/drill/index';
 import type { DrillHistory, ScenarioName, Timeline } from '../history';
 import type { DrillFailure, DrillResult } from '../result';
 import { checksOf } from './checks';
 import { holdersOf } from './holders';
 import { sceneOf } from './scene';
 import type { Track } from './spans';
+import { writesOf, writeVerdicts } from './writes';
 
 export type { Picture };
 
@@ -22,41 +25,45 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const own = runs.filter((run) => run.timeline === history.clusters[cluster] && run.scenario === scenario);
     return own.find(({ to }) => at <= to) ?? own.at(-1);
   };
-  const tracks = new Map<Timeline, readonly Track[]>();
+  const baseline = baselineOf(history);
+  const studied = new Map<Timeline, { readonly tracks: readonly Track[]; readonly examination: Examination }>();
   const scenes: Scene[] = [];
   const indexes = new Map<string, number>();
 
-  function draw(run: Run, { from, to }: Stretch = run): number {
+  /** A scenario that did not fail shows no write as lost: that happened in a later one. */
+  function draw(run: Run, hasFailed: boolean, { from, to }: Stretch = run): number {
     const { timeline } = run;
     const key = `${runs.indexOf(run)} ${from} ${to}`;
-    if (!indexes.has(key)) {
-      if (!tracks.has(timeline)) tracks.set(timeline, [...holdersOf(timeline), ...checksOf(timeline)]);
-      const shown = result.failures.filter((failure) => to === run.to && runOf(failure) === run);
-      indexes.set(key, scenes.push(sceneOf(timeline, tracks.get(timeline) ?? [], { from, to }, shown)) - 1);
-    }
-    return indexes.get(key) ?? 0;
+    const known = indexes.get(key);
+    if (known !== undefined) return known;
+    const { tracks, examination } = studied.get(timeline) ?? {
+      tracks: [...holdersOf(timeline, baseline), ...checksOf(timeline, history, baseline)],
+      examination: examine(history, timeline, baseline),
+    };
+    studied.set(timeline, { tracks, examination });
+    const sightings = examination.sightings.filter(({ scenario }) => scenario === run.scenario);
+    const writes = writesOf(timeline, hasFailed ? examination : { lost: new Set(), duplicated: new Set() });
+    indexes.set(key, scenes.length);
+    const material = { events: timeline.events, tracks: [...tracks, ...writeVerdicts(timeline, sightings)], writes, sightings };
+    return scenes.push(sceneOf(material, { from, to })) - 1;
   }
 
   const failures = result.failures.map((failure): Failure => {
-    const { rule, message, place, scenario, steps, details } = failure;
+    const { rule, message, place, scenario } = failure;
     const run = runOf(failure);
     const source = lineAt?.(place)?.trim().slice(0, 200);
     return {
-      ...{ rule, message, place, scenario, steps, details, runs: failure.runs },
+      ...{ rule, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },
       ...(source && { source }),
-      ...(run && { scene: draw(run) }),
-      ...(run && steps.some(({ at }) => at < run.from) && { sceneBefore: draw(run, { from: 0, to: run.from }) }),
+      ...(run && { scene: draw(run, true) }),
+      ...(run && failure.steps.some(({ at }) => at < run.from) && { sceneBefore: draw(run, true, { from: 0, to: run.from }) }),
     };
   });
   const scenarios = result.scenarios.map(({ scenario, status, reason, notes, durationMs, runs: counts }): Scenario => {
     const run = status === 'failed' ? undefined : runs.find((each) => each.scenario === scenario);
     return {
-      name: scenario,
-      status,
-      runs: counts,
-      notes: reason ? [reason, ...notes] : notes,
-      durationMs,
-      ...(run && { scene: draw(run) }),
+      ...{ name: scenario, status, runs: counts, notes: reason ? [reason, ...notes] : notes, durationMs },
+      ...(run && { scene: draw(run, false) }),
     };
   });
   const { name, place, nodes } = result.drill;
@@ -65,6 +72,14 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     ...(place && { place }),
     ...(history.stopped && { stopped: history.stopped.message }),
   };
+}
+
+/** The steps end with the failure itself, so that it has a marker. A single detail becomes that step. */
+function withLastStep({ at, nodes, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
+  if (steps.at(-1)?.at === at) return { steps, details };
+  const [only] = details.length === 1 ? details : [];
+  const [node] = nodes.length === 1 ? nodes : [];
+  return { steps: [...steps, { at, text: only ?? message, ...(node && { node }) }], details: only ? [] : details };
 }
 
 /** The first run includes the forming of the cluster. A run that was interrupted ends with the timeline. */

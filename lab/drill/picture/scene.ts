@@ -1,9 +1,10 @@
 /** A stretch of a cluster's life as lanes: its faults, its crashes, the names that matter most, and its writes. */
-import type { Cut, Lane, Mark, Row, Scene, Stretch } from '../../../core/picture/types';
-import type { DrillEvent, Label, NodeState, Report, Timeline } from '../history';
-import type { DrillFailure } from '../result';
-import { brief, type Change, isAlarming, slotOf, spansIn, type Track, thinned, type Value } from './spans';
-import { writeSpans, writesOf } from './writes';
+import type { Cut, Lane, Mark, Row, Scene, SpanKind, Stretch } from '../../../core/picture/types';
+import type { Sighting } from '../../oracles/drill/index';
+import { shortened } from '../../oracles/drill/text';
+import type { DrillEvent, Label, NodeState, Report } from '../history';
+import { type Change, isAlarming, slotOf, spansIn, type Track, thinned, type Value } from './spans';
+import { type Write, writeSpans } from './writes';
 
 const states: Readonly<Record<NodeState, Value>> = {
   booting: { kind: 'changing', label: 'booting' },
@@ -18,20 +19,29 @@ const states: Readonly<Record<NodeState, Value>> = {
   'stop-hung': { kind: 'broken', label: 'stop hangs' },
 };
 
-/** `failures` are those that it shows. */
-export function sceneOf(timeline: Timeline, tracks: readonly Track[], window: Stretch, failures: readonly DrillFailure[]): Scene {
-  const { events } = timeline;
+const longestDetail = 160;
+
+/** What is drawn of one cluster. */
+export interface Material {
+  readonly events: readonly DrillEvent[];
+  readonly tracks: readonly Track[];
+  readonly writes: readonly Write[];
+  /** The problems that the scene is to show. */
+  readonly sightings: readonly Sighting[];
+}
+
+export function sceneOf({ events, tracks, writes, sightings }: Material, window: Stretch): Scene {
   const nodes = [...new Set(events.flatMap((event) => (event.type === 'node' ? [event.node] : [])))].sort(
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
-  const ranked = rank(tracks, window, failures);
+  const ranked = rank(tracks, window, sightings);
   const summarised = ranked.slice(0, 6);
-  const drawn = summarised.filter(({ track, isBlamed }) => isBlamed || track.names > 0).slice(0, nodes.length > 5 ? 2 : 3);
-  const writes = writesOf(timeline, window.to);
-  const rowOf = ({ track, isBlamed }: Ranked, changes: readonly Change[]): Row => ({
+  const drawn = summarised
+    .filter(({ track, blamed }) => track.byNode.size > 0 && (blamed.size > 0 || track.names > 0))
+    .slice(0, nodes.length > 5 ? 2 : 3);
+  const rowOf = ({ track, blamed }: Ranked, changes: readonly Change[]): Row => ({
     title: track.title,
-    spans: thinned(spansIn(changes, window), window),
-    ...(isBlamed && { isBlamed }),
+    spans: thinned(spansIn(changes, window), window).map((span) => (blamed.has(span.kind) ? { ...span, isBlamed: true } : span)),
   });
   const lanes = nodes.map((node): Lane => {
     const own = events.filter((event) => 'node' in event && event.node === node);
@@ -60,40 +70,28 @@ export function sceneOf(timeline: Timeline, tracks: readonly Track[], window: St
 
 interface Ranked {
   readonly track: Track;
-  readonly isBlamed: boolean;
+  /** What was wrong with it when an oracle objected. */
+  readonly blamed: ReadonlySet<SpanKind>;
 }
 
 /** The oracles and the picture may see a change one look apart. */
 const lookMs = 500;
 
 /** First what a failure is about, then what was wrong for a while, then what moved. A check that always held is left out. */
-function rank(tracks: readonly Track[], window: Stretch, failures: readonly DrillFailure[]): readonly Ranked[] {
+function rank(tracks: readonly Track[], window: Stretch, sightings: readonly Sighting[]): readonly Ranked[] {
   return tracks
     .flatMap((track) => {
       const spans = [track.summary, ...track.byNode.values()].flatMap((changes) => spansIn(changes, window));
       const wrong = spans.filter(isAlarming);
-      const naming = failures.filter(({ message, details }) =>
-        track.words.some((word) => mentions([message, ...details].join('\n'), word)),
-      );
-      const isBlamed = failures.some((failure) =>
-        wrong.some(
-          ({ from, to }) =>
-            from <= failure.at + lookMs &&
-            failure.at - lookMs <= to &&
-            (naming.includes(failure) || (track.names === 0 && to === window.to)),
-        ),
-      );
-      if (track.names === 0 ? !isBlamed && wrong.every(({ from, to }) => to - from < lookMs) : spans.length === 0) return [];
-      const score = 8 * Number(isBlamed) + 4 * Number(naming.length > 0) + 2 * Number(wrong.length > 0 && track.names > 0);
-      return [{ track, isBlamed, score: score + Number(spans.some(({ to }) => to < window.to)) }];
+      const own = sightings.filter(({ problem }) => track.isAbout(problem));
+      const times = new Set(own.flatMap(({ problem, at }) => (problem.kind === 'crash' ? [] : [at])));
+      const isBlamed = ({ from, to }: Stretch) => [...times].some((at) => from <= at && at - lookMs <= to);
+      const blamed = new Set(wrong.filter(isBlamed).map(({ kind }) => kind));
+      if (track.names === 0 ? blamed.size === 0 && wrong.every(({ from, to }) => to - from < lookMs) : spans.length === 0) return [];
+      const score = 8 * Number(blamed.size > 0) + 4 * Number(own.length > 0) + 2 * Number(wrong.length > 0 && track.names > 0);
+      return [{ track, blamed, score: score + Number(spans.some(({ to }) => to < window.to)) }];
     })
     .sort((a, b) => b.score - a.score);
-}
-
-/** `Shop.Game` is not mentioned by `Shop.GameLog` or `Shop.Game.Log`. */
-function mentions(text: string, word: string): boolean {
-  const parts = text.split(word);
-  return parts.slice(1).some((after, index) => !/^\.?\w/.test(after) && !/[\w.]/.test(parts[index]?.at(-1) ?? ''));
 }
 
 /** Puts the nodes of a side next to each other, so that one line shows the cut. */
@@ -109,7 +107,10 @@ function stateChange(event: DrillEvent): readonly Change[] {
   return [
     {
       at: event.at,
-      value: event.reason === undefined ? value : { ...value, detail: brief(`${value.label ?? event.state}: ${event.reason}`) },
+      value:
+        event.reason === undefined
+          ? value
+          : { ...value, detail: shortened(`${value.label ?? event.state}: ${event.reason}`, longestDetail) },
     },
   ];
 }
@@ -151,7 +152,7 @@ function markOf(event: DrillEvent): Mark | undefined {
       : { at, kind: 'clock', label: offset, detail: `clock at ${offset}` };
   }
   const detail = event.type === 'report' ? describeReport(event.report) : undefined;
-  return detail === undefined ? undefined : { at, kind: 'crash', detail: brief(detail) };
+  return detail === undefined ? undefined : { at, kind: 'crash', detail: shortened(detail, longestDetail) };
 }
 
 function describeReport(report: Report): string | undefined {

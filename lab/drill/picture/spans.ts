@@ -1,5 +1,6 @@
 /** Values that change over time, as spans that can be drawn. */
 import type { Span, SpanKind, Stretch } from '../../../core/picture/types';
+import type { Problem } from '../../oracles/drill/problem';
 import type { Label } from '../history';
 
 export type Value = Omit<Span, 'from' | 'to'>;
@@ -13,8 +14,7 @@ export interface Change<Held = Value> {
 /** A name, the names of one module, or a check, over the life of a cluster. */
 export interface Track {
   readonly title: string;
-  /** What a failure would call it. */
-  readonly words: readonly string[];
+  isAbout(problem: Problem): boolean;
   /** How many names or roles it stands for: none for a check. */
   readonly names: number;
   /** For the whole cluster. */
@@ -50,7 +50,7 @@ export function slotOf(at: number, { from, to }: Stretch): number {
   return Math.max(0, Math.min(slots - 1, Math.floor((slots * (at - from)) / Math.max(1, to - from))));
 }
 
-const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong'];
+const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'lost', 'duplicated'];
 
 export function isAlarming({ kind }: Value): boolean {
   return alarming.includes(kind);
@@ -66,8 +66,4 @@ export function thinned(spans: readonly Span[], window: Stretch): readonly Span[
     else result[result.length - 1] = { ...(isAlarming(last) ? last : span), from: last.from, to: span.to };
   }
   return result;
-}
-
-export function brief(text: string, length = 160): string {
-  return text.length > length ? `${text.slice(0, length - 1)}…` : text;
 }

@@ -1,7 +1,8 @@
 /** The writes of a node as a few spans, however many there are. */
 import type { Span, Stretch } from '../../../core/picture/types';
+import type { Examination, Sighting } from '../../oracles/drill/index';
 import type { Label, Timeline } from '../history';
-import { slotOf, slots } from './spans';
+import { slotOf, slots, type Track } from './spans';
 
 /** The worst first. */
 const fates = ['lost', 'duplicated', 'indeterminate', 'acknowledged'] as const;
@@ -11,31 +12,22 @@ export interface Write extends Stretch {
   readonly fate: (typeof fates)[number];
 }
 
-/** The writes with what had become of them when the cluster was last judged, at or before `until`. */
-export function writesOf({ events }: Timeline, until: number): readonly Write[] {
-  const stored = new Map<Label, readonly number[]>();
-  let judged = { at: -1, stored: [] as (readonly number[])[] };
-  for (const event of events) {
-    if (event.at > until) break;
-    if (event.type === 'node' && event.state !== 'up') stored.delete(event.node);
-    if (event.type === 'judged') judged = { at: event.since, stored: [...stored.values()] };
-    if (event.type !== 'look') continue;
-    for (const [node, { observed }] of Object.entries(event.changed)) {
-      if (observed && 'values' in observed) stored.set(node, observed.values);
-      else stored.delete(node);
-    }
-  }
-  const counts = judged.stored.map((values) => {
-    const count = new Map<number, number>();
-    for (const value of values) count.set(value, (count.get(value) ?? 0) + 1);
-    return count;
-  });
+export function writesOf({ events }: Timeline, { lost, duplicated }: Pick<Examination, 'lost' | 'duplicated'>): readonly Write[] {
   return events.flatMap((event): Write[] => {
     if (event.type !== 'write') return [];
     const { node, since, at, value, outcome } = event;
-    const isLost = outcome === 'acknowledged' && at <= judged.at && counts.length > 0 && counts.every((count) => !count.has(value));
-    const isDuplicated = counts.some((count) => (count.get(value) ?? 0) > 1);
-    return [{ node, from: since, to: at, fate: isLost ? 'lost' : isDuplicated ? 'duplicated' : outcome }];
+    return [{ node, from: since, to: at, fate: lost.has(value) ? 'lost' : duplicated.has(value) ? 'duplicated' : outcome }];
+  });
+}
+
+/** The wait in which writes were found lost or duplicated. They may have been made in an earlier scenario. */
+export function writeVerdicts({ events }: Timeline, sightings: readonly Sighting[]): readonly Track[] {
+  return sightings.flatMap(({ problem, at }): Track[] => {
+    const wait = events.find((event) => event.type === 'judged' && event.at === at);
+    if (!problem.kind.startsWith('write-') || wait?.type !== 'judged') return [];
+    const fate = problem.kind.replace('write-', '');
+    const value = { kind: fate === 'duplicated' ? fate : 'lost', label: `${problem.count} ${fate}` } as const;
+    return [{ title: 'writes', isAbout: (other) => other === problem, names: 0, summary: [{ at: wait.since, value }], byNode: new Map() }];
   });
 }
 
