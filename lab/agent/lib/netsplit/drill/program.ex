@@ -166,12 +166,17 @@ defmodule Netsplit.Drill.Program do
   end
 
   defp facts("always", name, value) when value in [nil, false], do: [{:broken, name}]
-  defp facts("at-most-one", name, true), do: [{:name, :role, name, Text.label(node())}]
+
+  defp facts("at-most-one", name, value) when value == true or is_pid(value),
+    do: [{:name, :role, name, Text.label(node())}]
+
   defp facts(kind, _name, value) when kind == "always" or value in [nil, false], do: []
 
   # `{:error, :no_quorum}` and `:follower` are truthy, and would make every node a leader.
-  defp facts(_kind, _name, value),
-    do: raise("it returned #{Text.value(value)}, not true or false")
+  defp facts(_kind, name, value) do
+    returned = Text.shorten(Text.value(value))
+    [{:unread, "the invariant #{inspect(name)}: it returned #{returned}, not true or false"}]
+  end
 
   @spec observes?() :: boolean
   def observes?, do: part(:observe) != nil

@@ -90,12 +90,8 @@ defmodule Netsplit.Drill.Reports do
     {:crash, hd(arguments), nil, {:error, reason, stack}}
   end
 
-  defp event({format, arguments}, %{error_logger: _})
-       when is_list(format) and is_list(arguments) do
-    if List.starts_with?(format, ~c"Mnesia") and
-         :string.find(format, ~c"inconsistent_database") != :nomatch,
-       do: :mnesia
-  end
+  defp event({:report, %{format: ~c"Mnesia" ++ format}}, _meta),
+    do: if(:string.find(format, ~c"inconsistent_database") != :nomatch, do: :mnesia)
 
   defp event(_message, _meta), do: nil
 

@@ -44,7 +44,8 @@ defmodule Netsplit.Drill.Text do
     text
     |> String.split("\n")
     |> Enum.reject(&(&1 =~ ~r/^\s{4,}(\(\w+ [^)]*\) |\S+\.(exs?|erl):\d+: )/))
-    |> Enum.map_join(" ", &String.trim/1)
+    |> Enum.flat_map(&String.split/1)
+    |> Enum.join(" ")
     |> String.replace(~r/#(PID|Reference|Port)<[\d.]+>/, "#\\1<>")
     |> String.replace("** ", "")
     |> shorten()

@@ -1,0 +1,369 @@
+/** What the agent sees and reports in a drill, on real nodes of the oldest supported Elixir and of a recent one. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import { describe, test } from 'node:test';
+import * as agent from '../../lab/drill/agent';
+import type { Look, Report } from '../../lab/drill/history';
+import { findDrillFiles, planDrillFiles } from '../../lab/drill/written';
+import type { LabNode } from '../../lab/nodes/node';
+import { request } from '../../lab/nodes/protocol';
+import { mixExs, openTestLab, writeProject } from '../support/lab';
+import { recentPath, skipRecent } from '../support/recent-elixir';
+
+const files = {
+  'mix.exs': mixExs('shop', { project: 'deps: [{:lease, path: "vendor/lease"}]', application: 'mod: {Shop.Application, []}' }).replace(
+    '[:logger]',
+    '[:logger, :mnesia]',
+  ),
+  'config/config.exs': 'import Config\nconfig :logger, level: :none, handle_sasl_reports: false',
+  'vendor/lease/mix.exs': mixExs('lease'),
+  'vendor/lease/lib/lease.ex': 'defmodule Lease do\ndef now, do: Enum.map([:second], &:os.system_time/1) |> hd()\nend',
+  'lib/application.ex': `defmodule Shop.Application do
+    use Application
+
+    def start(_type, _arguments) do
+      inner = {Supervisor, :start_link, [[Shop.Worker], [strategy: :one_for_one, max_restarts: 0, name: Shop.Inner]]}
+      children = [%{id: :pg, start: {:pg, :start_link, [:shop]}}, %{id: :inner, start: inner, type: :supervisor}]
+      Supervisor.start_link(children ++ Application.get_env(:shop, :more, []), strategy: :one_for_one, max_restarts: 0)
+    end
+  end`,
+  'lib/billing.ex': `defmodule Shop.Billing do
+    use GenServer
+
+    def init(nil), do: {:ok, nil}
+    def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: {:global, __MODULE__})
+  end`,
+  'lib/worker.ex': `defmodule Shop.Worker do
+    use GenServer
+
+    def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
+    def init(nil), do: {:ok, nil}
+    def handle_call(:hold, from, nil), do: {:noreply, from}
+    def handle_cast(:release, from), do: {:noreply, GenServer.reply(from, :ok) && nil}
+    def handle_cast({:ask, peer}, state), do: {:noreply, GenServer.call({__MODULE__, peer}, :hold, :infinity) && state}
+    def handle_cast(:crash, state), do: {:noreply, Map.fetch!(%{state => 1}, :missing)}
+  end`,
+  'lib/shop.ex': `defmodule Shop do
+    def leader?, do: value(:leader)
+    def value(key), do: :persistent_term.get(key, fn -> false end).()
+    def join, do: :mnesia.change_config(:extra_db_nodes, Node.list())
+    def task, do: Task.start(fn -> raise "in a task" end)
+    def spawned, do: spawn(fn -> raise "in a plain process" end)
+
+    def clocks do
+      {mega, seconds, _} = :os.timestamp()
+      unix = &(:calendar.datetime_to_gregorian_seconds(&1) - 62_167_219_200)
+      naive = &unix.(NaiveDateTime.to_erl(&1))
+
+      [System.system_time(:second), System.os_time(:second), div(:erlang.system_time(:millisecond), 1000), mega * 1_000_000 + seconds,
+       DateTime.to_unix(DateTime.utc_now()), naive.(NaiveDateTime.utc_now()), naive.(NaiveDateTime.new!(Date.utc_today(), Time.utc_now())),
+       unix.(:calendar.universal_time()), unix.(:erlang.localtime_to_universaltime(:calendar.local_time())), Lease.now(),
+       System.monotonic_time(:second) + System.time_offset(:second)]
+    end
+  end`,
+  'test/netsplit/shop.drill.exs': `version 1
+    alias Shop.Billing
+
+    drill "all statements" do
+      nodes 5
+      split [3, 2]
+      scenarios [:cut, :kill_in_cut]
+      repeat 3
+      settle "1.5m"
+      setup key = :stored
+      write Shop.value(:write).(i)
+      observe Shop.value(key)
+      at_most_one "leader", Shop.leader?()
+      always "healthy" do
+        Shop.value(:sick) == false
+      end
+      unique_name {:global, Billing}
+    end
+
+    drill "defaults" do
+    end`,
+};
+
+const at = (file: string, line: number) => ({ path: `lib/${file}.ex`, line });
+const inDrill = (line: number) => ({ path: 'test/netsplit/shop.drill.exs', line });
+const start = request('Netsplit.Node', 'start');
+const look = (node: LabNode) => node.call(agent.look, { observe: false });
+const answer = (node: LabNode, key: string, code: string) => node.eval(`:persistent_term.put(:${key}, fn -> ${code} end)`);
+
+async function lookUntil(node: LabNode, holds: (seen: Look) => unknown): Promise<Look> {
+  for (;;) {
+    const seen = await look(node);
+    if (holds(seen)) return seen;
+  }
+}
+
+/** The reports from `action` up to the first that `isLast` accepts. */
+async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: (report: Report) => boolean): Promise<Report[]> {
+  const reports: Report[] = [];
+  const done = new Promise<void>((resolve) => {
+    const stop = node.on(agent.reported, (report) => {
+      reports.push(report);
+      if (!isLast(report)) return;
+      stop();
+      resolve();
+    });
+  });
+  await Promise.all([action(), done]);
+  return reports;
+}
+
+describe('the agent of a drill', { concurrency: true }, () => {
+  for (const [version, env, skip] of [
+    ['the oldest Elixir', {}, false],
+    ['a recent Elixir', { PATH: recentPath }, skipRecent],
+  ] as const)
+    test(version, { skip, concurrency: false, timeout: 240_000 }, async (t) => {
+      const root = writeProject(files);
+      const lab = await openTestLab(root, { env });
+      t.after(() => lab.close());
+      const [a, b] = (await lab.boot(2)) as [LabNode, LabNode];
+      const [program, defaults] = await planDrillFiles(findDrillFiles(root).map((file) => ({ file })))(lab);
+      assert.ok(program);
+      const labels = new Map([a, b].map(({ name, label }) => [name, label]));
+      const prepare = (node: LabNode, program: agent.Program) => node.call(agent.prepare, { program, labels });
+      const [prepared] = await Promise.all([prepare(a, program), prepare(b, program)]);
+      await lab.start([a, b]);
+
+      await t.test('a drill file gives its settings, and the places of its code', () => {
+        const { prelude, setup, write, observe, invariants, ...settings } = program;
+        const scenarios = ['cut', 'kill-in-cut'];
+        assert.deepEqual(settings, {
+          name: 'all statements',
+          place: inDrill(4),
+          nodes: 5,
+          split: [3, 2],
+          scenarios,
+          repeat: 3,
+          settleMs: 90_000,
+        });
+        assert.deepEqual(Object.keys(defaults ?? {}).sort(), ['invariants', 'name', 'place', 'prelude']);
+        assert.deepEqual(prepared.targets, { observe: at('shop', 3), write: at('shop', 3) });
+        assert.deepEqual(prepared.invariants, [
+          { kind: 'at-most-one', name: 'leader', place: inDrill(13), target: at('shop', 2) },
+          { kind: 'always', name: 'healthy', place: inDrill(14), target: at('shop', 3) },
+          { kind: 'unique-name', name: 'Shop.Billing', place: inDrill(17) },
+        ]);
+        assert.deepEqual(prepared.landmarks, {
+          application: at('application', 4),
+          global: at('billing', 5),
+          mnesia: at('shop', 4),
+          pg: at('application', 6),
+        });
+      });
+
+      await t.test('a wrong drill file is refused with its line', async () => {
+        const node = { call: a.call.bind(a), stop: async () => {} };
+        const booted = Object.assign(Object.create(lab), { boot: async () => [node] });
+        const drill = (body: string) => `drill "x" do\n${body}\nend`;
+        for (const [text, message] of [
+          [`version 2\n${drill('unknown 1')}`, /:1: this Netsplit reads version 1, not 2/],
+          [drill('nodes 10'), /:2: `nodes` is a number from 2 to 9/],
+          [drill('nodes 3\nnodes 3'), /:3: `nodes` is given twice/],
+          [drill('nodes 3\nsplit [2, 2]'), /:3: the sides of `split` must add up to `nodes`/],
+          [drill('split [3]'), /:2: `split` takes the sizes/],
+          [drill('scenarios [:cutt]'), /:2: `scenarios` takes a list of .*:kill_in_cut/],
+          [drill('settle 30'), /:2: `settle` takes a duration/],
+          [drill('repeat 0'), /:2: `repeat` is/],
+          [drill('write Shop.add(i)'), /:2: `write` needs `observe`/],
+          [drill('always Shop.ok?()'), /:2: `always` takes a name and an expression/],
+          [drill('always "a", true\nalways "a", true'), /:3: another invariant/],
+          [drill('Shop.seed()'), /:2: expected nodes, split/],
+          [drill('observe ('), /:[23]: .*end/],
+          [`${drill('')}\n${drill('')}`, /:4: another drill in this file has the same name/],
+          ['File.rm!("mix.exs")', /:1: expected `drill "NAME" do/],
+          ['', /has no `drill "NAME" do … end`/],
+        ] as const) {
+          writeProject({ 'wrong.drill.exs': text }, root);
+          await assert.rejects(planDrillFiles([{ file: path.join(root, 'wrong.drill.exs') }])(booted), message);
+        }
+      });
+
+      await t.test('all nodes name a holder alike, and its end is reported', async () => {
+        await a.eval('{:ok, pid} = Shop.Billing.start_link([]); Process.unlink(pid); :pg.join(:shop, {:room, %{id: pid}}, pid)');
+        const [here, there] = [await look(a), await lookUntil(b, ({ views }) => views.some(({ kind }) => kind === 'pg'))];
+        const pid = here.names[0]?.pid ?? '';
+        assert.match(pid, /^a\//);
+        assert.deepEqual(there.names, [{ registry: 'global', name: 'Shop.Billing', pid }]);
+        assert.deepEqual(there.views.at(-1), { kind: 'pg', name: `{:shop, {:room, %{id: #PID<${pid}>}}}`, members: [pid] });
+        assert.deepEqual(here.views.at(-1), there.views.at(-1));
+        assert.deepEqual(here.processes[pid], { module: 'Shop.Billing', place: at('billing', 5) });
+        assert.deepEqual([here.peers, there.peers, there.processes[pid]], [['b'], ['a'], undefined]);
+        assert.equal(JSON.stringify(await look(a)), JSON.stringify(here));
+        const reports = await reportsOf(
+          a,
+          () => b.eval('GenServer.stop({:global, Shop.Billing})'),
+          () => true,
+        );
+        assert.deepEqual(reports, [{ kind: 'holder-down', pid, reason: ':normal' }]);
+      });
+
+      await t.test('a call keeps its id while it waits, and names its callee on another node', async () => {
+        const worker = ({ processes }: Look) => Object.entries(processes).find(([, { module }]) => module === 'Shop.Worker');
+        const waits = (seen: Look) => worker(seen)?.[1].waits;
+        const release =
+          '(fn f -> f.(f) end).(fn f -> if :sys.get_state(Shop.Worker), do: GenServer.cast(Shop.Worker, :release), else: f.(f) end)';
+        await a.eval(`for _ <- 1..2, do: GenServer.cast(Shop.Worker, {:ask, :"${b.name}"})`);
+        const first = waits(await lookUntil(a, (seen) => waits(seen)?.on));
+        assert.deepEqual(first, { id: first?.id, on: worker(await look(b))?.[0], place: at('worker', 8) });
+        await a.eval('send(Shop.Worker, :wakes_it_up)');
+        assert.deepEqual(waits(await look(a)), first);
+        await b.eval(release);
+        await lookUntil(a, (seen) => waits(seen) && waits(seen)?.id !== first?.id);
+        await b.eval(release);
+        await lookUntil(a, (seen) => !waits(seen));
+      });
+
+      await t.test('Mnesia that stays split is seen and reported, and a look dials nobody', async () => {
+        const running = async (node: LabNode) => (await look(node)).views.find(({ kind }) => kind === 'mnesia')?.members;
+        await b.eval('Shop.join()');
+        assert.deepEqual(await running(a), ['a', 'b']);
+        await a.eval(`Node.disconnect(:"${b.name}")`);
+        for (const node of [a, b]) await lookUntil(node, ({ views }) => views[0]?.members.length === 1);
+        await reportsOf(
+          a,
+          () => lab.connect([a, b]),
+          ({ kind }) => kind === 'mnesia-inconsistent',
+        );
+        assert.deepEqual([await running(a), await running(b)], [['a'], ['b']]);
+      });
+
+      await t.test('invariants run once the setup is bound; one that fails or hangs is unread', async () => {
+        await answer(b, 'leader', 'true');
+        await answer(b, 'sick', 'true');
+        assert.deepEqual((await look(b)).broken, []);
+        await b.call(agent.bind, { variables: await a.call(agent.setup, {}) });
+        const { names, broken } = await look(b);
+        assert.deepEqual([names, broken], [[{ registry: 'role', name: 'leader', pid: 'b' }], ['healthy']]);
+        await answer(b, 'leader', '{:error, self()}');
+        await answer(b, 'sick', 'Process.sleep(:infinity)');
+        const unread = ['the invariant "healthy": no answer', 'the invariant "leader": it returned {:error, #PID<>}, not true or false'];
+        assert.deepEqual((await look(b)).unread, unread);
+        assert.deepEqual((await look(b)).unread, unread);
+      });
+
+      await t.test('a write is acknowledged unless it fails', async () => {
+        const write = async (code: string, timeoutMs = 60_000) => {
+          await answer(b, 'write', `fn i -> _ = i; ${code} end`);
+          return b.call(agent.write, { i: 7, timeoutMs });
+        };
+        for (const code of [':ok', '{:ok, i}', '{:atomic, :ok}', 'i == 7', '{}', '[]'])
+          assert.deepEqual(await write(code), { acknowledged: true });
+        for (const code of [
+          'nil',
+          'false',
+          ':error',
+          ':timeout',
+          '{:error, 1}',
+          '{:timeout, :a}',
+          '{:aborted, :a}',
+          '{:badrpc, :nodedown}',
+        ])
+          assert.deepEqual(await write(code), { acknowledged: false, answer: code });
+        assert.equal((await write('raise "no"')).answer, '(RuntimeError) no');
+        assert.equal((await write('Process.exit(self(), :kill)')).answer, '(exit) killed');
+        assert.equal((await write('Process.sleep(:infinity)', 1)).answer, 'no answer within 1 ms');
+      });
+
+      await t.test('with a workload, `observe` returns counters', async () => {
+        const observe = (code: string) => answer(b, 'stored', code).then(() => b.call(agent.observe, {}));
+        assert.deepEqual(await observe('[2, 1, 2]'), { values: [1, 2, 2] });
+        for (const code of ['MapSet.new([2, 1])', '%{1 => :a, 2 => :b}', '{:ok, [2, 1]}'])
+          assert.deepEqual(await observe(code), { values: [1, 2] });
+        for (const code of ['[{1, :a}]', '3', '{:error, :down}', '[1 | 2]'])
+          assert.ok(JSON.stringify(await observe(code)).startsWith(`{"error":"it returned ${code}. With \`write\`, it must`), code);
+      });
+
+      await t.test('an expression that cannot run is refused', async () => {
+        await assert.rejects(prepare(a, { observe: { text: 'Shop.value(' } }), /`Shop.value\(` is not valid Elixir: missing terminator/);
+        await assert.rejects(prepare(a, { observe: { text: 'Shop.value(key)' } }), /does not compile: undefined .*key/);
+        await assert.rejects(prepare(a, { observe: { text: 'length(Shop.al())' } }), /calls Shop.al\/0, which is undefined or private/);
+        await prepare(a, { setup: { text: 'raise "no stock"' } });
+        await assert.rejects(a.call(agent.setup, {}), /the setup failed: \(RuntimeError\) no stock/);
+      });
+
+      await t.test('an observation is the same on each node, and its digest covers what its text leaves out', async () => {
+        await Promise.all([a, b].map((node) => prepare(node, { observe: { text: 'Shop.value(:stored)' } })));
+        const observe = (node: LabNode, code: string) =>
+          answer(node, 'stored', code).then(async () => (await node.call(agent.look, { observe: true })).observed);
+        const value = (keys: string, last = 0) => `{self(), make_ref(), Map.new(${keys}, &{:"new#{&1}", MapSet.new([self()])}), ${last}}`;
+        const [here, there, other] = [
+          await observe(a, value('1..40')),
+          await observe(b, value('40..1//-1')),
+          await observe(b, value('1..40', 1)),
+        ];
+        assert.deepEqual(here, there);
+        assert.ok(here && other && 'text' in here && 'text' in other);
+        assert.match(here.text, /^\{#PID<>, #Reference<>, %\{new10: MapSet.new\(\[#PID<>\]\), .*…$/);
+        assert.deepEqual([here.text === other.text, here.digest === other.digest], [true, false]);
+      });
+
+      await t.test('the wall clock is stepped in the project and its dependencies, and monotonic time is not', async () => {
+        assert.deepEqual(await a.call(agent.prepareClock, {}), []);
+        const day = 86_400;
+        const monotonic = async () => Math.round(Number(await a.eval('System.monotonic_time(:second)')) / day);
+        const before = await monotonic();
+        for (const days of [3, -2, 0]) {
+          await a.call(agent.shiftClock, { offsetMs: days * day * 1000 });
+          const clocks: number[] = JSON.parse(await a.eval('Shop.clocks()'));
+          assert.deepEqual(
+            clocks.map((seconds) => Math.round((seconds - Date.now() / 1000) / day) + 0),
+            Array(11).fill(days),
+          );
+          assert.ok(Math.abs((await monotonic()) - before) <= 1);
+        }
+      });
+
+      await t.test('crashes are reported although the logger is off, and a crash loop is not repeated', async () => {
+        const reports = await reportsOf(
+          a,
+          () =>
+            a.eval(
+              'for _ <- 1..200, {:ok, pid} = Shop.task(), ref = Process.monitor(pid), do: (receive do: ({:DOWN, ^ref, _, _, _} -> :ok)); Shop.spawned()',
+            ),
+          (report) => 'reason' in report && report.reason.includes('plain'),
+        );
+        assert.deepEqual(reports[0], { kind: 'crash', module: 'Shop', place: at('shop', 5), reason: '(RuntimeError) in a task' });
+        assert.deepEqual(reports.at(-1), {
+          kind: 'crash',
+          module: 'Shop',
+          place: at('shop', 6),
+          reason: '(RuntimeError) in a plain process',
+        });
+        assert.ok(reports.length < 100);
+        assert.doesNotMatch(a.vm.output(), /in a task/);
+      });
+
+      await t.test('an exit is blamed on the child at the bottom of the tree', async () => {
+        const reports = await reportsOf(
+          a,
+          () => a.eval('GenServer.cast(Shop.Worker, :crash)'),
+          ({ kind }) => kind === 'application-exit',
+        );
+        const culprit = { module: 'Shop.Worker', place: at('worker', 9) };
+        assert.deepEqual(reports, [
+          { kind: 'crash', ...culprit, reason: '(KeyError) key :missing not found in: %{nil: 1}' },
+          { kind: 'supervisor-gave-up', supervisor: 'Shop.Inner', ...culprit },
+          { kind: 'supervisor-gave-up', supervisor: 'Supervisor.Default', ...culprit },
+          { kind: 'application-exit', application: 'shop', reason: 'shutdown', place: culprit.place },
+        ]);
+      });
+
+      await t.test('a failed boot is blamed on the child that did not start', async () => {
+        await b.eval('{:ok, pid} = Shop.Billing.start_link([]); Process.unlink(pid)');
+        await a.eval('Application.put_env(:shop, :more, [Supervisor.child_spec(Shop.Billing, id: :billing)])');
+        const [report] = await reportsOf(
+          a,
+          () => assert.rejects(a.call(start, {})),
+          () => true,
+        );
+        assert.ok(report?.kind === 'application-exit');
+        assert.deepEqual(report.place, at('billing', 5));
+        assert.match(report.reason, /failed to start child: :billing .*already started/);
+      });
+    });
+});
