@@ -1,6 +1,7 @@
 /** What a drill watched, and what it did not. */
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
 import type { Examination } from '../oracles/drill/index';
+import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
 import { stateOf } from '../oracles/drill/state';
@@ -38,8 +39,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const survives = states.some(({ expected }) => mustSurvive({ history, baseline }, expected));
 
   const doubts: string[] = [];
-  for (const { kind, name } of invariants) {
-    const isNamed = records.some((record) => record.name === name && (record.registry === 'role') === (kind === 'at-most-one'));
+  for (const invariant of invariants) {
+    const { kind, name } = invariant;
+    const isNamed = records.some((record) => isAbout(invariant, record));
     if (kind === 'at-most-one' && !isNamed) doubts.push(`"${name}" was never true on any node, so it was not tested.`);
     if (kind === 'unique-name' && !isNamed) doubts.push(`No process was ever registered as ${name}, so it was not tested.`);
     if (kind === 'always' && looks.length > 0 && looks.every((look) => look.unread.some((what) => what.includes(name)))) {
@@ -62,6 +64,8 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     );
   const coverage = [
     'Watched: boots, exits and shutdowns, connections, deadlocks, and crashes that a single node does not have.',
+    !history.control.events.some((event) => event.type === 'node' && event.state === 'up') &&
+      'The application did not start on a single node, so crashes could not be compared with a control run.',
     names.length > 0 && `Watched ${counted(names.length, 'cluster-wide name')}: ${some(names)}.`,
     views.length > 0 && `Compared across nodes: ${some(views)}.`,
     invariants.length > 0 && `Checked at every look: ${some(invariants.map(({ name }) => `"${name}"`))}.`,
@@ -73,7 +77,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
       !baseline.observationDrifts &&
       (survives
         ? 'The observed state was compared across nodes, and with its value after the setup.'
-        : `The observed value was only compared across nodes: ${expressions.setup ? 'it names a node or a process' : 'there is no --setup'}.`),
+        : `The observed value was only compared across nodes: ${expressions.setup ? 'it names a node' : 'there is no --setup'}.`),
     names.length === 0 &&
       !expressions.setup &&
       'Not watched: no cluster-wide name was registered. If processes start on demand, start some with --setup.',

@@ -75,9 +75,9 @@ function sentenceOf({ kind, subject, module, nodes, count = 0 }: Problem, subjec
   const application = subject ? `Application ${subject}` : 'The application';
   switch (kind) {
     case 'boot-fails':
-      return `${application} does not start on ${on} ${occasion}${module ? `: ${module} fails` : ''}, although it starts on a single node.`;
+      return `${application} does not start on ${on} ${occasion}${module ? `: ${module} fails` : ''}, so the node cannot join.`;
     case 'boot-hangs':
-      return `The application never finishes starting on ${on} ${occasion}, although it starts on a single node.`;
+      return `The application never finishes starting on ${on} ${occasion}, so the node cannot join.`;
     case 'application-exits':
       return `${application} exits on ${on} ${occasion}${module ? `: ${module} exceeds its restart limit` : ', which stops a release'}.`;
     case 'stop-hangs':

@@ -111,6 +111,7 @@ const history: Check<DrillHistory> = object({
     role: somewhere,
   }),
   control: timeline,
+  reference: optional(timeline),
   clusters: array(timeline),
   skipped: optional(array(object({ scenario, reason: string }))),
   notes: strings,

@@ -177,6 +177,8 @@ export interface DrillHistory {
   readonly landmarks: { readonly application: Place } & Readonly<Partial<Record<View['kind'] | Holder['registry'], Place>>>;
   /** One node alone, without faults. */
   readonly control: Timeline;
+  /** A cluster whose nodes booted one after another, if no scenario has one. It is not judged: it shows what is by design. */
+  readonly reference?: Timeline;
   readonly clusters: readonly Timeline[];
   /** Scenarios that cannot apply to this application. They are `not-run`, and the drill can still pass. */
   readonly skipped?: readonly { readonly scenario: ScenarioName; readonly reason: string }[];

@@ -46,6 +46,9 @@ export class Runner {
   readonly #names: ReadonlyMap<Label, string>;
   readonly #stages: Stage[] = [];
   #control: Promise<Stage> | undefined;
+  /** Resolves when a cluster that booted in the usual way has shown what is by design, or has failed to. */
+  #reference: Promise<void> | undefined;
+  #onUsualBoot = () => {};
 
   constructor(
     private readonly lab: Lab,
@@ -79,14 +82,18 @@ export class Runner {
   async run(): Promise<void> {
     const { chains, outline } = this.drill;
     const queue = Array.from({ length: outline.repeat }, (_, index) => chains.map((chain) => ({ chain, repetition: index + 1 }))).flat();
+    const { form = bootOneByOne, obstacle } = scenarios[chains[0]?.[0] ?? 'boot'];
+    const bootsAsUsual = form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
     const work = async () => {
-      if (this.options.traits.shared) await this.#control;
+      if (this.options.traits.shared) await Promise.all([this.#control, !bootsAsUsual && this.#reference]);
       for (let next = queue.shift(); next; next = queue.shift()) await this.#runChain(next.chain, next.repetition);
     };
     this.#signal.throwIfAborted();
     this.#control = this.#startControl();
+    this.#reference = bootsAsUsual ? new Promise((resolve) => (this.#onUsualBoot = resolve)) : this.#runReference().catch(this.#fail);
     const workers = Array.from({ length: this.capacity.clusters }, work);
     await Promise.all([this.#control, ...workers].map((task) => task.catch(this.#fail)));
+    if (!bootsAsUsual) await this.#reference;
     const { aborted, reason } = this.#signal;
     await Promise.all(this.#stages.map(({ cluster }) => cluster.close()));
     if (aborted) throw reason;
@@ -94,7 +101,7 @@ export class Runner {
 
   readonly #fail = (error: unknown): void => this.#failure.abort(error);
 
-  async #open(repetition: number, role: 'control' | 'with clock' | 'plain'): Promise<Stage> {
+  async #open(repetition: number, role: 'control' | 'reference' | 'with clock' | 'plain'): Promise<Stage> {
     this.#signal.throwIfAborted();
     const { traits, nextValue, onStep } = this.options;
     const isControl = role === 'control';
@@ -110,7 +117,7 @@ export class Runner {
       signal: this.#signal,
       // A shared store still holds the values of earlier clusters.
       nextValue: traits.shared ? nextValue : () => ++count,
-      onStep: isControl ? () => {} : onStep,
+      onStep: isControl || role === 'reference' ? () => {} : onStep,
       prepare: (node) => this.#prepare(node, role === 'with clock'),
       fail: this.#fail,
     });
@@ -163,6 +170,19 @@ export class Runner {
       await cluster.close();
     }
     return stage;
+  }
+
+  /** Only a cluster that has booted in the usual way tells a twin from a standby, and a split Mnesia from a local one. */
+  async #runReference(): Promise<void> {
+    if (this.options.traits.shared) await this.#control;
+    const stage = await this.#open(1, 'reference');
+    this.history.reference = stage.timeline;
+    const labels = stage.labels.slice(0, this.history.drill.nodes);
+    await stage.cluster.load(labels);
+    await bootOneByOne(stage, labels);
+    await stage.cluster.booted();
+    if (!stage.isDamaged) await stage.settleAfterBoot();
+    await stage.cluster.close();
   }
 
   async #runChain(chain: readonly ScenarioName[], repetition: number): Promise<void> {
@@ -235,7 +255,9 @@ export class Runner {
     await form(stage, labels);
     await cluster.booted();
     const control = await this.#control;
+    if (form !== bootOneByOne) await cluster.race(this.#reference ?? Promise.resolve());
     if (cluster.up.length > 0) await stage.settleAfterBoot();
+    if (form === bootOneByOne) this.#onUsualBoot();
     if (cluster.up.length === 0 && control) await this.#checkRunsAlone(stage, control);
     if (!stage.isDamaged) await stage.setUp();
   }

@@ -126,7 +126,7 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
   [
     'an unacknowledged write on one node only',
     'state-differs',
-    'Read',
+    'Write',
     {
       ...onOther((look) => values(look, (stored) => [...stored, 9999])),
       act: (cluster) => cluster.emit({ type: 'write', since: cluster.at, node: 'b', value: 9999, outcome: 'indeterminate' }),

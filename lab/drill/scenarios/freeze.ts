@@ -22,7 +22,8 @@ export const freeze: Scenario = {
     cluster.setFrozen(victim, false);
     // What it believes first may last only until its timers have fired.
     await watch.now();
-    await stage.hold(500);
+    // Two holders break an invariant only if they last for a second.
+    await stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500);
     stage.step(`${victim} reconnects`);
     cluster.setLinks('open');
     await stage.settle();

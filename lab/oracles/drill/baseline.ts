@@ -78,7 +78,8 @@ function learnFrom(learned: Learned, event: DrillEvent): void {
   if (event.type === 'report' && event.report.kind === 'crash') learned.crashes.push(event.report);
   if (!allAnswered(state)) return;
   if (event.type === 'look') learnFromLook(learned);
-  if (event.type === 'judged' && event.settled) {
+  // Nodes that boot together may start the same process twice.
+  if (event.type === 'judged' && event.settled && state.scenario !== 'boot-together') {
     if (state.setupAt === undefined) learned.formed ??= { census: censusOf(state), nodes: state.looks.size };
     else learned.afterSetup ??= censusOf(state);
   }
@@ -129,7 +130,8 @@ export function isFromWorkload({ writes }: ClusterState, { firstSeenAt }: NameRe
 
 export function baselineOf(history: DrillHistory): Baseline {
   const control = learn(history.control);
-  const clusters = history.clusters.map(learn);
+  const timelines = [...(history.reference ? [history.reference] : []), ...history.clusters];
+  const clusters = timelines.map(learn);
   const all = [control, ...clusters];
   const alone = control.formed?.census ?? censusOf(control.state);
   const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));

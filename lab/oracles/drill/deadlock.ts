@@ -7,6 +7,10 @@ import { liveProcesses, nodeOf } from './state';
 export const deadlock: LookOracle = ({ baseline, state }) => {
   const processes = liveProcesses(state);
   const holders = new Set([...state.names.values()].flatMap((record) => [...record.holders.keys()]));
+  const isLibraryServer = (pid: Pid) => {
+    const process = processes.get(pid);
+    return process !== undefined && !process.place && !process.waits && !holders.has(pid);
+  };
   const problems = new Map<string, Problem>();
   const add = (kind: 'deadlock' | 'stuck', chain: readonly Pid[]) => {
     const waiting = chain.flatMap((pid) => (processes.get(pid)?.waits ? [{ pid, ...(processes.get(pid) as Process) }] : []));
@@ -33,8 +37,7 @@ export const deadlock: LookOracle = ({ baseline, state }) => {
     const last = processes.get(chain.at(-1) ?? '');
     if (last?.waits?.on === pid) add('deadlock', chain);
     // The servers of the registries answer at once, unless their own protocol is stuck.
-    else if (chain.length === 2 && last && !last.place && !holders.has(callee) && !baseline.controlWaits.has(waitKey(process)))
-      add('stuck', chain);
+    else if (isLibraryServer(callee) && !baseline.controlWaits.has(waitKey(process))) add('stuck', chain);
   }
   return [...problems.values()];
 };

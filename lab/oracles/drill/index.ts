@@ -118,6 +118,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     if (event.type === 'judged') {
       const lasting = event.settled ? [] : lastingOf(looks.length > 0 ? looks : [problemsAt(moment)]);
       for (const problem of lasting) sight(problem, true);
+      if (!event.settled && lasting.length === 0) sight(unrest(looks.at(-1) ?? []));
       const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
       const check = lasting.length > 0 ? checkWrites(state) : undefined;
       if (check && has('write-lost')) for (const value of check.lost) lost.add(value);
@@ -127,6 +128,14 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     }
   }
   return { sightings: [...sightings.values()], notes, lost, duplicated };
+}
+
+/** Something was wrong when the wait ended, but not for long enough to be sure. Groups whose members come and go never agree for long. */
+function unrest(problems: readonly Problem[]): Problem | undefined {
+  const problem = problems.find(({ kind, key }) => kind !== 'views-differ' && key !== 'unanswered');
+  if (!problem) return undefined;
+  const details = [`The cluster kept changing and did not settle: ${problem.details[0]}. Try a longer --settle.`];
+  return { ...problem, kind: 'unknown', key: 'unrest', details };
 }
 
 /** The problems of the last look that all the looks have. A look that a node missed counts only if there is no other. */

@@ -1,5 +1,5 @@
 /** The invariants of a drill file, which must hold at every look, also during a fault. */
-import type { Invariant, Pid } from '../../drill/history';
+import type { Holder, Invariant, Pid } from '../../drill/history';
 import { placeOf, subjectOf } from './names';
 import type { Moment, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
@@ -30,13 +30,20 @@ export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMa
   return overlaps;
 }
 
+/** Horde and syn list a name with its registry or scope, which `unique_name` may leave out. */
+export function isAbout({ kind, name }: Invariant, holder: Pick<Holder, 'registry' | 'name'>): boolean {
+  if (kind === 'at-most-one') return holder.registry === 'role' && holder.name === name;
+  if (kind !== 'unique-name' || isRole(holder)) return false;
+  const isScoped = holder.registry === 'horde' || holder.registry === 'syn';
+  return holder.name === name || (isScoped && holder.name.slice(holder.name.indexOf(', ')) === `, ${name}}`);
+}
+
 /** The overlap as a problem, if an invariant forbids it. */
 export function forbiddenOverlap(moment: Moment, key: string, pids: readonly Pid[]): Problem | undefined {
   const record = moment.state.names.get(key);
   if (!record) return undefined;
-  const forbids = ({ kind, name }: Invariant) =>
-    name === record.name && (kind === 'at-most-one' ? record.registry === 'role' : kind === 'unique-name' && !isRole(record));
-  const invariant = moment.history.drill.invariants.find(forbids);
+
+  const invariant = moment.history.drill.invariants.find((each) => isAbout(each, record));
   if (!invariant) return undefined;
   const nodes = [...new Set(pids.map(nodeOf))].sort();
   const subject = subjectOf(record);

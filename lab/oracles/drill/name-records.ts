@@ -9,7 +9,7 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   last: readonly Pid[];
   /** All its holders. A role has no process. */
   readonly holders: Map<Pid, Process | undefined>;
-  readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean }>;
+  readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
   /** Before any fault, it was given up by a process that lived on or finished: a lock, or a job. */
   releasedWithoutFault: boolean;
 }
@@ -26,7 +26,7 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
   }
   // While nodes join, a conflict takes names away as well.
   if (state.fault || (state.nodes.size > 1 && state.judgedAt.length === 0)) return;
-  if ([...state.looks.values()].some(({ unread }) => unread.length > 0)) return;
+
   for (const [key, record] of state.names) {
     if (!held.has(key) && record.last.some((pid) => processes.has(pid) || record.exits.get(pid)?.finished))
       record.releasedWithoutFault = true;
@@ -41,9 +41,10 @@ function newRecord({ registry, name }: Holder, at: number): NameRecord {
 const shutdownMs = 5000;
 
 export function noteExit(state: ClusterState, node: Label, pid: Pid, reason: string): void {
-  const forced = state.nodes.get(node) !== 'up' || state.at - (state.gaveUpAt.get(node) ?? -Infinity) < shutdownMs;
+  const withNode = state.nodes.get(node) !== 'up';
+  const forced = withNode || state.at - (state.gaveUpAt.get(node) ?? -Infinity) < shutdownMs;
   for (const record of state.names.values()) {
-    if (record.holders.has(pid)) record.exits.set(pid, { reason, finished: !forced && isVoluntary(record, reason) });
+    if (record.holders.has(pid)) record.exits.set(pid, { reason, withNode, finished: !forced && isVoluntary(record, reason) });
   }
 }
 

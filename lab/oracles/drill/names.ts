@@ -18,7 +18,7 @@ export const names: LookOracle = (moment) => {
   }));
 
   return [...new Map([...baseline.permanent, ...state.names])].flatMap(([key, record]): readonly Problem[] => {
-    // Each node prints a pid or a reference in its own way.
+    // Such a name ends with the process that it is made of.
     if (/#(?:PID|Reference|Port)</.test(record.name) || isUnread(state, record)) return [];
     const holders = held.get(key) ?? [];
     const problem = (kind: Problem['kind'], nodes: readonly string[], detail: string, identity = ''): Problem => ({
@@ -64,12 +64,14 @@ export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>)
   return isRole({ registry }) ? `the leader of ${name}` : name;
 }
 
+/** Registries are read from their tables. A role has to be asked for, which can fail. */
 function isUnread(state: ClusterState, { registry, name }: NameRecord): boolean {
-  const word = (registry === 'role' ? name : registry).toLowerCase();
-  return [...state.looks.values()].some(({ unread }) => unread.some((what) => what.toLowerCase().includes(word)));
+  if (registry !== 'role' && registry !== 'oban') return false;
+  const word = registry === 'role' ? name : 'Oban';
+  return [...state.looks.values()].some(({ unread }) => unread.some((what) => what.includes(word)));
 }
 
-/** A registry or a `:ra` cluster that has never spanned nodes is each node's own. */
+/** A `:ra` cluster that has never spanned nodes is each node's own. */
 function isLocal({ baseline }: Moment, { registry, name }: NameRecord): boolean {
   return registry === 'ra' && !baseline.sharedViews.has(`ra ${name}`);
 }
@@ -79,17 +81,17 @@ function needOf({ history, baseline, state }: Moment, key: string, record: NameR
   const modules = modulesOf(record);
   const hasMajority = upNodes(state).length * 2 > history.drill.nodes;
   const here = state.names.has(key);
-  if (isRole(record)) return here && hasMajority ? 'certain' : 'none';
+  if (isRole(record)) return here && (hasMajority || baseline.permanent.has(key)) ? 'certain' : 'none';
   if (belongsToNode(record.name) || baseline.transientNames.has(key)) return 'none';
   const fromSetup = here && isFromSetup(state, record);
   if (!fromSetup && modules.some((module) => baseline.perNodeModules.has(module))) return 'none';
-  // A name that is no module may be made of the control node's name, or be random.
-  if (baseline.permanent.has(key)) return baseline.seenInCluster.has(key) || /^[A-Z][\w.]*$/.test(record.name) ? 'certain' : 'none';
+  // A name with a number or a string may be different at each start.
+  if (baseline.permanent.has(key)) return baseline.seenInCluster.has(key) || !/[\d"]/.test(record.name) ? 'certain' : 'none';
 
   if (!hasMajority || isFromWorkload(state, record) || record.last.some((pid) => record.exits.get(pid)?.finished)) return 'none';
   if (!fromSetup && modules.some((module) => baseline.transientModules.has(module))) return 'none';
   if (!fromSetup && !state.judgedAt.some((at) => at >= record.firstSeenAt)) return 'none';
-  const diedWithNode = record.last.every((pid) => state.nodes.get(nodeOf(pid)) !== 'up' || !record.exits.has(pid));
+  const diedWithNode = record.last.every((pid) => record.exits.get(pid)?.withNode ?? true);
   if (!diedWithNode || record.last.some((pid) => state.looks.get(nodeOf(pid))?.processes[pid])) return 'certain';
   if (record.last.every((pid) => record.holders.get(pid)?.temporary)) return 'none';
   // These registries promise no takeover, and the process may start again on demand. If so, `observe` tells whether anything is lost.

@@ -15,10 +15,10 @@ export function targetOf({ history: { drill } }: Pick<Moment, 'history'>, ...nam
   return names.map((name) => drill.expressions[name]?.target).find(Boolean) ?? drill.place;
 }
 
-/** Whether the value must stay as it is. Without a setup it may be a leader's name; a pid or a node changes at a takeover. */
+/** Whether the value must stay as it is. Without a setup it may be a leader's name; the name of a node changes at a takeover. */
 export function mustSurvive({ history, baseline }: Pick<Moment, 'history' | 'baseline'>, expected: Observation | undefined): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
-  return !belongsToNode(expected.text) && !/#(?:PID|Reference)</.test(expected.text);
+  return !belongsToNode(expected.text);
 }
 
 export const observed: LookOracle = (moment) => {

@@ -1,9 +1,9 @@
 /** A process without a name that runs once on one node, and once in a sound cluster, still runs once. */
 import type { LookOracle, Problem } from './problem';
-import { liveProcesses, nodeOf, upNodes } from './state';
+import { liveProcesses, nodeOf } from './state';
 import { nodesText } from './text';
 
-export const singletons: LookOracle = ({ history, baseline, state }) => {
+export const singletons: LookOracle = ({ baseline, state }) => {
   const processes = [...liveProcesses(state)];
   return [...baseline.singletons].flatMap(([module, { place }]): readonly Problem[] => {
     const pids = processes.flatMap(([pid, process]) => (process.module === module ? [pid] : [])).sort();
@@ -12,7 +12,7 @@ export const singletons: LookOracle = ({ history, baseline, state }) => {
     // Several on one node are that node's workers, not the result of a split.
     if (nodes.length > 1)
       return [{ ...about, kind: 'runs-twice', key: `runs-twice ${pids}`, details: [`${module} runs on ${nodesText(nodes)}`] }];
-    if (pids.length > 0 || upNodes(state).length * 2 <= history.drill.nodes) return [];
+    if (pids.length > 0) return [];
     return [{ ...about, kind: 'runs-nowhere', key: `runs-nowhere ${module}`, details: [`${module} runs on no node`] }];
   });
 };

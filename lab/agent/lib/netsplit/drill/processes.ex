@@ -70,7 +70,7 @@ defmodule Netsplit.Drill.Processes do
   defp spawned_module(_pid, {module, _, _}), do: module
 
   @doc """
-  Describes the user's processes, the `holders`, and the processes of watched libraries that wait.
+  Describes the user's processes, the `holders`, and the servers of watched libraries.
   `whereis` finds a process that is registered on another node.
   """
   @spec describe([{pid, module}], MapSet.t(pid), ({atom, node} -> pid | nil)) :: map
@@ -80,11 +80,20 @@ defmodule Netsplit.Drill.Processes do
         listed? or module in @watched,
         {:current_function, current} <- [Process.info(pid, :current_function)],
         waits <- [if(calling?(current), do: waits(pid, whereis))],
-        listed? or waits != nil,
+        listed? or waits != nil or module != :erpc,
         into: %{} do
       process = Places.put(%{module: inspect(module)}, Places.module(module))
+      temporary? = MapSet.member?(holders, pid) and temporary?(module)
+      process = if temporary?, do: Map.put(process, :temporary, true), else: process
       {Text.pid(pid), if(waits, do: Map.put(process, :waits, waits), else: process)}
     end
+  end
+
+  # As in `use GenServer, restart: :temporary`. A `child_spec/1` of its own may need another argument.
+  defp temporary?(module) do
+    Places.own?(module) and match?(%{restart: :temporary}, module.child_spec([]))
+  catch
+    _, _ -> false
   end
 
   defp calling?(frame), do: is_tuple(frame) and {elem(frame, 0), elem(frame, 1)} in @calls
