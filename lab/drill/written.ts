@@ -4,6 +4,7 @@ import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
 import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
 import type { Invariant, ScenarioName } from './history';
+import { scenarioNames } from './scenarios/index';
 import type { DrillSpec, Expression } from './spec';
 
 type Planner = (lab: Lab) => Promise<readonly DrillSpec[]>;
@@ -15,20 +16,6 @@ interface Drill extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repea
   readonly settle?: number;
   readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Text })[];
 }
-
-const scenarios: readonly ScenarioName[] = [
-  'boot',
-  'boot-together',
-  'meet',
-  'console',
-  'cut',
-  'kill',
-  'kill-in-cut',
-  'freeze',
-  'clock',
-  'rolling',
-  'replace',
-];
 
 const parse = request<{ text: string; scenarios: readonly ScenarioName[]; max_nodes: number }, Parsed<Drill>>(
   'Netsplit.Drill.DrillFile',
@@ -50,7 +37,7 @@ export function planDrillFiles(files: readonly FileArgument[]): Planner {
       const specs = new Map<string, DrillSpec>();
       for (const file of files) {
         const { shown, prelude, blocks } = await readWritten('drill', lab.project.root, file, (text) =>
-          node.call(parse, { text, scenarios, max_nodes: maxNodes }),
+          node.call(parse, { text, scenarios: scenarioNames, max_nodes: maxNodes }),
         );
         for (const drill of blocks) specs.set(`${shown}:${drill.name}`, specOf(drill, prelude, shown));
       }

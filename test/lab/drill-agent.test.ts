@@ -1,5 +1,6 @@
 /** What the agent sees and reports in a drill, on real nodes of the oldest supported Elixir and of a recent one. */
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import * as agent from '../../lab/drill/agent';
@@ -84,6 +85,8 @@ const files = {
     end`,
 };
 
+const ra = path.resolve('node_modules/.cache/netsplit/ra');
+
 const at = (file: string, line: number) => ({ path: `lib/${file}.ex`, line });
 const inDrill = (line: number) => ({ path: 'test/netsplit/shop.drill.exs', line });
 const start = request('Netsplit.Node', 'start');
@@ -114,7 +117,7 @@ async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: 
 
 describe('the agent of a drill', { concurrency: true }, () => {
   for (const [version, env, skip] of [
-    ['the oldest Elixir', {}, false],
+    ['the oldest Elixir', { ERL_LIBS: ra }, false],
     ['a recent Elixir', { PATH: recentPath }, skipRecent],
   ] as const)
     test(version, { skip, concurrency: false, timeout: 240_000 }, async (t) => {
@@ -232,6 +235,24 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.deepEqual([await running(a), await running(b)], [['a'], ['b']]);
       });
 
+      if ('ERL_LIBS' in env)
+        await t.test('only the leader of a :ra cluster lists itself', { skip: !existsSync(ra) && process.env.CI !== 'true' }, async () => {
+          await Promise.all([a, b].map((node) => node.eval(':ra.start()')));
+          await a.eval(
+            '{:ok, _, []} = :ra.start_cluster(:default, :stock, {:simple, &+/2, 0}, for(n <- [node() | Node.list()], do: {:server, n}))',
+          );
+          const leader = (await a.eval('{:ok, _, {_, leader}} = :ra.process_command({:server, node()}, 1); leader')).includes(a.name)
+            ? a
+            : b;
+          for (const node of [a, b]) {
+            const { views, names, processes } = await lookUntil(node, (seen) => seen.views.some(({ kind }) => kind === 'ra'));
+            assert.deepEqual(views.at(-1), { kind: 'ra', name: ':stock', members: ['a', 'b'] });
+            const held = names.map(({ registry, name, pid }) => [registry, name, processes[pid]?.module]);
+            assert.deepEqual(held, node === leader ? [['ra', ':stock', ':ra_server_proc']] : []);
+          }
+          await Promise.all([a, b].map((node) => node.eval('Application.stop(:ra)')));
+        });
+
       await t.test('invariants run once the setup is bound; one that fails or hangs is unread', async () => {
         await answer(b, 'leader', 'true');
         await answer(b, 'sick', 'true');
@@ -283,7 +304,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         await assert.rejects(prepare(a, { observe: { text: 'Shop.value(key)' } }), /does not compile: undefined .*key/);
         await assert.rejects(prepare(a, { observe: { text: 'length(Shop.al())' } }), /calls Shop.al\/0, which is undefined or private/);
         await prepare(a, { setup: { text: 'raise "no stock"' } });
-        await assert.rejects(a.call(agent.setup, {}), /the setup failed: \(RuntimeError\) no stock/);
+        await assert.rejects(a.call(agent.setup, {}), /\(RuntimeError\) no stock/);
       });
 
       await t.test('an observation is the same on each node, and its digest covers what its text leaves out', async () => {

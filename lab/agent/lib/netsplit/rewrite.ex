@@ -1,30 +1,34 @@
 defmodule Netsplit.Rewrite do
-  @moduledoc "Recompiles a module from its debug info, with some of its remote calls replaced."
+  @moduledoc "Replaces some of the remote calls of a compiled module."
 
   @type result :: {:ok, binary} | :unchanged | {:error, String.t()}
   @type form :: tuple
   @typedoc "What to replace, and a function from the arguments and the location to the new form."
   @type replacement :: {:calls | :calls_and_captures, ([form], term -> form)} | nil
 
-  @doc """
-  Whether the module calls a function that `wanted?` accepts, or captures one of `modules`. This is
-  much faster than reading the debug info, and most modules call nothing of interest.
-  """
-  @spec calls?(binary, [module], (module, atom -> term)) :: boolean
-  def calls?(beam, modules, wanted?) do
+  @doc "The remote calls of a module. This is much faster than reading its debug info."
+  @spec imports(binary) :: [mfa]
+  def imports(beam) do
     {:ok, {_, [imports: imports]}} = :beam_lib.chunks(beam, [:imports])
-
-    Enum.any?(imports, fn {module, function, _} -> wanted?.(module, function) end) or
-      captures?(beam, modules)
+    imports
   end
 
-  # A capture such as `&:ets.insert/2` is a literal, not an import.
-  defp captures?(beam, modules) do
+  @doc """
+  Whether the module captures a function of a `[module]`, or a `[module, function]`. A capture such
+  as `&:ets.insert/2` is a literal, not an import.
+  """
+  @spec captures?(binary, [[atom]]) :: boolean
+  def captures?(beam, targets) do
     tags =
-      for module <- modules,
-          name = Atom.to_string(module),
-          header <- [<<113, 119, byte_size(name)>>, <<113, 100, byte_size(name)::16>>],
-          do: header <> name
+      for atoms <- targets,
+          header <- [&<<119, byte_size(&1)>>, &<<100, byte_size(&1)::16>>],
+          do:
+            for(
+              atom <- atoms,
+              name = Atom.to_string(atom),
+              into: <<113>>,
+              do: header.(name) <> name
+            )
 
     case :beam_lib.chunks(beam, [~c"LitT"]) do
       {:ok, {_, [{_, <<0::32, literals::binary>>}]}} -> String.contains?(literals, tags)
@@ -48,6 +52,49 @@ defmodule Netsplit.Rewrite do
       end
     end
   end
+
+  @doc """
+  Points calls at other functions by changing the import table, which takes no compilation and no
+  debug info. It does not change captures, nor calls that the compiler turns into instructions.
+  """
+  @spec relink(binary, %{mfa => {module, atom}}) :: binary
+  def relink(beam, targets) do
+    {:ok, {_, [atoms: atoms, indexed_imports: imports]}} =
+      :beam_lib.chunks(beam, [:atoms, :indexed_imports])
+
+    {:ok, _, chunks} = :beam_lib.all_chunks(beam)
+    {_, <<count::signed-32, names::binary>>} = List.keyfind(chunks, ~c"AtU8", 0)
+
+    calls =
+      for {_, m, f, arity} <- List.keysort(imports, 0),
+          do: {Map.get(targets, {m, f, arity}, {m, f}), arity}
+
+    known = Map.new(atoms, fn {index, atom} -> {atom, index} end)
+    added = for {{m, f}, _} <- calls, atom <- [m, f], known[atom] == nil, uniq: true, do: atom
+    index = Enum.into(Enum.with_index(added, abs(count) + 1), known)
+    names = for atom <- added, into: names, do: atom_entry(Atom.to_string(atom), count)
+
+    table =
+      for {{m, f}, arity} <- calls, into: <<>>, do: <<index[m]::32, index[f]::32, arity::32>>
+
+    count = if count < 0, do: -map_size(index), else: map_size(index)
+
+    {:ok, code} =
+      chunks
+      |> List.keyreplace(~c"AtU8", 0, {~c"AtU8", <<count::signed-32, names::binary>>})
+      |> List.keyreplace(~c"ImpT", 0, {~c"ImpT", <<length(calls)::32, table::binary>>})
+      |> :beam_lib.build_module()
+
+    code
+  end
+
+  # Since OTP 28 the count is negative, and a length is encoded like the operand of an instruction.
+  defp atom_entry(name, count) when count > 0, do: <<byte_size(name), name::binary>>
+
+  defp atom_entry(name, _) when byte_size(name) < 16,
+    do: <<byte_size(name)::4, 0::4, name::binary>>
+
+  defp atom_entry(name, _), do: <<8, byte_size(name), name::binary>>
 
   @spec forms(binary) :: {:ok, [form]} | {:error, String.t()}
   def forms(beam) do

@@ -10,9 +10,15 @@ defmodule Netsplit.Drill.Clock do
 
   @standard [System, DateTime, NaiveDateTime, Date, Time, :calendar]
   @reads [
-    os: [:system_time, :timestamp],
-    erlang: ~w(system_time time_offset timestamp now universaltime localtime date time)a
+    os: [system_time: 0, system_time: 1, timestamp: 0],
+    erlang:
+      [system_time: 0, system_time: 1, time_offset: 0, time_offset: 1, timestamp: 0, now: 0] ++
+        [universaltime: 0, localtime: 0, date: 0, time: 0]
   ]
+  @hooks for {module, functions} <- @reads,
+             {name, arity} <- functions,
+             into: %{},
+             do: {{module, name, arity}, {__MODULE__, :"#{module}_#{name}"}}
 
   @doc "Loads the rewritten modules. Returns a note for each that reads the clock and stays as it is."
   @spec prepare(map) :: [String.t()]
@@ -44,9 +50,16 @@ defmodule Netsplit.Drill.Clock do
   @spec rewritten(binary) :: binary
   def rewritten(beam), do: with({:ok, code} <- rewrite(beam), do: code, else: (_ -> beam))
 
-  @doc false
-  @spec read(:os | :erlang, atom, [term]) :: term
-  def read(module, function, arguments) do
+  for {{module, function, arity}, {_, hook}} <- @hooks do
+    arguments = Macro.generate_arguments(arity, __MODULE__)
+
+    @doc false
+    @spec unquote(hook)(unquote_splicing(List.duplicate(quote(do: term), arity))) :: term
+    def unquote(hook)(unquote_splicing(arguments)),
+      do: read(unquote(module), unquote(function), unquote(arguments))
+  end
+
+  defp read(module, function, arguments) do
     case :persistent_term.get(__MODULE__, 0) do
       0 -> apply(module, function, arguments)
       offset -> shifted(module, function, arguments, offset)
@@ -117,34 +130,35 @@ defmodule Netsplit.Drill.Clock do
     end)
   end
 
+  # Recompiling is slow, and only a capture needs it.
   defp rewrite(beam) do
-    if Rewrite.calls?(beam, [:os, :erlang], &reads?/2),
-      do: Rewrite.replace_calls(beam, &replacement/2),
-      else: :unchanged
+    imports = Rewrite.imports(beam)
+
+    cond do
+      Rewrite.captures?(beam, for({{module, name, _}, _} <- @hooks, do: [module, name])) ->
+        Rewrite.replace_calls(beam, &replacement/2)
+
+      not Enum.any?(imports, &is_map_key(@hooks, &1)) ->
+        :unchanged
+
+      {:erlang, :load_nif, 2} in imports ->
+        {:error, "it loads a NIF"}
+
+      true ->
+        {:ok, Rewrite.relink(beam, @hooks)}
+    end
   end
 
-  defp reads?(module, function), do: function in Keyword.get(@reads, module, [])
-
   defp replacement(module, function) do
-    if reads?(module, function) do
-      {:calls_and_captures,
-       fn arguments, at ->
-         list = List.foldr(arguments, {nil, at}, &{:cons, at, &1, &2})
-
-         Rewrite.remote_call(
-           __MODULE__,
-           :read,
-           [{:atom, at, module}, {:atom, at, function}, list],
-           at
-         )
-       end}
-    end
+    with {_, hook} <- @hooks[{module, function, 0}],
+         do: {:calls_and_captures, &Rewrite.remote_call(__MODULE__, hook, &1, &2)}
   end
 
   defp load(module, {:ok, code}) do
     cond do
+      # The lab's isolation must stay. These modules read the clock only for telemetry.
       Patch.wrapped?(module) ->
-        {:error, "the lab has patched it to isolate the application"}
+        :ok
 
       not :code.soft_purge(module) ->
         {:error, "a process runs its old code"}

@@ -140,7 +140,7 @@ defmodule Netsplit.Drill.Program do
         Base.encode64(:erlang.term_to_binary({:persistent_term.get(__MODULE__).code, closures}))
 
       {:error, why} ->
-        raise "the setup failed: #{why}"
+        raise why
     end
   end
 

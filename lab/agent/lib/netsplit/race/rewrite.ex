@@ -22,9 +22,7 @@ defmodule Netsplit.Race.Rewrite do
       Operations.hook(module, function) || if(module in clients, do: :keep_frame)
     end
 
-    if Rewrite.calls?(beam, Operations.modules(), hook) or sends?(beam),
-      do: rewrite(beam, hook),
-      else: :unchanged
+    if calls?(beam, hook), do: rewrite(beam, hook), else: :unchanged
   end
 
   @doc """
@@ -58,6 +56,12 @@ defmodule Netsplit.Race.Rewrite do
   defp holder_callbacks(form) when is_tuple(form), do: holder_callbacks(Tuple.to_list(form))
   defp holder_callbacks(forms) when is_list(forms), do: Enum.flat_map(forms, &holder_callbacks/1)
   defp holder_callbacks(_leaf), do: []
+
+  # Most modules call nothing of interest, and the import table shows that without the debug info.
+  defp calls?(beam, hook) do
+    Enum.any?(Rewrite.imports(beam), fn {module, function, _} -> hook.(module, function) end) or
+      Rewrite.captures?(beam, Enum.map(Operations.modules(), &[&1])) or sends?(beam)
+  end
 
   # The compiler turns `send/2` into an instruction.
   defp sends?(beam) do
