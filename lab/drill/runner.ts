@@ -1,12 +1,12 @@
 /** Runs one drill: its control run, and its chains of scenarios on as many clusters as they need. */
 import { setMaxListeners } from 'node:events';
-import { excerpt, LabError } from '../error';
 import { type Lab, labelOf } from '../nodes/lab';
 import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
 import { prepare, prepareClock } from './agent';
 import { type Capacity, capacityOf } from './capacity';
 import { consoleLabel } from './cluster';
+import { Control } from './control';
 import type { DrillHistory, Label, Outline, ScenarioName, Timeline } from './history';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
@@ -31,8 +31,14 @@ export interface RunnerOptions {
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** How long the control runs before the first cluster, if it cannot run beside it. */
-const soloControlMs = 10_000;
+/** After this many clusters did not form, the scenarios that need one do not run. */
+const maxFailedBoots = 2;
+
+/** Whether the first cluster is sure to boot one node after another. Otherwise the drill needs such a cluster for reference. */
+function bootsAsUsual(chains: PlannedDrill['chains']): boolean {
+  const { form = bootOneByOne, obstacle } = scenarios[chains[0]?.[0] ?? 'boot'];
+  return form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
+}
 
 export class Runner {
   readonly history: Mutable<DrillHistory>;
@@ -45,7 +51,9 @@ export class Runner {
   readonly #signal: AbortSignal;
   readonly #names: ReadonlyMap<Label, string>;
   readonly #stages: Stage[] = [];
-  #control: Promise<Stage> | undefined;
+  /** By repetition. */
+  readonly #failedBoots = new Map<number, number>();
+  readonly #control: Control;
   /** Resolves when a cluster that booted in the usual way has shown what is by design, or has failed to. */
   #reference: Promise<void> | undefined;
   #onUsualBoot = () => {};
@@ -64,7 +72,12 @@ export class Runner {
       [consoleLabel, lab.nameOf(-1, consoleLabel)],
     ]);
     this.#signal = AbortSignal.any([options.signal, this.#failure.signal]);
-    this.capacity = capacityOf(outline.nodes, traits.shared ? 1 : chains.length * outline.repeat, lab.template);
+    this.capacity = capacityOf(
+      outline.nodes,
+      traits.shared ? 1 : chains.length * outline.repeat + (bootsAsUsual(chains) ? 0 : 1),
+      lab.template,
+    );
+    this.#control = new Control(() => this.#open(1, 'control'), traits.shared !== undefined, options.onStep);
     this.history = {
       drill: outline,
       settle: spec.settleMs === undefined ? traits.settle : { ms: spec.settleMs, because: '`settle`' },
@@ -82,18 +95,18 @@ export class Runner {
   async run(): Promise<void> {
     const { chains, outline } = this.drill;
     const queue = Array.from({ length: outline.repeat }, (_, index) => chains.map((chain) => ({ chain, repetition: index + 1 }))).flat();
-    const { form = bootOneByOne, obstacle } = scenarios[chains[0]?.[0] ?? 'boot'];
-    const bootsAsUsual = form === bootOneByOne && (!obstacle || chains.flat().every((name) => !scenarios[name].form));
     const work = async () => {
-      if (this.options.traits.shared) await Promise.all([this.#control, !bootsAsUsual && this.#reference]);
       for (let next = queue.shift(); next; next = queue.shift()) await this.#runChain(next.chain, next.repetition);
     };
     this.#signal.throwIfAborted();
-    this.#control = this.#startControl();
-    this.#reference = bootsAsUsual ? new Promise((resolve) => (this.#onUsualBoot = resolve)) : this.#runReference().catch(this.#fail);
+    const started = this.#control.start(this.history);
+    if (this.options.traits.shared) await started.catch(this.#fail);
+    const reference = bootsAsUsual(chains) ? undefined : this.#runReference().catch(this.#fail);
+    this.#reference = reference ?? new Promise((resolve) => (this.#onUsualBoot = resolve));
+    if (this.capacity.clusters === 1) await reference;
     const workers = Array.from({ length: this.capacity.clusters }, work);
-    await Promise.all([this.#control, ...workers].map((task) => task.catch(this.#fail)));
-    if (!bootsAsUsual) await this.#reference;
+    await Promise.all([started, reference, ...workers].map((task) => task?.catch(this.#fail)));
+    if (!this.#signal.aborted) await this.#control.outlastCrashes(this.history).catch(this.#fail);
     const { aborted, reason } = this.#signal;
     await Promise.all(this.#stages.map(({ cluster }) => cluster.close()));
     if (aborted) throw reason;
@@ -149,32 +162,8 @@ export class Runner {
     history.drill = { ...history.drill, invariants: prepared.invariants, expressions: Object.fromEntries(expressions) };
   }
 
-  /** Resolves when the control node has booted or waits for other nodes. It then lives as long as the drill. */
-  async #startControl(): Promise<Stage> {
-    const stage = await this.#open(1, 'control');
-    this.history.control = stage.timeline;
-    const { cluster } = stage;
-    const labels = stage.labels.slice(0, 1);
-    await cluster.load(labels);
-    await cluster.start(labels);
-    const exercise = async () => {
-      await cluster.booted();
-      await stage.settleAfterBoot();
-      await stage.setUp();
-    };
-    // The expressions may need a quorum. Those that never work are reported from a cluster.
-    exercise().catch(() => {});
-    if (this.options.traits.shared) {
-      this.options.onStep('one node runs alone, as a control');
-      if (cluster.up.length > 0) await stage.hold(stage.traits.warmUpMs + soloControlMs);
-      await cluster.close();
-    }
-    return stage;
-  }
-
   /** Only a cluster that has booted in the usual way tells a twin from a standby, and a split Mnesia from a local one. */
   async #runReference(): Promise<void> {
-    if (this.options.traits.shared) await this.#control;
     const stage = await this.#open(1, 'reference');
     this.history.reference = stage.timeline;
     const labels = stage.labels.slice(0, this.history.drill.nodes);
@@ -187,24 +176,21 @@ export class Runner {
 
   async #runChain(chain: readonly ScenarioName[], repetition: number): Promise<void> {
     let stage: Stage | undefined;
-    let failedBoots = 0;
     for (const [index, name] of chain.entries()) {
       const scenario = scenarios[name];
       const obstacle = scenario.obstacle?.(this.options.traits, stage);
+      const needsCluster = !stage || stage.isDamaged || scenario.form !== undefined;
       if (obstacle) this.#skip(name, obstacle);
-      if (obstacle || failedBoots > 1) {
-        this.options.onScenarioEnd(name);
-        continue;
-      }
-      const isNew = !stage || stage.isDamaged || scenario.form !== undefined;
-      if (isNew || !stage) {
+      else if (stage && !needsCluster) await this.#runScenario(stage, name, false);
+      else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
         await stage?.cluster.close();
         stage = await this.#open(repetition, chain.includes('clock', index) ? 'with clock' : 'plain');
         this.#clusters.push(stage.timeline);
+        // In a drill that has the scenario `boot`, a failure to boot belongs to that.
+        const bootsFirst = !scenario.form && this.drill.outline.scenarios.includes('boot');
+        if (bootsFirst) await this.#runScenario(stage, 'boot', true);
+        if (!bootsFirst || !stage.isDamaged) await this.#runScenario(stage, name, !bootsFirst);
       }
-      const hasFormed = await this.#runScenario(stage, name, isNew);
-      if (!hasFormed && (scenario.form ?? bootOneByOne) === bootOneByOne) failedBoots++;
-      this.hasResults = true;
       this.options.onScenarioEnd(name);
     }
     await stage?.cluster.close();
@@ -214,36 +200,32 @@ export class Runner {
     if (!this.#skipped.some((each) => each.scenario === scenario)) this.#skipped.push({ scenario, reason });
   }
 
-  /** Returns whether it had a healthy cluster. */
-  async #runScenario(stage: Stage, name: ScenarioName, isNew: boolean): Promise<boolean> {
-    const { form, run, obstacle } = scenarios[name];
+  async #runScenario(stage: Stage, name: ScenarioName, isNew: boolean): Promise<void> {
+    const { form = bootOneByOne, run, obstacle } = scenarios[name];
+    const { repetition } = stage.timeline;
     const end = (aborted?: string) => stage.cluster.record({ type: 'scenario-end', scenario: name, ...(aborted && { aborted }) });
     stage.cluster.record({ type: 'scenario', scenario: name });
     try {
-      if (isNew) await this.#form(stage, form ?? bootOneByOne);
+      if (isNew) await this.#form(stage, form);
       const isHealthy = !isNew || !stage.isDamaged;
+      if (!isHealthy && form === bootOneByOne) this.#failedBoots.set(repetition, (this.#failedBoots.get(repetition) ?? 0) + 1);
       // Some obstacles show only on a running cluster.
       const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && 'No healthy cluster formed.';
       if (isHealthy && reason) this.#skip(name, reason);
       if (!reason) await run?.(stage);
       await stage.cluster.checkNames();
       end(reason);
-      return isHealthy;
+      this.hasResults = true;
     } catch (error) {
-      // An unusual boot may be what broke the expression. The next cluster boots in the usual way, and tells.
-      if (
-        error instanceof ExpressionError &&
-        stage.cluster.up.length > 0 &&
-        form &&
-        form !== bootOneByOne &&
-        this.drill.chains.flat().some((each) => !scenarios[each].form)
-      ) {
-        end(error.message);
+      // An unusual boot may be what broke an expression. A cluster that boots in the usual way will tell.
+      const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
+      const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
+      if (error instanceof ExpressionError && mayBeBoot) {
         stage.abandon();
-        return false;
+        return end(error.message);
       }
       this.#fail(error);
-      end(this.#signal.reason instanceof Error ? this.#signal.reason.message : 'the run was interrupted.');
+      end(this.#signal.reason.message);
       throw error;
     }
   }
@@ -254,20 +236,11 @@ export class Runner {
     await cluster.load(labels);
     await form(stage, labels);
     await cluster.booted();
-    const control = await this.#control;
+    await this.#control.ready;
     if (form !== bootOneByOne) await cluster.race(this.#reference ?? Promise.resolve());
     if (cluster.up.length > 0) await stage.settleAfterBoot();
     if (form === bootOneByOne) this.#onUsualBoot();
-    if (cluster.up.length === 0 && control) await this.#checkRunsAlone(stage, control);
+    if (cluster.up.length === 0) await this.#control.checkRunsAlone(stage, this.lab.project.mixEnv);
     if (!stage.isDamaged) await stage.setUp();
-  }
-
-  /** An application that runs neither in a cluster nor alone is bad input, not a finding. */
-  async #checkRunsAlone(stage: Stage, control: Stage): Promise<void> {
-    if (!control.cluster.signal.aborted && control.cluster.up.length > 0) await control.hold(1000);
-    const [first] = stage.cluster.members;
-    if (!first || control.cluster.up.length > 0) return;
-    const advice = `the application exits even on one node. Fix it so that \`MIX_ENV=${this.lab.project.mixEnv} mix run --no-halt\` keeps running.`;
-    throw first.bootError ?? new LabError(`${advice}${excerpt(first.exit?.reason ?? first.node.vm.output())}`);
   }
 }

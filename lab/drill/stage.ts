@@ -110,12 +110,17 @@ export class Stage {
     }
   }
 
-  /** Waits until each of `held` has a holder on one of `labels`. Not every application takes over, so this fails nothing. */
+  /** Waits until each of `held` has a holder on one of `labels`, and one of them accepts writes. Not every application takes over, so this fails nothing. */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
     const keyOf = ({ registry, name }: Holder) => `${registry} ${name}`;
+    const since = this.cluster.now();
+    const isWritable = (label: Label) => !this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since;
     await this.until(() => {
       const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(keyOf));
-      return held.every((holder) => now.has(keyOf(holder))) || !labels.some((label) => this.cluster.up.includes(label));
+      return (
+        (held.every((holder) => now.has(keyOf(holder))) && labels.some(isWritable)) ||
+        !labels.some((label) => this.cluster.up.includes(label))
+      );
     }, limitMs);
   }
 
@@ -182,7 +187,7 @@ export class Stage {
   async #startWorkload(): Promise<void> {
     const workload = this.#workload;
     workload.resume();
-    if (await this.until(() => workload.acknowledged > 0 || this.isDamaged, firstAnswerMs)) return;
+    if (await this.until(() => workload.acknowledged.size > 0 || this.isDamaged, firstAnswerMs)) return;
     throw new ExpressionError(
       `no write is acknowledged, even without a fault. Correct \`write\`, or make it return :ok.${excerpt(workload.lastAnswer ?? '')}`,
     );
@@ -218,6 +223,6 @@ export class Stage {
 }
 
 /** A slow machine gets more time, as the application needs more time there too. */
-export function isOver(elapsedMs: number, looks: number, limitMs: number): boolean {
+function isOver(elapsedMs: number, looks: number, limitMs: number): boolean {
   return elapsedMs >= limitMs && looks >= quiet.looks && (looks >= limitMs / slowLookMs || elapsedMs >= 3 * limitMs);
 }

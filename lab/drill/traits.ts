@@ -46,7 +46,10 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
       absolutePath.exec(sources)?.[1] ??
       variables.filter(isLocation).map((name) => `what ${name} names`)[0] ??
       (clientSocket.test(sources) ? 'the server that the application connects to' : undefined),
-    hasFixedNames: nodeNames.length > 0 || [sources, ...variables.map((name) => env[name])].some((text) => text?.includes(secondName)),
+    hasFixedNames:
+      nodeNames.length > 0 ||
+      sources.includes('NETSPLIT_NODES') ||
+      [sources, ...variables.map((name) => env[name])].some((text) => text?.includes(secondName)),
   };
 }
 

@@ -1,13 +1,15 @@
 /** Calls `write` on every node that is up, one write after the other on each, with a counter that never repeats. */
 import { write } from './agent';
 import type { Cluster, Member } from './cluster';
+import type { Label } from './history';
 
 /** Longer than the 5 s default of a call, so that the application's own timeouts fire first. */
 const writeTimeoutMs = 6000;
 const replyTimeoutMs = 60_000;
 
 export class Workload {
-  acknowledged = 0;
+  /** When each node's last acknowledged write began. */
+  readonly acknowledged = new Map<Label, number>();
   /** What the last write that was not acknowledged returned. */
   lastAnswer: string | undefined;
   #isPaused = true;
@@ -48,7 +50,7 @@ export class Workload {
     const { acknowledged, answer } = await node
       .call(write, { i: value, timeoutMs: writeTimeoutMs }, replyTimeoutMs)
       .catch(() => ({ acknowledged: false, answer: 'its node did not answer' }));
-    if (acknowledged) this.acknowledged++;
+    if (acknowledged) this.acknowledged.set(node.label, since);
     else this.lastAnswer = answer;
     const outcome = acknowledged ? 'acknowledged' : 'indeterminate';
     this.cluster.record({ type: 'write', since, node: node.label, value, outcome, ...(!acknowledged && answer && { answer }) });

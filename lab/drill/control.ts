@@ -1,0 +1,88 @@
+/** The control run: one node alone, without faults. What goes wrong there too is not the cluster's doing. */
+import { excerpt, LabError } from '../error';
+import type { DrillHistory, Timeline } from './history';
+import type { Stage } from './stage';
+
+type History = Pick<DrillHistory, 'clusters'> & { control: Timeline };
+
+/** How long it runs before the first cluster, if it cannot run beside it. */
+const firstRunMs = 5000;
+/** The control node may have booted a little later than the cluster. */
+const marginMs = 3000;
+
+export class Control {
+  /** Resolves when the node has booted or waits for other nodes, and clusters may start. */
+  ready: Promise<Stage> | undefined;
+
+  /** `runsAlone`: it would share a store with the clusters, so it runs before them. Otherwise it lives as long as the drill. */
+  constructor(
+    private readonly open: () => Promise<Stage>,
+    private readonly runsAlone: boolean,
+    private readonly onStep: (text: string) => void,
+  ) {}
+
+  start(history: History): Promise<Stage> {
+    this.ready = this.open().then(async (stage) => {
+      history.control = stage.timeline;
+      await this.#boot(stage);
+      if (!this.runsAlone) return stage;
+      this.onStep('one node runs alone, as a control');
+      await stage.hold(stage.traits.warmUpMs + firstRunMs);
+      await stage.cluster.close();
+      return stage;
+    });
+    return this.ready;
+  }
+
+  /** A crash may come from a timer, so the control must get as old as the cluster was at any crash that it has not had itself. */
+  async outlastCrashes(history: History): Promise<void> {
+    let stage = await this.ready;
+    const known = new Set(crashesOf(history.control).map(({ place }) => place));
+    const ages = new Map<string, number>();
+    for (const { place, at } of history.clusters.flatMap(crashesOf))
+      if (!known.has(place)) ages.set(place, Math.min(at, ages.get(place) ?? at));
+    const neededMs = Math.max(...ages.values()) + marginMs;
+    if (!stage || neededMs <= (history.control.events.at(-1)?.at ?? 0) || stage.cluster.up.length === 0) return;
+    this.onStep('one node runs alone, to see whether it crashes without a fault too');
+    if (this.runsAlone) stage = await this.#boot(await this.open());
+    await stage.hold(Math.max(0, neededMs - stage.cluster.now()));
+    history.control = stage.timeline;
+  }
+
+  /** Call it for a new cluster of which no node is up. An application that does not run alone either is bad input, not a finding. */
+  async checkRunsAlone({ cluster }: Stage, mixEnv: string): Promise<void> {
+    const control = await this.ready;
+    const [[first], [alone]] = [cluster.members, control?.cluster.members ?? []];
+    if (!control || !first || !alone) return;
+    const hasFailed = () => alone.state !== 'up' && alone.state !== 'booting';
+    if (!this.runsAlone && !hasFailed()) await control.until(hasFailed, marginMs);
+    // One that waits for a quorum never finishes its boot alone.
+    const isWaiting = alone.state === 'booting' || alone.state === 'boot-hung';
+    if (alone.state === 'up' || (isWaiting && first.state !== 'boot-hung' && !(this.runsAlone && first.bootError))) return;
+    const advice = `the application exits even on one node. Fix it so that \`MIX_ENV=${mixEnv} mix run --no-halt\` keeps running.`;
+    throw first.bootError ?? new LabError(`${advice}${excerpt(first.exit?.reason ?? first.node.vm.output())}`);
+  }
+
+  async #boot(stage: Stage): Promise<Stage> {
+    const { cluster } = stage;
+    const labels = stage.labels.slice(0, 1);
+    await cluster.load(labels);
+    await cluster.start(labels);
+    const exercise = async () => {
+      await cluster.booted();
+      await stage.settleAfterBoot();
+      await stage.setUp();
+    };
+    // The expressions may need a quorum. Those that never work are reported from a cluster.
+    exercise().catch(() => {});
+    return stage;
+  }
+}
+
+/** The crashes in the user's code. */
+function crashesOf({ events }: Timeline): readonly { readonly place: string; readonly at: number }[] {
+  return events.flatMap((event) => {
+    const place = event.type === 'report' && event.report.kind === 'crash' ? event.report.place : undefined;
+    return place ? [{ place: `${place.path}:${place.line}`, at: event.at }] : [];
+  });
+}
