@@ -5,9 +5,13 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { labEnv } from './lab';
 
-/** Starts `netsplit race`. */
-export function startRace(cwd: string, args: readonly string[], env: Readonly<Record<string, string | undefined>> = {}) {
-  const child = spawn(process.execPath, [path.resolve('dist/cli.js'), 'race', ...args], { cwd, env: { ...labEnv, ...env } });
+type Env = Readonly<Record<string, string | undefined>>;
+
+export const startRace = (cwd: string, args: readonly string[], env: Env = {}) => start(cwd, ['race', ...args], env);
+export const startDrill = (cwd: string, args: readonly string[], env: Env = {}) => start(cwd, ['drill', ...args], env);
+
+function start(cwd: string, args: readonly string[], env: Env) {
+  const child = spawn(process.execPath, [path.resolve('dist/cli.js'), ...args], { cwd, env: { ...labEnv, ...env } });
   const output = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) child[name].setEncoding('utf8').on('data', (text) => (output[name] += text));
   return { child, ended: once(child, 'close').then(([status]) => ({ status: status as number | null, ...output })) };
