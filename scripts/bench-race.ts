@@ -1,44 +1,31 @@
 /** What `npm run bench:race` measures: the built command line beside `mix test` of the same project, both with warm builds. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import path from 'node:path';
-import { text } from 'node:stream/consumers';
 import type { Environment } from '../lab/nodes/child';
 import { labEnv, mixExs, writeProject } from '../test/support/lab';
 import { ectoDependency, ectoFiles, migration, psql } from '../test/support/lab-database';
 import { startPostgres } from '../test/support/postgres';
+import { timed, timedNetsplit } from './timed';
 
 const limits = { recording: 2, whole: 20, megabytes: 400, timePerScenario: 1.5 };
 const header = `| Project | Scenarios | mix test | Recording | Whole run | Per scenario | Peak memory |\n${'| --- '.repeat(7)}|`;
-const reportsMemory = `process.on('exit', () => process.stderr.write('maxRSS ' + process.resourceUsage().maxRSS))`;
 
 type Print = (line: string) => void;
 
-async function timed(program: string, args: readonly string[], cwd: string, env: Environment) {
-  const start = performance.now();
-  const child = spawn(program, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
-  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  return { seconds: (performance.now() - start) / 1000, stdout, stderr };
-}
-
 async function measure(name: string, cwd: string, files: readonly string[], env: Environment, print: Print) {
-  const cli = ['--import', `data:text/javascript,${encodeURIComponent(reportsMemory)}`, path.resolve('dist/cli.js')];
-  const race = (...more: string[]) =>
-    timed(process.execPath, [...cli, 'race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
+  const race = (...more: string[]) => timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
   const mixTest = () => timed('mix', ['test', '--seed', '0', ...files], cwd, env);
   await mixTest();
   await race('--time-budget', '1ms');
 
   const plain = await mixTest();
   assert.match(plain.stdout, /Finished in/, plain.stderr);
-  const { seconds, stdout, stderr } = await race();
+  const { seconds, megabytes, stdout, stderr } = await race();
   assert.notEqual(stdout, '', stderr);
   const scenarios: readonly { readonly durationMs: number }[] = JSON.parse(stdout).scenarios;
   const msEach = scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0) / scenarios.length;
   const recording = Number(/Recorded \d+ tests? in ([\d.]+) s/.exec(stderr)?.[1]) / plain.seconds;
   const whole = seconds / plain.seconds;
-  const megabytes = Number(/maxRSS (\d+)/.exec(stderr)?.[1]) / 1000;
   const ratios = [recording, whole].map((ratio) => `${ratio.toFixed(1)}×`).join(' | ');
   print(
     `| ${name} | ${scenarios.length} | ${plain.seconds.toFixed(1)} s | ${ratios} | ${Math.round(msEach)} ms | ${Math.round(megabytes)} MB |`,
