@@ -42,6 +42,7 @@ function occasionOf({ fault, scenario }: Sighting): string {
   if (fault.type === 'clock') return `after the clock of node ${fault.node} is stepped`;
   if (fault.type === 'links') {
     if (scenario === 'meet') return fault.state === 'open' ? 'after nodes that started apart connect' : 'while the nodes start apart';
+    if (fault.state === 'open' && scenario === 'freeze') return 'after a frozen node reconnects';
     if (fault.state === 'open') return scenario === 'kill-in-cut' ? 'after a partition and a kill' : 'after a partition heals';
     return fault.state === 'silent' ? 'while a peer is silent' : 'during a partition';
   }
@@ -66,7 +67,7 @@ function messageOf(problem: Problem, subjects: number, occasion: string): string
   return shortened(message.replace(/^the /, 'The '), longestMessage);
 }
 
-function sentenceOf({ kind, subject, module, nodes, count = 0 }: Problem, subjects: number, occasion: string): string {
+function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem, subjects: number, occasion: string): string {
   const on = nodesText(nodes);
   const many = subjects > 1;
   const name = many ? `${subjects} names${module ? ` of ${module}` : ''}` : subject;
@@ -95,6 +96,8 @@ function sentenceOf({ kind, subject, module, nodes, count = 0 }: Problem, subjec
     case 'always-false':
       return `Invariant ${subject} is false on ${on} ${occasion}.`;
     case 'no-holder':
+      if (runsOn)
+        return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the process keeps running, but calls by name fail.`;
       return `${name} ${has} no registered process ${occasion}: no node takes over, so calls to ${many ? 'them' : 'it'} fail.`;
     case 'no-leader':
       return `No node takes over as ${subject} ${occasion}, so the leader's work stops.`;

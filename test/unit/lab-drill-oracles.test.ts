@@ -219,6 +219,20 @@ test('nine lost games are one finding, however long their names are', () => {
   );
 });
 
+test('a process that outlives its name is not reported as a missing takeover', () => {
+  const unregistered: Plant = { distort: (look) => ({ ...look, names: without(look, 'Billing').names }) };
+  const cut = historyOf({ ...plain, registry: 'horde', scenarios: ['cut'] }, [unregistered]);
+  // A freeze also ends with links that open.
+  const freeze = edited(cut, (event) => ('scenario' in event && event.scenario === 'cut' ? { ...event, scenario: 'freeze' } : event));
+  const messages = [cut, { ...freeze, drill: { ...cut.drill, scenarios: ['freeze' as const] } }].map(
+    (history) => judge(history).failures[0]?.message,
+  );
+  assert.deepEqual(messages, [
+    'Billing is no longer registered after a partition heals: the process keeps running, but calls by name fail.',
+    'Billing is no longer registered after a frozen node reconnects: the process keeps running, but calls by name fail.',
+  ]);
+});
+
 test('two holders during a cut are a note, and a failure only with unique_name', () => {
   const history = historyOf({ ...plain, scenarios: ['cut'] });
   assert.match(

@@ -39,7 +39,13 @@ export const names: LookOracle = (moment) => {
       if (need === 'none') return [];
       const fate = unnamed.length > 0 ? `; its process runs on without the name on ${nodesText(nodesOf(unnamed))}` : fateOf(state, key);
       const nodes = state.names.has(key) ? nodesOf(record.last) : [];
-      return [{ ...problem(isRole(record) ? 'no-leader' : 'no-holder', nodes, `has no holder${fate}`), doubtful: need === 'likely' }];
+      return [
+        {
+          ...problem(isRole(record) ? 'no-leader' : 'no-holder', nodes, `has no holder${fate}`),
+          doubtful: need === 'likely',
+          runsOn: unnamed.length > 0,
+        },
+      ];
     }
     if (holders.length > 1) {
       const pids = holders.map(({ pid }) => pid).sort();

@@ -46,6 +46,8 @@ export interface Problem {
   /** How many writes are concerned. */
   readonly count?: number;
   readonly details: readonly string[];
+  /** The process that held a lost name is still running. */
+  readonly runsOn?: boolean;
   /** It may be by design, so it is a warning. */
   readonly doubtful?: boolean;
 }
