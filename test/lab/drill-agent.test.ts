@@ -205,6 +205,17 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.deepEqual(reports, [{ kind: 'holder-down', pid, reason: ':normal' }]);
       });
 
+      await t.test('a holder that crashes is reported with its error', async () => {
+        await a.eval('{:ok, pid} = GenServer.start(Shop.Worker, nil, name: {:global, :fragile})');
+        await look(a);
+        const isDown = ({ kind }: Report) => kind === 'holder-down';
+        const down = (await reportsOf(a, () => a.eval('GenServer.cast({:global, :fragile}, :unknown)'), isDown)).at(-1);
+        assert.match(
+          down && 'reason' in down ? down.reason : '',
+          /^\(FunctionClauseError\) no function clause matching in Shop.Worker.handle_cast\/2/,
+        );
+      });
+
       await t.test('a call keeps its id while it waits, and names its callee on another node', async () => {
         const worker = ({ processes }: Look) => Object.entries(processes).find(([, { module }]) => module === 'Shop.Worker');
         const waits = (seen: Look) => worker(seen)?.[1].waits;

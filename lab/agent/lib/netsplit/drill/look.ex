@@ -67,7 +67,7 @@ defmodule Netsplit.Drill.Look do
       report = %{
         kind: "holder-down",
         pid: Text.pid(pid),
-        reason: Text.shorten(Text.value(reason))
+        reason: Text.exit_reason(reason)
       }
 
       Netsplit.Control.emit(:drill_report, report)

@@ -1,7 +1,7 @@
 defmodule Netsplit.Drill.Processes do
   @moduledoc "Finds the module of each local process, and the call that it waits in. Sends them nothing."
 
-  alias Netsplit.Drill.{Places, Text}
+  alias Netsplit.Drill.{Evaluation, Places, Text}
 
   @watched [
     Swarm.Tracker,
@@ -90,10 +90,14 @@ defmodule Netsplit.Drill.Processes do
   end
 
   # As in `use GenServer, restart: :temporary`. A `child_spec/1` of its own may need another argument.
+  # That is the user's code, so it runs once, and not in the process that looks.
   defp temporary?(module) do
-    Places.own?(module) and match?(%{restart: :temporary}, module.child_spec([]))
-  catch
-    _, _ -> false
+    with true <- Places.own?(module), nil <- Process.get({:temporary, module}) do
+      result = Evaluation.run(fn -> module.child_spec([]) end, 500)
+      temporary? = match?({:ok, %{restart: :temporary}}, result)
+      Process.put({:temporary, module}, temporary?)
+      temporary?
+    end
   end
 
   defp calling?(frame), do: is_tuple(frame) and {elem(frame, 0), elem(frame, 1)} in @calls

@@ -38,6 +38,13 @@ defmodule Netsplit.Drill.Text do
     kind |> Exception.format_banner(reason, stack) |> String.trim_leading("** ") |> one_line()
   end
 
+  @doc "The reason as a term, such as `:normal`, or the error if it has a stack trace."
+  @spec exit_reason(term) :: String.t()
+  def exit_reason({reason, [{_, _, _, location} | _] = stack}) when is_list(location),
+    do: failure(:error, reason, stack)
+
+  def exit_reason(reason), do: shorten(value(reason))
+
   @doc "Leaves out stack traces, and what differs each time that the same thing fails."
   @spec one_line(String.t()) :: String.t()
   def one_line(text) do
