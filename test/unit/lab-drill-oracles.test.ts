@@ -233,6 +233,26 @@ test('a process that outlives its name is not reported as a missing takeover', (
   ]);
 });
 
+test("a call to a library's server is blocked, unless it also waits on one node that has settled", () => {
+  const blocked = (look: Look, label: string): Look => ({
+    ...look,
+    processes: {
+      ...look.processes,
+      [`${label}/x`]: processOf('Sync', { waits: { id: '1', on: `${label}/y` } }),
+      [`${label}/y`]: { module: 'Tracker' },
+    },
+  });
+  const history = historyOf(plain, [{ distort: blocked }]);
+  const { events } = withLooks(history, blocked).control;
+  const boot = events.slice(0, events.findIndex(({ type }) => type === 'look') + 1);
+  const rules = (control: readonly DrillEvent[]) =>
+    judge({ ...history, control: { repetition: 1, events: control } }).failures.map(({ rule }) => rule);
+  const recovered = history.control.events[boot.length - 1];
+  assert.ok(recovered);
+  assert.deepEqual(rules([...boot, recovered, ...history.control.events.slice(boot.length)]), ['drill-deadlock']);
+  assert.deepEqual(rules(events), []);
+});
+
 test('two holders during a cut are a note, and a failure only with unique_name', () => {
   const history = historyOf({ ...plain, scenarios: ['cut'] });
   assert.match(

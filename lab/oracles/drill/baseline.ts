@@ -92,6 +92,8 @@ function learnFromLook(learned: Learned): void {
     for (const [pid, { module }] of learned.processes) if (!processes.has(pid)) learned.shortLived.add(module);
   }
   learned.processes = processes;
+  // A call that waited only while the node was starting does not excuse one that never returns.
+  if (state.judgedAt.length === 0) learned.waits.clear();
   for (const process of processes.values()) if (process.waits) learned.waits.add(waitKey(process));
   for (const { broken, observed } of state.looks.values()) {
     for (const name of broken) learned.broken.add(name);
