@@ -128,6 +128,8 @@ export class Cluster {
     await this.race(Promise.all(members.map(({ node }) => this.#connectEarly(node))));
     for (const member of members) member.booted = this.#boot(member).catch(this.options.fail);
     await this.race(Promise.all(members.map((member) => this.#untilBootedOrStalled(member))));
+    // A boot that waits for a node which the drill lacks would otherwise run into its timeout.
+    await this.checkNames();
   }
 
   /** Waits for the outcome of every boot. */
@@ -206,6 +208,8 @@ export class Cluster {
 
   #set(member: Member, state: NodeState, cause: Cause = {}): void {
     member.state = state;
+    // Another program may get its port.
+    if (!isAlive(member)) this.group.relay.route(member.node.label, undefined);
     this.record({ type: 'node', node: member.node.label, state, ...cause });
   }
 
@@ -286,7 +290,6 @@ export class Cluster {
 
   #onExit(member: Member, status: number | null): void {
     if (this.signal.aborted) return;
-    if (this.#members.get(member.node.label) === member) this.group.relay.route(member.node.label, undefined);
     if (member.state === 'stopping') this.#set(member, 'stopped');
     else if (member.state === 'up' || member.state === 'frozen')
       this.#set(member, 'exited', { reason: `its VM ended${status === null ? ' on a signal' : ` with status ${status}`}` });

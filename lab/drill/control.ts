@@ -60,7 +60,11 @@ export class Control {
     const isWaiting = alone.state === 'booting' || alone.state === 'boot-hung';
     if (alone.state === 'up' || (isWaiting && first.state !== 'boot-hung' && !(this.runsAlone && first.bootError))) return;
     const advice = `the application exits even on one node. Fix it so that \`MIX_ENV=${mixEnv} mix run --no-halt\` keeps running.`;
-    throw first.bootError ?? new LabError(`${advice}${excerpt(first.exit?.reason ?? first.node.vm.output())}`);
+    // The exit of an application only says `shutdown`.
+    const crashes = cluster.events.flatMap((event) => (event.type === 'report' && event.report.kind === 'crash' ? [event.report] : []));
+    const crash = crashes.filter(({ place }) => place).at(-1) ?? crashes.at(-1);
+    const cause = crash && `${crash.module} crashed${crash.place ? ` at ${crash.place.path}:${crash.place.line}` : ''}: ${crash.reason}`;
+    throw first.bootError ?? new LabError(`${advice}${excerpt(cause ?? first.exit?.reason ?? first.node.vm.output())}`);
   }
 
   async #boot(stage: Stage): Promise<Stage> {

@@ -1,0 +1,50 @@
+/** Applications that `netsplit drill` cannot simply boot: one that waits for a quorum of named members, and one that fails alone. */
+import assert from 'node:assert/strict';
+import test, { describe } from 'node:test';
+import { mixExs, writeProject } from '../support/lab';
+import { startDrill } from '../support/lab-cli';
+
+const project = (code: string) => writeProject({ 'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }), 'lib/shop.ex': code });
+
+const quorum = project(`defmodule Shop do
+  def start(_, _) do
+    started = Supervisor.start_link([], strategy: :one_for_one, name: Shop)
+    await_peer(List.delete([:"n1@shop.test", :"n2@shop.test"], node()))
+    started
+  end
+
+  defp await_peer(peers) do
+    unless Enum.any?(peers, &is_pid(:rpc.call(&1, Process, :whereis, [Shop], 1000))) do
+      Process.sleep(100)
+      await_peer(peers)
+    end
+  end
+end`);
+
+describe('boots', { concurrency: 3 }, () => {
+  test('an application that waits for its named members is drilled, but not replaced', async () => {
+    const args = '--node-name n1@shop.test --node-name n2@shop.test --scenario boot --scenario replace --format json'.split(' ');
+    const { status, stdout, stderr } = await startDrill(quorum, args).ended;
+    assert.equal(status, 0, stdout + stderr);
+    const [{ drill, scenarios }] = JSON.parse(stdout).drills;
+    assert.equal(drill.nodes, 2);
+    assert.deepEqual([scenarios[0].status, scenarios[1].status], ['survived', 'not-run']);
+    assert.match(scenarios[1].reason, /names of the nodes are fixed/);
+  });
+
+  test('without --node-name, the names that it waits for are bad input', async () => {
+    const { status, stderr } = await startDrill(quorum, ['--scenario', 'boot', '--nodes', '2']).ended;
+    assert.equal(status, 2);
+    assert.match(stderr, /--node-name n1@shop\.test --node-name n2@shop\.test/);
+  });
+
+  test('an application that exits on one node is bad input, and its crash is shown', async () => {
+    const root = project(`defmodule Shop do
+      def start(_, _), do: Supervisor.start_link([Supervisor.child_spec({Task, &work/0}, restart: :permanent)], strategy: :one_for_one)
+      defp work, do: (Process.sleep(100); raise "no mail server")
+    end`);
+    const { status, stderr } = await startDrill(root, ['--scenario', 'kill', '--nodes', '2']).ended;
+    assert.equal(status, 2);
+    assert.match(stderr, /the application exits even on one node[\s\S]*lib\/shop\.ex:3: .*no mail server/);
+  });
+});

@@ -1,0 +1,47 @@
+/** What a drill decides before it boots a node: its size, its chains, and how many clusters run at once. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { capacityOf } from '../../lab/drill/capacity';
+import { chainsOf, sizeOf, withOverrides } from '../../lab/drill/outline';
+import { scenarioNames } from '../../lab/drill/scenarios/index';
+import { isInShard } from '../../lab/shard';
+
+test('the default split cuts off the largest minority', () => {
+  const splits = [2, 3, 4, 5, 9].map((nodes) => sizeOf({ nodes }, 0).split.join('|'));
+  assert.deepEqual(splits, ['1|1', '2|1', '3|1', '3|2', '5|4']);
+  assert.deepEqual([sizeOf({}, 0).nodes, sizeOf({}, 4).nodes, sizeOf({ split: [2, 2, 1] }, 0).nodes], [3, 4, 5]);
+});
+
+test('a size that cannot run is refused, with the place of its drill', () => {
+  const place = { path: 'test/netsplit/a.drill.exs', line: 3 };
+  assert.throws(() => sizeOf({ place, nodes: 3, split: [2, 2] }, 0), /a\.drill\.exs:3: the split 2,2 adds up to 4 nodes/);
+  assert.throws(() => sizeOf({ split: [5, 5] }, 0), /2 to 9 nodes, not 10/);
+  assert.throws(() => sizeOf({ split: [3] }, 0), /two or more sides/);
+});
+
+test('a flag for the size or the split replaces what no longer fits in the file', () => {
+  const file = { nodes: 5, split: [4, 1] };
+  assert.deepEqual(withOverrides(file, { nodes: 3 }), { nodes: 3 });
+  assert.deepEqual(withOverrides(file, { split: [2, 1] }), { split: [2, 1] });
+  assert.deepEqual(withOverrides(file, { nodes: 5 }), file);
+});
+
+test('the default chains have each scenario once, a kill right after the cut, and one shard each', () => {
+  const chains = chainsOf({});
+  assert.deepEqual(chains.flat().sort(), scenarioNames.filter((name) => name !== 'kill-in-cut').sort());
+  assert.ok(chains.some((chain) => chain.join().includes('cut,kill')));
+  const shards = chains.map((_, part) => [1, 2, 3].filter((index) => isInShard('shop', { index, count: 3 }, part)));
+  assert.deepEqual(shards.sort(), [[1], [2], [3]]);
+});
+
+test('cores, memory and database connections limit the clusters that run at once', () => {
+  const machine = { cores: 2, bytes: 16e9 };
+  assert.deepEqual([3, 5, 9].map((nodes) => capacityOf(nodes, 3, undefined, machine).clusters), [3, 2, 1]);
+  assert.equal(capacityOf(3, 3, undefined, { cores: 16, bytes: 2e9 }).clusters, 1);
+  for (const nodes of [2, 3, 5, 9]) {
+    for (const repos of [1, 2]) {
+      const { clusters, poolLimit } = capacityOf(nodes, 30, { repos, freeConnections: 95 }, { cores: 64, bytes: 256e9 });
+      assert.ok((clusters * nodes + 2) * repos * (poolLimit + 1) <= 95, `${nodes} nodes with ${repos} Repos`);
+    }
+  }
+});
