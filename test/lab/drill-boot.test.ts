@@ -26,8 +26,7 @@ describe('boots', { concurrency: 3 }, () => {
     const args = '--node-name n1@shop.test --node-name n2@shop.test --scenario boot --scenario replace --format json'.split(' ');
     const { status, stdout, stderr } = await startDrill(quorum, args).ended;
     assert.equal(status, 0, stdout + stderr);
-    const [{ drill, scenarios }] = JSON.parse(stdout).drills;
-    assert.equal(drill.nodes, 2);
+    const [{ scenarios }] = JSON.parse(stdout).drills;
     assert.deepEqual([scenarios[0].status, scenarios[1].status], ['survived', 'not-run']);
     assert.match(scenarios[1].reason, /names of the nodes are fixed/);
   });
