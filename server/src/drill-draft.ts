@@ -73,7 +73,7 @@ const scenarios = (names: readonly string[]): string => `scenarios [${names.join
 
 const halvesOf = (nodes: number): readonly number[] => [Math.ceil(nodes / 2), Math.floor(nodes / 2)];
 
-const sizeNote = '# A quorum check must count the same number of nodes in the environment of the drill.';
+const sizeNote = '# Must be the cluster size that your code expects.';
 
 function election(site: Site, usualSize: number, choice?: Range): Draft {
   const nodes = statedSize(site) ?? usualSize;

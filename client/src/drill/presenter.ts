@@ -8,9 +8,15 @@ import { createDrillPanel } from './panel';
 
 export const showDrillCommand = 'netsplit.showDrill';
 
+interface Step extends Partial<Place> {
+  readonly at: number;
+  readonly text: string;
+  readonly node?: string;
+}
+
 interface DrillFailure extends Failure {
   readonly scenario: string;
-  readonly steps: readonly (Partial<Place> & { readonly at: number; readonly text: string })[];
+  readonly steps: readonly Step[];
   readonly details: readonly string[];
 }
 
@@ -63,10 +69,19 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     ],
     detailsOf: ({ details, steps }) => [
       ...(details.length > 0 ? [...details, ''] : []),
-      ...steps.map(({ at, text, path, line }) => `${(at / 1000).toFixed(1)} s  ${text}${path === undefined ? '' : `  ${path}:${line}`}`),
+      ...steps.map((step) => `${stepText(step)}${step.path === undefined ? '' : `  ${step.path}:${step.line}`}`),
     ],
     summaryOf: () => [],
     causeOf: ({ drill }) => ({ failure: drill, scenarios: drill.drills }),
+    // A fault has no place in the code, but it is what led to the failure, so it is listed at the finding's own line.
+    relatedOf: ({ drill, path, range }) =>
+      drill.steps.map((step) => {
+        const start = { line: step.line ?? 1, column: 1 };
+        return {
+          message: stepText(step),
+          ...(step.path === undefined ? { path, range } : { path: step.path, range: { start, end: start } }),
+        };
+      }),
     pageOfFailure: pageOf,
     pageOfResult: (origin, result) => (result.scenarios.some(({ status }) => status !== 'not-run') ? pageOf(origin, result) : undefined),
     isShown: isShownDrill,
@@ -75,6 +90,9 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     passed,
   };
 }
+
+const stepText = ({ at, node, text }: Step): string =>
+  `At ${(at / 1000).toFixed(1)} s${node === undefined ? '' : ` on node ${node}`}: ${text}`;
 
 function outcomeLine({ scenario, status, reason, runs }: Outcome): string {
   const often = status === 'failed' && runs.of > 1 ? ` in ${runs.failed} of ${runs.of} runs` : '';

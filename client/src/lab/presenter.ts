@@ -1,5 +1,5 @@
 /** What differs between races and drills after a run: their texts and their page. Types only. */
-import type { Report, ScenarioResult } from './cli';
+import type { Finding, Report, ScenarioResult } from './cli';
 import type { ToolName } from './tools';
 
 /** Where a result comes from. */
@@ -29,6 +29,8 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   summaryOf(report: Whole): readonly string[];
   /** The failure behind a finding, and the ids of the scenarios that have it. */
   causeOf(finding: Whole['findings'][number]): { readonly failure: FailureOf<Result>; readonly scenarios: readonly string[] };
+  /** In place of the finding's own related places. */
+  relatedOf?(finding: Whole['findings'][number]): Finding['related'];
 
   pageOfFailure(origin: Origin, result: Result, failure: FailureOf<Result>): Shown;
   /** Where a result has a page whatever its status. */

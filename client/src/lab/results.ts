@@ -113,7 +113,8 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
         );
         return item && result ? [presenter.pageOfFailure(originOf(item), result, failure ?? cause.failure)] : [];
       });
-      for (const shown of all) squiggles.add(finding, shown);
+      const related = presenter.relatedOf?.(finding) ?? finding.related;
+      for (const shown of all) squiggles.add({ ...finding, related }, shown);
       outcome.findings.push(...all.slice(0, 1));
     }
     const summary = presenter.summaryOf(whole);
