@@ -5,12 +5,10 @@ import path from 'node:path';
 import test from 'node:test';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
-import sarifSchema from '@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json';
-import Ajv from 'ajv-draft-04';
-import addFormats from 'ajv-formats';
 import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { rules } from '../../core/rules/index';
 import { bundle, directory, elapsed, elapsedFixed, fixture, fixtures, netsplit, read } from './netsplit';
+import { validSarif } from './sarif';
 
 const controlStart = '\u001B';
 const yellow = `${controlStart}[33m`;
@@ -225,16 +223,6 @@ test('sarif: what could not be linted is told; no suppressions where there are n
   const outside = await netsplit(['check', '--format', 'sarif', '../a b.ex'], { cwd: path.join(cwd, '.git') });
   assert.equal(validSarif(outside.stdout).runs[0].results.length, 1);
 });
-
-// biome-ignore lint/suspicious/noExplicitAny: what the test reads, it has validated
-function validSarif(text: string): any {
-  const ajv = new Ajv({ strict: false, unicodeRegExp: false, allErrors: true });
-  addFormats(ajv);
-  const validate = ajv.compile(sarifSchema);
-  const log = JSON.parse(text);
-  assert.ok(validate(log), JSON.stringify(validate.errors?.slice(0, 5), null, 2));
-  return log;
-}
 
 test('github: annotations, with what would end them escaped', async (t) => {
   const cwd = directory(t, { 'a,b:c%.ex': elapsed });

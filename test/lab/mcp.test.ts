@@ -1,4 +1,4 @@
-/** The MCP tool `race` on real nodes, through the client of the protocol's own SDK. */
+/** The MCP tools `race` and `drill` on real nodes, through the client of the protocol's own SDK. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { cpSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { descendantsOf, untilEnded } from '../support/lab-cli';
 
 const root = temporaryDirectory();
 cpSync('examples/polls', path.join(root, 'polls'), { recursive: true });
+cpSync('test/fixtures/cli/drill', path.join(root, 'ledger'), { recursive: true });
 
 async function connect(t: TestContext) {
   const args = [path.resolve('dist/cli.js'), 'mcp', '--allow-run'];
@@ -19,12 +20,14 @@ async function connect(t: TestContext) {
   const client = new Client({ name: 'test', version: '1.0.0' });
   await client.connect(transport);
   t.after(() => client.close());
-  async function race(request: object, options: Parameters<Client['callTool']>[2] = {}) {
-    const call = { name: 'race', arguments: { path: 'polls', ...request } };
-    const { content, isError } = await client.callTool(call, undefined, { timeout: 600_000, ...options });
-    return { text: (content as { text: string }[])[0]?.text ?? '', failed: isError === true };
-  }
-  return { client, race, pid: transport.pid as number };
+  const tool =
+    (name: string, directory: string) =>
+    async (request: object, options: Parameters<Client['callTool']>[2] = {}) => {
+      const call = { name, arguments: { path: directory, ...request } };
+      const { content, isError } = await client.callTool(call, undefined, { timeout: 600_000, ...options });
+      return { text: (content as { text: string }[])[0]?.text ?? '', failed: isError === true };
+    };
+  return { client, race: tool('race', 'polls'), drill: tool('drill', 'ledger'), pid: transport.pid as number };
 }
 
 const setup = 'poll = Polls.open(["tabs"])';
@@ -57,6 +60,20 @@ test('a run that cannot tell is an error with the cause', async (t) => {
   const recorded = await race({ fromTests: true });
   assert.ok(recorded.failed, recorded.text);
   assert.match(recorded.text, /Repo/);
+});
+
+test('a drill is answered briefly with its steps and what was watched, after progress', async (t) => {
+  const { drill } = await connect(t);
+  const messages: string[] = [];
+  const { text, failed } = await drill(
+    { scenarios: ['kill'], nodes: 2, settle: 3 },
+    { onprogress: ({ message = '' }) => messages.push(message) },
+  );
+  assert.ok(!failed, text);
+  assert.match(text, /^lib\/ledger\/book\.ex:8: error\[drill-process-lost\] .+\n {2}In kill, 1 of 1 runs:\n/);
+  assert.match(text, /s a is killed.+\n1 finding\. Scenarios: 1 failed\.\nkill failed\.\nWatched/s);
+  assert.ok(text.split(/\s+/).length <= 200, text);
+  assert.match(messages.join('\n'), /This runs the application in .+Scenario 1 of 1, a is killed/s);
 });
 
 for (const end of ['the call is cancelled', 'the client disconnects', 'the server is killed']) {

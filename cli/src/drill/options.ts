@@ -24,7 +24,7 @@ const runFlags: Flags = {
   'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
   save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
-  ...budgetFlags('drills and their chains of default scenarios'),
+  ...budgetFlags('drills and scenarios'),
   ...bootFlags,
 };
 

@@ -1,0 +1,245 @@
+/**
+ * `netsplit drill` without Elixir: its flags, and its reports of a saved history. A real run on the fixture wrote `history-1.json`, which every
+ * release must open: do not record it again. Most cases call the command in this process, since starting it takes longer than they do.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { drill } from '../../cli/src/commands/drill';
+import { Failure } from '../../cli/src/failure';
+import { drillFileOf } from '../../lab/drill/drill-file';
+import { bundle, directory, fixture, fixtures, netsplit, read, write } from './netsplit';
+import { validSarif } from './sarif';
+
+const saved = read(fixtures, 'drill/history-1.json');
+const render = ['--render', 'history-1.json'];
+
+async function run(cwd: string, args: readonly string[], isTTY = false) {
+  const out = { stdout: '', stderr: '' };
+  const stream = (name: keyof typeof out) => ({ isTTY, write: (text: string) => (out[name] += text) });
+  const note = (message: string) => (out.stderr += `${message}\n`);
+  const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache') };
+  const host = { cwd, env, bundles: path.dirname(bundle), stdout: stream('stdout'), stderr: stream('stderr'), note };
+  const status = await drill.run(args, host as never).catch((error) => {
+    if (!(error instanceof Failure)) throw error;
+    note(error.message);
+    return 2;
+  });
+  return { status, ...out };
+}
+
+/** The saved history, after `change` has been applied to its drill. */
+// biome-ignore lint/suspicious/noExplicitAny: a stored file, which the tests damage
+function changed(change: (history: any) => unknown): string {
+  const file = JSON.parse(saved);
+  change(file.drills[0]);
+  return JSON.stringify(file);
+}
+
+/** Leaves only the scenario `boot`, in which nothing fails. */
+function onlyBoot({ clusters: [cluster] }: { clusters: [{ events: { type: string }[] }] }): void {
+  cluster.events.length = cluster.events.findIndex(({ type }) => type === 'scenario-end') + 1;
+}
+
+test('a history of version 1 is reported in every format, without Elixir', async (t) => {
+  const cwd = fixture(t, 'drill');
+  const outputs = ['json', 'sarif', 'github', 'junit', 'concise'].flatMap((format) => ['--output-file', `${format}:out.${format}`]);
+  const { status, stdout, stderr } = await netsplit(['drill', ...render, ...outputs, '--html', 'out.html'], { cwd, env: { PATH: '' } });
+  assert.deepEqual([status, stderr], [1, '']);
+  assert.match(stdout, /^error\[drill-process-lost\]: Ledger\.Book .+\n --> lib\/ledger\/book\.ex:8:5\n {2}\|\n8 \| {5}case GenServer/);
+  assert.match(stdout, /^ +8\.0 s +a is killed$/m);
+  assert.match(stdout, /^ {2}scenario: kill \(1 of 1 run\)$/m);
+  assert.match(stdout, /^ledger: 3 nodes, split 2 \| 1\n {2}boot +passed +8\.0 s\n {2}kill +failed +13\.2 s {2}1 of 1 run\nWatched/m);
+  assert.match(stdout, /\n1 error\. 2 scenarios: 1 failed, 1 passed\.\n$/);
+
+  const { version, findings, drills, summary } = JSON.parse(read(cwd, 'out.json'));
+  const { rule, path: file, line, scenario, runs, drills: ids } = findings[0].drill;
+  assert.deepEqual(
+    [version, findings.length, rule, file, line, scenario, runs, ids],
+    [1, 1, 'drill-process-lost', 'lib/ledger/book.ex', 8, 'kill', { failed: 1, of: 1 }, ['ledger']],
+  );
+  const [{ id, status: verdict, watched, failures, picture }] = drills;
+  assert.deepEqual([id, verdict, watched.names, watched.writes.acknowledged], ['ledger', 'failed', ['Ledger.Book'], 33]);
+  assert.deepEqual([failures[0].path, picture.name], ['lib/ledger/book.ex', 'ledger']);
+  assert.deepEqual(summary.scenarios, { failed: 1, passed: 1, survived: 0, inconclusive: 0, 'not-run': 0 });
+
+  const [{ results, tool }] = validSarif(read(cwd, 'out.sarif')).runs;
+  assert.equal(tool.driver.rules[results[0].ruleIndex].id, 'drill-process-lost');
+  assert.equal(results[0].locations[0].physicalLocation.region.startLine, 8);
+  assert.match(read(cwd, 'out.github'), /^::error file=lib\/ledger\/book\.ex,line=8,/);
+  assert.match(read(cwd, 'out.junit'), /<testcase name="drill-process-lost".+<failure /s);
+  assert.match(read(cwd, 'out.concise'), /^lib\/ledger\/book\.ex:8:5: /);
+  assert.match(read(cwd, 'out.html'), /^<!DOCTYPE html>.+case GenServer\.start_link.+<svg/s);
+});
+
+test('places keep their lines without the sources, and are relative to the working directory', async (t) => {
+  const bare = await run(directory(t, { 'history-1.json': Buffer.from(`\uFEFF${saved}`, 'utf16le') }), render);
+  assert.equal(bare.status, 1, bare.stderr);
+  assert.match(bare.stdout, /--> lib\/ledger\/book\.ex:8:1\n\n/);
+  const below = await run(path.join(fixture(t, 'drill'), 'lib'), ['--render', '../history-1.json']);
+  assert.match(below.stdout, /--> ledger\/book\.ex:8:5\n/);
+});
+
+test('a history shows no file outside the project, and does not steer the terminal', async (t) => {
+  const history = saved.replaceAll('lib/ledger/book.ex', '../notes.txt').replaceAll('a is killed', 'a\\u001b[2J is killed');
+  const root = directory(t, { 'notes.txt': 'private\n'.repeat(20), 'app/mix.exs': '', 'app/history-1.json': history });
+  const { stdout } = await run(path.join(root, 'app'), [...render, '--html', 'out.html']);
+  assert.match(stdout, /--> \.\.\/notes\.txt:8:1.+a␛\[2J is killed/s);
+  assert.doesNotMatch(stdout + read(root, 'app/out.html'), /private/);
+});
+
+test('baselines, levels, the configuration and comments apply as for check', async (t) => {
+  const cwd = fixture(t, 'drill');
+  const summary = async (...args: string[]) => {
+    const { status, stdout } = await run(cwd, [...render, ...args]);
+    return `${status} ${/^(.+)\. 2 scenarios/m.exec(stdout)?.[1]}`;
+  };
+  assert.equal(await summary('--write-baseline', 'known.json'), '0 No findings (1 in the baseline)');
+  assert.equal(await summary('--baseline', 'known.json'), '0 No findings (1 in the baseline)');
+  assert.equal(await summary('--rule', 'drill-process-lost=warning', '--fail-on', 'error'), '0 1 warning');
+  write(cwd, { 'off.json': '{ "rules": { "drill-process-lost": "off" } }' });
+  assert.equal(await summary('--config', 'off.json'), '0 No findings');
+  const book = read(cwd, 'lib/ledger/book.ex');
+  write(cwd, { 'lib/ledger/book.ex': book.replace('sync()\n\n', 'sync()\n    # netsplit:disable-for-next-line drill-process-lost\n') });
+  assert.equal(await summary(), '0 No findings (1 suppressed)');
+});
+
+test('a failure in several drills is one finding', async (t) => {
+  const file = JSON.parse(saved);
+  file.drills.push({ ...file.drills[0], drill: { ...file.drills[0].drill, id: 'again', name: 'again' } });
+  const cwd = directory(t, { 'history-1.json': JSON.stringify(file) });
+  const { stdout } = await run(cwd, [...render, '--output-file', 'json:out.json']);
+  assert.match(stdout, /scenario: kill of "ledger" \(1 of 1 run\); also kill of "again" \(1 of 1 run\)/);
+  assert.match(stdout, /1 error\. 2 drills, 4 scenarios/);
+  assert.deepEqual(JSON.parse(read(cwd, 'out.json')).findings[0].drill.drills, ['ledger', 'again']);
+});
+
+test('a run that stopped early is no pass and writes no baseline, but a scenario that cannot apply is excused', async (t) => {
+  const stopped = changed((history) => onlyBoot(Object.assign(history, { stopped: { why: 'time-budget', message: 'no time.' } })));
+  const skipped = changed((history) => onlyBoot(Object.assign(history, { skipped: [{ scenario: 'kill', reason: 'not here.' }] })));
+  const cwd = directory(t, { 'stopped.json': stopped, 'skipped.json': skipped });
+  const events = await run(cwd, ['--render', 'stopped.json', '--format', 'events']);
+  const { type, stopped: why } = JSON.parse(events.stdout);
+  assert.deepEqual([events.status, events.stderr, type, why], [2, 'not all scenarios ran: no time.\n', 'report', 'time-budget']);
+  assert.match((await run(cwd, ['--render', 'stopped.json', '--write-baseline', 'known.json'])).stderr, /no baseline was written/);
+  assert.ok(!existsSync(path.join(cwd, 'known.json')));
+  const excused = await run(cwd, ['--render', 'skipped.json']);
+  assert.equal(excused.status, 0, excused.stderr);
+  assert.match(excused.stdout, /kill +not run +not here\./);
+});
+
+test('with no names and no workload it does not say "passed", and names the flags that watch more', async (t) => {
+  const idle = changed((history) => {
+    onlyBoot(history);
+    Object.assign(history.drill, { scenarios: ['boot'], expressions: {} });
+    for (const timeline of [history.control, ...history.clusters]) {
+      timeline.events = timeline.events.filter(({ type }: { type: string }) => type !== 'write' && type !== 'expected');
+      for (const { changed: looks = {} } of timeline.events)
+        for (const label of Object.keys(looks)) Object.assign(looks[label], { names: [], processes: {}, observed: undefined });
+    }
+  });
+  const cwd = directory(t, { 'history-1.json': idle });
+  for (const format of ['pretty', 'concise']) {
+    const { status, stdout, stderr } = await run(cwd, [...render, '--format', format]);
+    assert.equal(status, 0, stderr);
+    assert.doesNotMatch(stdout + stderr, /passed/);
+    assert.match(stdout + stderr, /survived.+--setup.+--observe/s);
+  }
+});
+
+test('on a terminal a failure gets its picture in the cache, unless --html names a file', async (t) => {
+  const cwd = fixture(t, 'drill');
+  await run(cwd, render);
+  await run(cwd, [...render, '--html', 'out.html'], true);
+  assert.ok(!existsSync(path.join(cwd, 'cache')));
+  const file = /\/.+\.html$/m.exec((await run(cwd, render, true)).stderr)?.[0] ?? '';
+  assert.equal(path.dirname(file), path.join(cwd, 'cache/netsplit/pictures'));
+  assert.equal(read('/', file), read(cwd, 'out.html'));
+});
+
+test('wrong flags and damaged histories fail before anything is built or written', async (t) => {
+  const cwd = fixture(t, 'drill');
+  write(cwd, {
+    'a.race.exs': '',
+    'a.drill.exs': '',
+    'empty.json': '',
+    'cut-off.json': saved.slice(0, saved.length / 2),
+    'other.json': '{ "version": 1, "findings": [] }',
+    'future.json': saved.replace('"version":1', '"version":2'),
+    'damaged.json': changed((history) => delete history.clusters[0].events[3].at),
+    'binary.json': Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0xff, 0xfe, 0]),
+  });
+  mkdirSync(path.join(cwd, 'none'));
+  const before = readdirSync(cwd);
+  for (const [args, expected] of [
+    ['--scenario kil', /Did you mean `kill`\?/],
+    ['--scenario cut,kill_in_cut,cut', /`cut` is named twice.+`--repeat`/],
+    ['cut', /Use `--scenario cut`/],
+    ['--nodes 1', /from 2 to 9/],
+    ['--split 3', /two or more sides/],
+    ['--split 3,0', /two or more sides/],
+    ['--split 3,2 --nodes 4', /has 5 nodes, but `--nodes` is 4/],
+    ['--split 5,5', /at most 9/],
+    ['--repeat 0', /`--repeat` must be/],
+    ['--settle soon', /must be a duration/],
+    ['--write A.add(i)', /requires `--observe`/],
+    ['--setup A.start( 1)', /Quote each expression/],
+    ['--save a.drill.exs', /`--save` cannot be combined with files/],
+    ['a.race.exs', /Run it with `netsplit race`/],
+    ['history-1.json', /use `--render`/],
+    ['a.drill.exs/b', /no such file/],
+    ['none', /no drill files/],
+    ['--html missing/out.html', /the picture cannot be written to `missing\/out\.html`/],
+    ['--history lib', /the history cannot be written to `lib`: is a directory/],
+    ['--output-file sarif:missing/out', /the report cannot be written/],
+    ['--history out --html ./out', /`--history` and `--html` name the same file/],
+    ['--render history-1.json --html history-1.json', /`--render` and `--html` name the same file/],
+    ['--render history-1.json --scenario cut', /runs nothing.+`--scenario`/],
+    ['--render missing.json', /`missing\.json` cannot be read/],
+    ['--render binary.json', /`binary\.json` cannot be read/],
+    ['--render empty.json', /^empty\.json: .*not a drill history/],
+    ['--render other.json', /not a drill history/],
+    ['--render cut-off.json', /damaged or incomplete/],
+    ['--render future.json', /version 2.+Update Netsplit/],
+    ['--render damaged.json --html out.html', /drills\[0\]\.clusters\[0\]\.events\[3\]\.at must be/],
+  ] as const) {
+    const { status, stdout, stderr } = await run(cwd, args.split(' '));
+    assert.deepEqual([status, stdout], [2, ''], args);
+    assert.match(stderr, expected, args);
+  }
+  assert.deepEqual(readdirSync(cwd), before);
+  assert.equal(JSON.parse((await run(cwd, ['--nodes', '1', '--format', 'events'])).stdout).type, 'error');
+});
+
+test('--save keeps what the user typed', () => {
+  const leader = 'Shop.Election.role() == "#{:leader}"';
+  const { name, text } = drillFileOf({
+    ...{ nodes: 5, split: [3, 2], scenarios: ['cut', 'kill-in-cut'], repeat: 2, settleMs: 1500 },
+    setup: { text: 'note = "two\nlines" # kept' },
+    observe: { text: 'Shop.all()' },
+    invariants: [{ kind: 'at-most-one', name: leader, expression: { text: leader } }],
+  });
+  assert.equal(name, 'shop_election_role.drill.exs');
+  assert.equal(
+    text,
+    `version 1
+
+drill "Shop.Election.role holds on at most one node" do
+  nodes 5
+  split [3, 2]
+  scenarios [:cut, :kill_in_cut]
+  repeat 2
+  settle "1500ms"
+  setup do
+    note = "two
+lines" # kept
+  end
+  observe Shop.all()
+  at_most_one "Shop.Election.role() == \\"\\#{:leader}\\"" do
+    ${leader}
+  end
+end
+`,
+  );
+});

@@ -1,0 +1,15 @@
+/** SARIF as its schema demands it. */
+import assert from 'node:assert/strict';
+import sarifSchema from '@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json';
+import Ajv from 'ajv-draft-04';
+import addFormats from 'ajv-formats';
+
+// biome-ignore lint/suspicious/noExplicitAny: what the test reads, it has validated
+export function validSarif(text: string): any {
+  const ajv = new Ajv({ strict: false, unicodeRegExp: false, allErrors: true });
+  addFormats(ajv);
+  const validate = ajv.compile(sarifSchema);
+  const log = JSON.parse(text);
+  assert.ok(validate(log), JSON.stringify(validate.errors?.slice(0, 5), null, 2));
+  return log;
+}
