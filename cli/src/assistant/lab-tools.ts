@@ -3,7 +3,7 @@ import type { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import type { RequestHandlerExtra } from '@modelcontextprotocol/sdk/shared/protocol.js';
 import type { ServerNotification, ServerRequest } from '@modelcontextprotocol/sdk/types.js';
 import * as z from 'zod/v4';
-import { scenarioNames } from '../../../lab/drill/scenarios/index';
+import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import { drill } from './drill';
 import type { Call } from './lab';
 import { race } from './race';

@@ -1,6 +1,8 @@
 /** `netsplit drill`: cut, kill and restart a real cluster of the application, and report what does not recover. */
+
+import { drillScenarios } from '../../../core/lint/drill-scenarios';
+import type { ScenarioName } from '../../../lab/drill/history';
 import type { DrillRun } from '../../../lab/drill/result';
-import { scenarios } from '../../../lab/drill/scenarios/index';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type * as Lab from '../../../lab/index';
 import { describeFlags, describeRows, type Parsed } from '../arguments';
@@ -30,7 +32,7 @@ This runs your code, with MIX_ENV=dev unless MIX_ENV is set. Ecto Repos use a sc
 other stores are real. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
 
 Scenarios:
-${describeRows(Object.entries(scenarios).map(([name, { description }]) => [name, description]))}
+${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
 
 Flags:
 ${describeFlags(flags)}

@@ -1,6 +1,7 @@
 /** The flags of `netsplit drill`, and what they ask of the lab. Whatever can be wrong without Elixir is found here. */
+
+import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import type { ScenarioName } from '../../../lab/drill/history';
-import { scenarioNames } from '../../../lab/drill/scenarios/index';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type * as Lab from '../../../lab/index';
 import type { FileArgument } from '../../../lab/written';

@@ -2,7 +2,6 @@
 import { listOf, type Scenario } from './scenario';
 
 export const bootTogether: Scenario = {
-  description: 'The nodes start all at once.',
   seconds: 6,
   async form(stage, labels) {
     stage.step(`${listOf(labels)} boot at the same time`);

@@ -14,4 +14,4 @@ export async function bootOneByOne(stage: Stage, labels: readonly Label[]): Prom
   }
 }
 
-export const boot: Scenario = { description: 'The nodes start one after another.', seconds: 6, form: bootOneByOne };
+export const boot: Scenario = { seconds: 6, form: bootOneByOne };

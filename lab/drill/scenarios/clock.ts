@@ -16,7 +16,6 @@ async function step(stage: Stage, label: Label, offset: number): Promise<void> {
 }
 
 export const clock: Scenario = {
-  description: 'The wall clock of one node jumps ahead and is corrected; then that of the holder jumps back.',
   seconds: 8,
   async run(stage) {
     const rival = stage.byWeight().at(-1);

@@ -2,7 +2,6 @@
 import type { Scenario } from './scenario';
 
 export const consoleJoins: Scenario = {
-  description: 'A node without the application joins, then leaves.',
   seconds: 6,
   async run(stage) {
     stage.step('a node without the application joins');

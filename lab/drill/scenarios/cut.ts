@@ -31,7 +31,6 @@ export async function heal(stage: Stage): Promise<void> {
 }
 
 export const cut: Scenario = {
-  description: 'The links between the sides go silent, then close, then heal.',
   seconds: 12,
   async run(stage) {
     await partition(stage);

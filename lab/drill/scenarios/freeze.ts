@@ -2,7 +2,6 @@
 import { type Scenario, silenceMs } from './scenario';
 
 export const freeze: Scenario = {
-  description: 'The node that holds the names is paused until the others have dropped it and taken over, then wakes up.',
   seconds: 12,
   async run(stage) {
     const { cluster, watch } = stage;

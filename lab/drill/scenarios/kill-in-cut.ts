@@ -4,7 +4,6 @@ import { restart } from './kill';
 import type { Scenario } from './scenario';
 
 export const killInCut: Scenario = {
-  description: 'During a cut, the holder or leader on the larger side is killed. It runs only when it is named.',
   seconds: 20,
   async run(stage) {
     const side = await partition(stage);

@@ -12,7 +12,6 @@ export async function restart(stage: Stage, label: Label): Promise<void> {
 }
 
 export const kill: Scenario = {
-  description: 'The node that holds the names is killed. The others are judged before it restarts.',
   seconds: 6,
   async run(stage) {
     const [victim] = stage.byWeight();

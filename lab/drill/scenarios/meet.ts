@@ -2,7 +2,6 @@
 import { listOf, type Scenario } from './scenario';
 
 export const meet: Scenario = {
-  description: 'The nodes start apart, then connect.',
   seconds: 8,
   async form(stage, labels) {
     const { cluster } = stage;

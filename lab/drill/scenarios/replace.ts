@@ -2,7 +2,6 @@
 import type { Scenario } from './scenario';
 
 export const replace: Scenario = {
-  description: 'For each node, one with a new name joins, and the old one stops gracefully.',
   seconds: 16,
   obstacle(traits, stage) {
     if (traits.hasFixedNames) return 'The names of the nodes are fixed, so a node with a new name cannot take the place of one.';

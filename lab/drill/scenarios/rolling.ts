@@ -3,7 +3,6 @@ import { restart } from './kill';
 import type { Scenario } from './scenario';
 
 export const rolling: Scenario = {
-  description: 'Each node in turn stops gracefully and restarts.',
   seconds: 16,
   async run(stage) {
     for (const label of stage.byWeight()) {

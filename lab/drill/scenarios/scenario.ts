@@ -4,8 +4,6 @@ import type { Stage } from '../stage';
 import type { Traits } from '../traits';
 
 export interface Scenario {
-  /** One line, for the help. */
-  readonly description: string;
   /** How long it usually takes, for the estimate of the remaining time. */
   readonly seconds: number;
   /** Starts a new cluster from loaded nodes. A scenario without this goes on with the previous cluster, if that is undamaged. */

@@ -1,0 +1,16 @@
+/** The scenarios of `netsplit drill` with a line each, for the help and the MCP tool, which do not load the lab. */
+export const drillScenarios = {
+  boot: 'The nodes start one after another.',
+  'boot-together': 'The nodes start all at once.',
+  meet: 'The nodes start apart, then connect.',
+  console: 'A node without the application joins, then leaves.',
+  cut: 'The links between the sides go silent, then close, then heal.',
+  kill: 'The node that holds the names is killed. The others are judged before it restarts.',
+  'kill-in-cut': 'During a cut, the holder or leader on the larger side is killed. It runs only when it is named.',
+  freeze: 'The node that holds the names is paused until the others have dropped it and taken over, then wakes up.',
+  clock: 'The wall clock of one node jumps ahead and is corrected; then that of the holder jumps back.',
+  rolling: 'Each node in turn stops gracefully and restarts.',
+  replace: 'For each node, one with a new name joins, and the old one stops gracefully.',
+};
+
+export const scenarioNames = Object.keys(drillScenarios) as readonly (keyof typeof drillScenarios)[];
