@@ -109,7 +109,7 @@ function axis(scale: Scale, top: number, bottom: number): string {
       ({ at, x }) => line('tick', x, bottom, x, bottom + 5) + text(percent(x), bottom + 18, `${at / 1000} s`, 'minor', 'middle'),
     ),
     ...gaps.map(({ x, ms }) =>
-      group(`${seconds(ms)} without a change are shortened`, [
+      group(`${seconds(ms)} without a change, shortened`, [
         line('skipped', x, top, x, bottom),
         pinned(percent(x), bottom, '<path class="halo" d="M-2 6l4 -12"/><path class="tick" d="M-5 6l4 -12m2 12l4 -12"/>'),
       ]),
@@ -149,7 +149,9 @@ function spansView(spans: readonly Span[], y: number, scale: Scale): string {
     .join('');
 }
 
-/** An urgent span is never narrower than its glyph. */
+/** In place of a label, it widens an urgent span to the size of its glyph. */
+const chip = Symbol();
+
 function spanView(span: Span, y: number, scale: Scale): string {
   const from = scale.percent(span.from);
   const width = Math.max(0.4, scale.percent(span.to) - from);
@@ -160,13 +162,13 @@ function spanView(span: Span, y: number, scale: Scale): string {
   const padding = kind === 'down' ? 8 : -4;
   const texts = height < 14 ? [] : [label, short, glyph];
   const fitting = (pixels: number) => texts.find((each) => each && widthOf(each) + padding <= (width * pixels) / 100);
-  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent(span) ? glyph : undefined));
+  const chosen = plotWidths.map((pixels) => fitting(pixels) ?? (isUrgent(span) ? chip : undefined));
   const labels = [...new Set(chosen)].map((each) => {
     if (each === undefined) return '';
     const [first, after] = [chosen.indexOf(each), chosen.lastIndexOf(each) + 1];
     const shown = `${first > 0 ? ` from-${plotWidths[first]}` : ''}${after < chosen.length ? ` below-${plotWidths[after]}` : ''}`;
-    const chip = isUrgent(span) && each === glyph ? pinned(middle, y, bar(kind, -9, 18, 0, shown)) : '';
-    return chip + text(middle, y + 4, each, `on on-${kind}${shown}`, 'middle');
+    const written = text(middle, y + 4, typeof each === 'string' ? each : (glyph ?? ''), `on on-${kind}${shown}`, 'middle');
+    return each === chip ? pinned(middle, y, bar(kind, -10, 20, 0, ` chip${shown}`)) + written : written;
   });
   return group(describeSpan(span), [bar(kind, percent(from), percent(width), y), ...labels]);
 }
@@ -188,7 +190,7 @@ function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[
   const sorted = [...steps].sort((a, b) => a.at - b.at);
   const positions = spread(
     sorted.map(({ at }) => scale.percent(at)),
-    5.5,
+    6,
   );
   return sorted
     .map((step, index) => {
@@ -201,7 +203,7 @@ function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[
         pinned(
           percent(x),
           11,
-          `<rect class="marker${step.isLast ? ' last' : ''}" x="-9" y="-9" width="18" height="18" rx="${step.isLast ? 2 : 9}"/>`,
+          `<rect class="marker${step.isLast ? ' last' : ''}" x="-10" y="-10" width="20" height="20" rx="${step.isLast ? 3 : 10}"/>`,
         ),
         text(percent(x), 15, String(step.number), 'on on-marker', 'middle'),
       ]);

@@ -73,15 +73,18 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen:
   const before = scenes[failures.find(({ sceneBefore }) => sceneBefore !== undefined)?.sceneBefore ?? -1];
   const scenario = failures[0]?.scenario;
   const steps = stepsOf(failures);
-  const earlier = steps.filter(({ at }) => scene && before && at < scene.from);
-  const own = steps.slice(earlier.length);
-  const range = earlier.length > 1 ? `Steps 1 to ${earlier.length}` : 'Step 1';
+  const isEarlier = ({ at }: Step) => scene !== undefined && before !== undefined && at < scene.from;
+  const numbered = (some: typeof steps) => some.map((step, index) => ({ ...step, number: index + 1 }));
+  const [earlier, own] = [numbered(steps.filter(isEarlier)), numbered(steps.filter((step) => !isEarlier(step)))];
   const story = [
     scene ? figureOf(scene, own, `The nodes during ${scenario}`) : '',
-    before
-      ? fold(`${range}, earlier on this cluster`, figureOf(before, earlier, `The nodes before ${scenario}`) + stepList(earlier, host))
-      : '',
     stepList(own, host),
+    before
+      ? fold(
+          `Earlier on this cluster: ${counted(earlier.length, 'step')}`,
+          figureOf(before, earlier, `The nodes before ${scenario}`) + stepList(earlier, host),
+        )
+      : '',
   ].join('');
   return `<section class="failure">${failures.map((failure) => headlineOf(failure, host)).join('')}${isOpen ? story : fold('Timeline and steps', story)}</section>`;
 }
@@ -101,19 +104,17 @@ function headlineOf({ message, place, source, rule, scenario, runs, details }: F
 }
 
 /** The steps of all these failures in the order of time, each once. */
-function stepsOf(failures: readonly Failure[]): readonly NumberedStep[] {
+function stepsOf(failures: readonly Failure[]): readonly Omit<NumberedStep, 'number'>[] {
   const keyOf = (step: Step | undefined) => `${step?.at} ${step?.node} ${step?.text}`;
   const last = new Set(failures.map(({ steps }) => keyOf(steps.at(-1))));
   const unique = new Map(failures.flatMap(({ steps }) => steps.map((step) => [keyOf(step), step] as const)));
-  return [...unique.values()]
-    .sort((a, b) => a.at - b.at)
-    .map((step, index) => ({ ...step, number: index + 1, isLast: last.has(keyOf(step)) }));
+  return [...unique.values()].sort((a, b) => a.at - b.at).map((step) => ({ ...step, isLast: last.has(keyOf(step)) }));
 }
 
 function stepList(steps: readonly NumberedStep[], host: Host): string {
   const items = steps.map(
-    ({ number, isLast, at, text, place }) =>
-      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${seconds(at)}</span> <span>${prose(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
+    ({ number, isLast, at, text, node, place }) =>
+      `<li><span class="number${isLast ? ' last' : ''}">${number}</span> <span class="time">${seconds(at)}</span> <span>${node === undefined ? '' : `on ${escaped(node)}, `}${prose(text)}${place ? ` ${host.place(place)}` : ''}</span></li>`,
   );
   return items.length > 0 ? `<ol class="story" aria-label="Steps">${items.join('')}</ol>` : '';
 }

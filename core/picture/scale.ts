@@ -9,8 +9,8 @@ export interface Scale {
 }
 
 /** A wait that is longer keeps `margin` at each end, and the rest takes as much room as `margin`. */
-const longWait = 12_000;
-const margin = 2000;
+const longWait = 6000;
+const margin = 1500;
 
 export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
   const { from, to, cuts, lanes, summaries } = scene;

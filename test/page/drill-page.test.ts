@@ -17,8 +17,8 @@ const overflowOf = (page: Page) => page.evaluate(() => document.documentElement.
 
 test('the markers match the steps, and the keyboard reaches every link and button', async () => {
   const { page, said, complaints } = await open(shown(twoLeaders()));
-  assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['2', '3', '4']);
-  assert.deepEqual(await page.locator('.number:visible').allTextContents(), ['2', '3', '4']);
+  assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['1', '2', '3']);
+  assert.deepEqual(await page.locator('.number:visible').allTextContents(), ['1', '2', '3']);
   for (let control = 0; control < 10; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await page.evaluate('say({ type: "ready" })');
   const place = (line: number, path = 'lib/shop/election.ex') => ({ type: 'open-place', path, line });
@@ -30,7 +30,7 @@ test('the markers match the steps, and the keyboard reaches every link and butto
     place(44),
   ]);
   await page.getByText('19.2 s to 23.6 s: 2 at once: a, b;').waitFor();
-  assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['2', '3', '4', '1']);
+  assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['1', '2', '3', '1']);
   assert.deepEqual(complaints, []);
 });
 

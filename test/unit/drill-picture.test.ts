@@ -36,10 +36,10 @@ test('a failure shows its scenario, with the nodes of a side together and both l
   const picture = draw(twoLeaders());
   const [failure] = picture.failures;
   const scene = picture.scenes[failure!.scene!]!;
-  assert.deepEqual([scene.from, scene.to], [11_000, 25_000]);
+  assert.deepEqual([scene.from, scene.to], [10_000, 25_000]);
   assert.equal(scene.lanes.map((lane) => lane.node).join(''), 'adbce');
   assert.deepEqual(spansOf({ spans: scene.cuts }), ['12000-19000 silent silent: a d | b c e', '19000-23000 closed closed: a d | b c e']);
-  assert.deepEqual(spansOf(scene.summaries[0]), ['11000-19200 one', '19200-23600 many 2 at once: a, b', '23600-25000 one']);
+  assert.deepEqual(spansOf(scene.summaries[0]), ['10000-19200 one', '19200-23600 many 2 at once: a, b', '23600-25000 one']);
   assert.deepEqual(blamedOf(scene), ['leader many']);
   assert.deepEqual(spansOf(rowOf(scene, 'b', 'leader')), ['19200-23600 shares leader, also on a']);
   const before = picture.scenes[failure!.sceneBefore!]!;
@@ -64,12 +64,26 @@ test('two holders during a cut are shown, and not blamed for the name that is lo
   assert.deepEqual(blamedOf(scene), [':job none']);
 });
 
+test('a scenario is shown from just before its first step, unless the failure came while the cluster formed', () => {
+  const step = (at: number): DrillEvent => ({ at, type: 'step', text: 'step' });
+  const events = [
+    scenario(0, 'kill'),
+    step(200),
+    ...boot('ab'),
+    { at: 4000, type: 'judged', since: 900, settled: true } as const,
+    step(4100),
+    look(9000, {}),
+  ];
+  const windows = (at: number) =>
+    draw(storyOf(events, [{ at, steps: [{ at: 200, text: 'a boots' }] }])).scenes.map(({ from, to }) => `${from}-${to}`);
+  assert.deepEqual(windows(9000), ['3100-9000', '0-3100']);
+  assert.deepEqual(windows(1000), ['0-9000']);
+});
+
 test('the steps end with the failure', () => {
   const steps = [{ at: 100, text: 'a is killed' }];
-  const [failure] = draw(
-    storyOf([scenario(0, 'kill'), ...boot('ab')], [{ steps, nodes: ['b'], details: [':job has no holder'] }]),
-  ).failures;
-  assert.deepEqual(failure?.steps, [...steps, { at: 900, text: ':job has no holder', node: 'b' }]);
+  const [failure] = draw(storyOf([scenario(0, 'kill'), ...boot('ab')], [{ steps, details: [':job has no holder'] }])).failures;
+  assert.deepEqual(failure?.steps, [...steps, { at: 900, text: ':job has no holder' }]);
 });
 
 test('a dead holder that a registry still lists is no holder, until another node takes over', () => {
@@ -148,7 +162,7 @@ test('of many modules, the one that failed is drawn first, and the rest are coun
 
 test('a long wait is shortened, and markers at one time stand apart within the chart', () => {
   const scale = scaleOf(sceneWith(node(20_000, 'a', 'killed'), look(50_000, {})), [12_000]);
-  assert.equal(scale.skipped.length, 1);
+  assert.deepEqual(scale.skipped.at(-1), { from: 21_500, to: 48_500 });
   assert.ok(scale.percent(20_000) > 70 && scale.percent(50_000) === 100);
   assert.deepEqual(spread([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);
 });

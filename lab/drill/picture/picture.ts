@@ -2,6 +2,7 @@
 import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
 import { baselineOf } from '../../oracles/drill/baseline';
 import { type Examination, examine } from '../../oracles/drill/index';
+import { isBroken } from '../../oracles/drill/lifecycle';
 import type { DrillHistory, ScenarioName, Timeline } from '../history';
 import type { DrillFailure, DrillResult } from '../result';
 import { checksOf } from './checks';
@@ -16,7 +17,12 @@ export type { Picture };
 interface Run extends Stretch {
   readonly scenario: ScenarioName;
   readonly timeline: Timeline;
+  /** When the cluster's first node began to boot. */
+  readonly origin: number;
 }
+
+/** How much is shown of the calm before a scenario's first step. */
+const leadMs = 1000;
 
 /** `lineAt` returns the text of a line of the project, to show under a failure's headline. */
 export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (place: Place) => string | undefined): Picture {
@@ -52,11 +58,13 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const { rule, message, place, scenario } = failure;
     const run = runOf(failure);
     const source = lineAt?.(place)?.trim().slice(0, 200);
+    const shown = run && failure.at < run.from ? { from: run.origin, to: run.to } : run;
+    const hasEarlier = run && shown && failure.steps.some(({ at }) => at < shown.from);
     return {
       ...{ rule, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },
       ...(source && { source }),
-      ...(run && { scene: draw(run, true) }),
-      ...(run && failure.steps.some(({ at }) => at < run.from) && { sceneBefore: draw(run, true, { from: 0, to: run.from }) }),
+      ...(run && { scene: draw(run, true, shown) }),
+      ...(hasEarlier && { sceneBefore: draw(run, true, { from: run.origin, to: shown.from }) }),
     };
   });
   const scenarios = result.scenarios.map(({ scenario, status, reason, notes, durationMs, runs: counts }): Scenario => {
@@ -75,20 +83,28 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
 }
 
 /** The steps end with the failure itself, so that it has a marker. A single detail becomes that step. */
-function withLastStep({ at, nodes, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
+function withLastStep({ at, message, steps, details }: DrillFailure): Pick<Failure, 'steps' | 'details'> {
   if (steps.at(-1)?.at === at) return { steps, details };
   const [only] = details.length === 1 ? details : [];
-  const [node] = nodes.length === 1 ? nodes : [];
-  return { steps: [...steps, { at, text: only ?? message, ...(node && { node }) }], details: only ? [] : details };
+  // What follows a colon in a message is the consequence.
+  const text = only ?? /^[^[{:]+(?=: )/.exec(message)?.[0] ?? message;
+  return { steps: [...steps, { at, text }], details: only ? [] : details };
 }
 
-/** The first run includes the forming of the cluster. A run that was interrupted ends with the timeline. */
+/** A run that was interrupted ends with the timeline. */
 function runsOf(timeline: Timeline): readonly Run[] {
   const { events } = timeline;
   const starts = events.filter((event) => event.type === 'scenario');
   const ends = events.filter((event) => event.type === 'scenario-end');
+  const origin = Math.floor(events.find(({ type }) => type === 'node' || type === 'step')?.at ?? 0);
+  const formed = events.find((event) => event.type === 'judged')?.at ?? Infinity;
   return starts.map(({ scenario, at }, index) => {
     const end = ends[index]?.at ?? starts[index + 1]?.at ?? events.at(-1)?.at ?? at;
-    return { scenario, timeline, from: index === 0 ? 0 : Math.floor(at), to: Math.ceil(end) };
+    const startsAtBoot = ['boot', 'boot-together', 'meet'].includes(scenario);
+    const first = events.find((event) => event.type === 'step' && event.at >= Math.max(at, formed) && event.at < end)?.at;
+    const from = index === 0 && (startsAtBoot || first === undefined) ? origin : Math.max(origin, (first ?? at) - leadMs);
+    // A node that exits at the very end needs room for its label.
+    const last = events.some((event) => event.type === 'node' && isBroken(event.state) && event.at <= end) && index === starts.length - 1;
+    return { scenario, timeline, origin, from: Math.floor(from), to: Math.ceil(end + (last ? leadMs : 0)) };
   });
 }
