@@ -1,11 +1,17 @@
-// npm run pictures: retakes the screenshots of the walkthrough and the README in a real VS Code, from the extension as it is built now.
+// npm run pictures: retakes the screenshots of the walkthrough and the README in a real VS Code, from the extension as it is built now,
+// and the picture of a drill. `npm run pictures -- drill` retakes only that.
 import path from 'node:path';
 import { buildProducts, importTypeScript, root } from './bundles.mjs';
 import { packageExtension } from './vsix.mjs';
 
-const vsix = path.join(root, 'out/netsplit.vsix');
 await buildProducts();
-await packageExtension(vsix);
-const { takePictures, takeReadmePicture } = await importTypeScript('test/e2e/walkthrough-pictures.ts');
-await takePictures(vsix, path.join(root, 'client/media/walkthrough'));
-await takeReadmePicture(vsix, path.join(root, 'docs/images/editor.png'));
+const { takeDrillPicture } = await importTypeScript('test/e2e/drill-picture.ts');
+await takeDrillPicture(path.join(root, 'docs/images/drill.png'));
+
+if (!process.argv.includes('drill')) {
+  const vsix = path.join(root, 'out/netsplit.vsix');
+  await packageExtension(vsix);
+  const { takePictures, takeReadmePicture } = await importTypeScript('test/e2e/walkthrough-pictures.ts');
+  await takePictures(vsix, path.join(root, 'client/media/walkthrough'));
+  await takeReadmePicture(vsix, path.join(root, 'docs/images/editor.png'));
+}

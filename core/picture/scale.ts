@@ -29,7 +29,7 @@ export function scaleOf(scene: Scene, steps: readonly number[]): Scale {
     skipped.reduce((sum, gap) => sum - Math.max(0, Math.min(at, gap.to) - gap.from) * (1 - margin / (gap.to - gap.from)), at - from);
   const length = Math.max(1, drawn(to));
   const interval =
-    [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000].find((ms) => length / ms <= 9) ?? 60_000 * Math.ceil(length / 540_000);
+    [100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 30_000].find((ms) => length / ms <= 10) ?? 60_000 * Math.ceil(length / 540_000);
   const ticks: number[] = [];
   for (let at = Math.ceil(from / interval) * interval; at <= to; at += interval) {
     const gap = skipped.find((stretch) => at > stretch.from && at < stretch.to);

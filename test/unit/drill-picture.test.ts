@@ -1,6 +1,7 @@
 /** What the picture of a drill shows, from histories written by hand. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { sourceLinks } from '../../cli/src/drill/links';
 import { scaleOf, spread } from '../../core/picture/scale';
 import type { Row, Scene } from '../../core/picture/types';
 import type { DrillEvent } from '../../lab/drill/history';
@@ -163,7 +164,10 @@ test('of many modules, the one that failed is drawn first, and the rest are coun
 test('a long wait is shortened, and markers at one time stand apart within the chart', () => {
   const scale = scaleOf(sceneWith(node(20_000, 'a', 'killed'), look(50_000, {})), [12_000]);
   assert.deepEqual(scale.skipped.at(-1), { from: 21_500, to: 48_500 });
-  assert.ok(scale.percent(20_000) > 70 && scale.percent(50_000) === 100);
+  assert.deepEqual(
+    [0, 20_000, 50_000].map((at) => Math.round(scale.percent(at))),
+    [0, 69, 100],
+  );
   assert.deepEqual(spread([0, 0, 50, 50, 50, 99, 100], 5), [0, 5, 45, 50, 55, 95, 100]);
 });
 
@@ -182,4 +186,16 @@ test('a drill that only survived has no sign of a pass, and says first what was 
   const body = htmlOf([draw({ history, result: { ...result, status: 'survived', scenarios } })]).split('<body>')[1]!;
   assert.doesNotMatch(body, /✓|passed/);
   assert.match(body, /Not a pass.*Not watched.*Scenarios/s);
+});
+
+test('in a job of GitHub or GitLab the file links to the lines of the commit', () => {
+  const cwd = process.cwd();
+  const github = { GITHUB_SERVER_URL: 'https://github.example', GITHUB_REPOSITORY: 'acme/shop', GITHUB_SHA: 'abc', GITHUB_WORKSPACE: cwd };
+  const gitlab = { CI_PROJECT_URL: 'https://gitlab.example/acme/shop', CI_COMMIT_SHA: 'abc', CI_PROJECT_DIR: cwd };
+  const linksIn = (env: Record<string, string>) => sourceLinks({ cwd, env }, `${cwd}/my app`);
+  const html = htmlOf([draw(twoLeaders())], linksIn(github));
+  assert.match(html, /<a href="https:\/\/github.example\/acme\/shop\/blob\/abc\/my%20app\/lib\/shop\/election.ex#L44">/);
+  assert.equal(linksIn(gitlab)({ path: 'a.ex', line: 2 }), 'https://gitlab.example/acme/shop/-/blob/abc/my%20app/a.ex#L2');
+  assert.equal(linksIn(github)({ path: '../../outside.ex', line: 2 }), undefined);
+  assert.equal(linksIn({})({ path: 'a.ex', line: 2 }), undefined);
 });

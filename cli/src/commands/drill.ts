@@ -9,6 +9,7 @@ import { describeFlags, describeRows, type Parsed } from '../arguments';
 import { cachePicture, checkPaths, historyText, readHistory, writeAsked } from '../drill/files';
 import { judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
 import { jsonDrills } from '../drill/json';
+import { sourceLinks } from '../drill/links';
 import { checkRenderFlags, drillFilesOf, flags, readExpressions, readOverrides } from '../drill/options';
 import { drillNarration } from '../drill/progress';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
@@ -85,7 +86,11 @@ async function report({ root, histories }: DrillRun, parsed: Parsed, host: Host,
   const unwritten = [...writeAsked(parsed, 'history', () => historyText(histories), host.cwd)];
   const drills = histories.map((history) => judged(history, root, lab));
   const results = drills.map(({ result }) => result);
-  const html = () => lab.htmlOf(drills.map(({ picture }) => picture()));
+  const html = () =>
+    lab.htmlOf(
+      drills.map(({ picture }) => picture()),
+      sourceLinks(host, root),
+    );
   unwritten.push(...writeAsked(parsed, 'html', html, host.cwd));
   const { report: found, status } = await reporter({
     root,

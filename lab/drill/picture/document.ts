@@ -1,16 +1,19 @@
 /** The pictures of drills as one HTML file, which loads nothing and has no script. */
 import { bodyOf, type Host, headerOf, pictureStyle, signOf, verdictOf } from '../../../core/picture/page';
-import type { Picture } from '../../../core/picture/types';
+import type { Picture, Place } from '../../../core/picture/types';
 import { escaped } from '../../../core/text/svg';
 import documentStyle from './document.css';
 
-const host: Host = {
-  place: ({ path, line }) => `<samp>${escaped(`${path}:${line}`)}</samp>`,
-  rule: (id) => `<samp>${escaped(id)}</samp>`,
-};
-
-/** Drills that failed come first. */
-export function htmlOf(pictures: readonly Picture[]): string {
+/** Drills that failed come first. `addressOf` returns where a line can be read on the web. */
+export function htmlOf(pictures: readonly Picture[], addressOf?: (place: Place) => string | undefined): string {
+  const host: Host = {
+    place(place) {
+      const text = `<samp>${escaped(`${place.path}:${place.line}`)}</samp>`;
+      const address = addressOf?.(place);
+      return address === undefined ? text : `<a href="${escaped(address)}">${text}</a>`;
+    },
+    rule: (id) => `<samp>${escaped(id)}</samp>`,
+  };
   const sorted = [...pictures].sort((a, b) => Number(b.status === 'failed') - Number(a.status === 'failed'));
   const contents = sorted.map(
     (picture, index) =>

@@ -1,0 +1,19 @@
+/** Links from the HTML picture to the lines of the commit that a job of GitHub Actions or GitLab CI has checked out. */
+import path from 'node:path';
+import type { Place } from '../../../lab/race/scenario';
+import type { Host } from '../host';
+import { isWithin } from '../paths';
+import { repositoryRoot } from '../repository';
+
+/** Returns no address outside such a job, or for a file outside the repository. `root` is the Mix project. */
+export function sourceLinks(host: Pick<Host, 'cwd' | 'env'>, root: string): (place: Place) => string | undefined {
+  const { GITHUB_SERVER_URL, GITHUB_REPOSITORY, GITHUB_SHA, CI_PROJECT_URL, CI_COMMIT_SHA } = host.env;
+  const github = GITHUB_SERVER_URL && GITHUB_REPOSITORY && GITHUB_SHA && `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}/blob/${GITHUB_SHA}`;
+  const base = github || (CI_PROJECT_URL && CI_COMMIT_SHA && `${CI_PROJECT_URL}/-/blob/${CI_COMMIT_SHA}`);
+  const repository = repositoryRoot(host);
+  return (place) => {
+    const file = path.resolve(root, place.path);
+    if (!base || !/^https?:\/\//.test(base) || !isWithin(repository, file)) return undefined;
+    return `${base}/${path.relative(repository, file).split(path.sep).map(encodeURIComponent).join('/')}#L${place.line}`;
+  };
+}
