@@ -1,0 +1,145 @@
+/** `netsplit drill` on real nodes: each oracle finds its fault in a small application, and is silent on the correct designs. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, test } from 'node:test';
+import { type Files, mixExs, writeProject } from '../support/lab';
+import { netsplit } from '../support/race';
+
+const source = (name: string) => readFileSync(`test/lab/drill/${name}.ex`, 'utf8');
+
+/** An application with these files of test/lab/drill, and these children. */
+function shop(names: readonly string[], children: string, folder = ''): Files {
+  const umbrella = 'build_path: "../../_build", deps_path: "../../deps", lockfile: "../../mix.lock", ';
+  return {
+    [`${folder}mix.exs`]: mixExs('shop', { project: `${folder && umbrella}xref: [exclude: [:mnesia]]`, application: 'mod: {Shop, []}' }),
+    [`${folder}lib/shop.ex`]: `defmodule Shop do\n  def start(_, _), do: Supervisor.start_link([${children}], strategy: :one_for_one)\nend\n`,
+    ...Object.fromEntries(names.map((name) => [`${folder}lib/${name}.ex`, source(name)])),
+  };
+}
+
+/** The first line of a file of test/lab/drill that contains the text. */
+function at(name: string, text: string): string {
+  const index = source(name)
+    .split('\n')
+    .findIndex((line) => line.includes(text));
+  return `lib/${name}.ex:${index + 1}`;
+}
+
+interface Finding {
+  readonly rule: string;
+  readonly path: string;
+  readonly range: { readonly start: { readonly line: number } };
+  readonly message: string;
+}
+
+/** A fault never goes away, so a short wait finds it. A correct application gets the time that it needs on a busy machine. */
+async function drill(files: Files, scenarios: string, expected: readonly string[], ...flags: string[]) {
+  const root = writeProject(files);
+  const named = scenarios.split(' ').flatMap((name) => ['--scenario', name]);
+  const settle = ['--settle', expected.length > 0 ? '5s' : '30s'];
+  const { status, stdout, stderr } = await netsplit(root, ['drill', ...named, ...settle, ...flags, '--format', 'json', '--history', 'h.json']);
+  if (process.env.KEEP) writeProject({ [`${scenarios}-${expected.length}-${path.basename(root)}.json`]: readFileSync(path.join(root, 'h.json'), 'utf8') }, process.env.KEEP);
+  assert.notEqual(stdout, '', stderr);
+  const report = JSON.parse(stdout);
+  const findings: readonly Finding[] = report.findings;
+  const shown = JSON.stringify([findings, report.drills[0].scenarios]);
+  const actual = findings.map(({ rule, path, range }) => `${rule} ${path}:${range.start.line}`);
+  assert.deepEqual(actual.sort(), [...expected].sort(), `${actual.join(', ')}\n${shown}`);
+  assert.deepEqual([status, report.drills[0].status], expected.length > 0 ? [1, 'failed'] : [0, 'passed'], shown);
+  return { root, report, messages: findings.map(({ message }) => message).join('\n') };
+}
+
+const orders = ['--write', 'Orders.add(i)', '--observe', 'Orders.all()'];
+const leader = ['--at-most-one', 'Lease.leader?()'];
+const billing = at('names', '{:global, __MODULE__}');
+const twin = `drill-process-duplicated ${at('names', 'GenServer.start(__MODULE__, on_conflict)')}`;
+const twoLeaders = [`drill-invariant-broken ${at('lease', '# leads')}`];
+
+describe('netsplit drill', { concurrency: 3 }, () => {
+  test('correct designs give no alarm', async () => {
+    const children =
+      'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}';
+    const files = shop(['names', 'peers', 'stores'], children);
+    const setup = ['--setup', 'Session.start(1, :infinity); Session.start(2, 4_000)'];
+    const { report } = await drill(files, 'console cut kill', [], ...setup);
+    assert.ok(report.drills[0].watched.names.includes('Billing'));
+    assert.ok(report.drills[0].watched.views.includes("Mnesia's running nodes"));
+  });
+
+  test('a shutdown that hangs', () => drill(shop(['peers'], 'Handoff'), 'rolling', ['drill-stop-hangs lib/shop.ex:2'], '--nodes', '2').then());
+
+  test('a majority lease on the monotonic clock has one holder', () => drill(shop(['lease'], 'Lease'), 'freeze clock', [], ...leader).then());
+
+  test('a store that merges loses no acknowledged write', async () => {
+    const { report } = await drill(shop(['stores'], '{Orders, :union}'), 'cut kill', [], ...orders);
+    const { acknowledged, indeterminate, lost, duplicated } = report.drills[0].watched.writes;
+    assert.deepEqual([acknowledged > 0, indeterminate > 0, lost, duplicated], [true, true, 0, 0]);
+  });
+
+  test('after a cut: a twin, a split Mnesia, a timeout and lost writes', async () => {
+    const files = shop(['names', 'peers', 'stores'], '{Scheduler, :ignore}, {Tables, :stay}, Stats, Mailer, {Orders, :first_node_wins}');
+    const expected = [
+      twin,
+      `drill-mnesia-split ${at('stores', ':mnesia.change_config')}`,
+      `drill-process-crashes ${at('peers', '# times out')}`,
+      `drill-write-lost ${at('stores', '# adds an order')}`,
+    ];
+    const { root, report, messages } = await drill(files, 'cut', expected, ...orders);
+    assert.match(messages, /acknowledged writes of Orders\.add\(i\) are lost after a partition heals/);
+    assert.ok(report.drills[0].watched.writes.lost > 0);
+    const rendered = await netsplit(root, ['drill', '--render', 'h.json', '--format', 'json'], { env: { PATH: '' } });
+    assert.deepEqual(JSON.parse(rendered.stdout).findings, report.findings);
+  });
+
+  test('a retry applies a write twice', async () => {
+    const expected = [`drill-write-duplicated ${at('stores', '# pays')}`];
+    await drill(shop(['stores'], 'Payments'), 'cut', expected, '--write', 'Payments.pay(i)', '--observe', 'Payments.all()');
+  });
+
+  test('a lease that is not checked has two holders after a freeze', async () => {
+    const { messages } = await drill(shop(['lease'], '{Lease, expires: false}'), 'freeze', twoLeaders, ...leader);
+    assert.match(messages, /^Split brain after frozen node \w wakes up/);
+  });
+
+  test('a lease on the wall clock has two holders after a clock step', async () => {
+    const { messages } = await drill(shop(['lease'], '{Lease, clock: :wall}'), 'clock', twoLeaders, ...leader);
+    assert.match(messages, /^Split brain after the clock of node \w is stepped/);
+  });
+
+  test('in an umbrella, no node takes over a singleton', async () => {
+    const files = {
+      'mix.exs': 'defmodule Umbrella.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps"]\nend\n',
+      'apps/web/mix.exs': mixExs('web', { project: 'build_path: "../../_build", deps: [{:shop, in_umbrella: true}]' }),
+      ...shop(['names'], '%{id: 1, start: {Billing, :start_or_ignore, []}}', 'apps/shop/'),
+    };
+    const { messages } = await drill(files, 'kill', [`drill-process-lost apps/shop/${billing}`]);
+    assert.equal(messages, 'Billing has no registered process after node a is killed: no node takes over, so calls to it fail.');
+  });
+
+  test('a node that is not let back in', () => drill(shop(['peers'], 'Bouncer'), 'kill', ['drill-views-differ lib/shop.ex:2']).then());
+
+  test('nodes that meet keep a twin', () => drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [twin]).then());
+
+  test('nodes that meet wait for each other', async () => {
+    await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${at('peers', '# waits for its peer')}`], '--nodes', '2');
+  });
+
+  test('state is lost at a restart', async () => {
+    const flags = ['--setup', 'Flags.put_everywhere(:on)', '--observe', 'Flags.get()'];
+    await drill(shop(['stores'], ''), 'kill', [`drill-state-lost ${at('stores', '# reads the flag')}`], ...flags);
+  });
+
+  test('state is local to a node', async () => {
+    const flags = ['--setup', 'Flags.put(:on)', '--observe', 'Flags.get()'];
+    await drill(shop(['stores'], ''), 'boot', [`drill-state-differs ${at('stores', '# reads the flag')}`], ...flags);
+  });
+
+  test('a console ends the application, and its crashes are steps of that', async () => {
+    const expected = [`drill-application-exits ${at('peers', '# asks a peer')}`];
+    const { report } = await drill(shop(['peers'], '{Peers, :trusting}'), 'console', expected);
+    assert.match(JSON.stringify(report.findings[0].drill.steps), /Peers crashes.*too many restarts of Peers/);
+  });
+
+  test('the second node cannot boot', () => drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`]).then());
+});
