@@ -164,8 +164,14 @@ export class Cluster {
     const member = this.member(label);
     if (!isAlive(member)) return;
     this.#set(member, 'stopping');
-    const timer = setTimeout(() => {
-      this.#set(member, 'stop-hung', { reason: `it did not stop within ${stopTimeoutMs / 1000} s of SIGTERM` });
+    const timer = setTimeout(async () => {
+      const seen = await member.node.call(look, { observe: false }, stallMs).catch(() => undefined);
+      if (member.state !== 'stopping') return;
+      // A supervisor stops its children in the reverse order of their start, so the newest process that is left holds up the others.
+      const left = Object.entries(seen?.processes ?? {}).sort(([a], [b]) => b.localeCompare(a, 'en', { numeric: true }));
+      const [place] = left.flatMap(([, process]) => process.waits?.place ?? process.place ?? []);
+      const reason = `it did not stop within ${stopTimeoutMs / 1000} s of SIGTERM`;
+      this.#set(member, 'stop-hung', { reason, ...(place && { place }) });
       member.node.vm.signal('SIGKILL');
     }, stopTimeoutMs);
     await this.race(member.node.end('SIGTERM')).finally(() => clearTimeout(timer));

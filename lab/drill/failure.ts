@@ -70,19 +70,20 @@ function messageOf(problem: Problem, subjects: number, occasion: string): string
 function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem, subjects: number, occasion: string): string {
   const on = nodesText(nodes);
   const many = subjects > 1;
+  const isInvariant = subject.startsWith('"') && module === undefined;
   const name = many ? `${subjects} names${module ? ` of ${module}` : ''}` : subject;
   const has = many ? 'have' : 'has';
   const writes = `${counted(count, 'acknowledged write')} of ${subject} ${count === 1 ? 'is' : 'are'}`;
   const application = subject ? `Application ${subject}` : 'The application';
   switch (kind) {
     case 'boot-fails':
-      return `${application} does not start on ${on} ${occasion}${module ? `: ${module} fails` : ''}, so the node cannot join.`;
+      return `${application} cannot boot on ${on} ${occasion}${module ? `: ${module} fails to start` : ''}.`;
     case 'boot-hangs':
-      return `The application never finishes starting on ${on} ${occasion}, so the node cannot join.`;
+      return `The application never finishes starting on ${on} ${occasion}.`;
     case 'application-exits':
       return `${application} exits on ${on} ${occasion}${module ? `: ${module} exceeds its restart limit` : ', which stops a release'}.`;
     case 'stop-hangs':
-      return `Graceful shutdown hangs on ${on}: a deploy has to kill the node, and the rest of its cleanup never runs.`;
+      return `Graceful shutdown hangs on ${on}: a deploy has to kill the node, and the rest of the cleanup never runs.`;
     case 'no-mesh':
       return `The cluster is not fully connected ${occasion}: ${on} cannot reach all the others.`;
     case 'deadlock':
@@ -92,7 +93,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem
     case 'mnesia-split':
       return `Mnesia stays partitioned ${occasion}: the nodes are connected, but run as separate databases.`;
     case 'overlap':
-      return `Split brain ${occasion}: ${subject} is held on ${on} at the same time.`;
+      return `Split brain ${occasion}: ${subject} is ${isInvariant ? 'true' : 'held'} on ${on} at the same time.`;
     case 'always-false':
       return `Invariant ${subject} is false on ${on} ${occasion}.`;
     case 'no-holder':
@@ -100,7 +101,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem
         return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the process keeps running, but calls by name fail.`;
       return `${name} ${has} no registered process ${occasion}: no node takes over, so calls to ${many ? 'them' : 'it'} fail.`;
     case 'no-leader':
-      return `No node takes over as ${subject} ${occasion}, so the leader's work stops.`;
+      return `No node takes over ${occasion}: ${subject} ${isInvariant ? 'stays false everywhere' : 'is not elected again'}, so its work stops.`;
     case 'runs-nowhere':
       return `${subject} runs on no node ${occasion}: no node takes over, so its work stops.`;
     case 'two-holders':

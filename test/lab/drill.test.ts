@@ -38,8 +38,21 @@ async function drill(files: Files, scenarios: string, expected: readonly string[
   const root = writeProject(files);
   const named = scenarios.split(' ').flatMap((name) => ['--scenario', name]);
   const settle = ['--settle', expected.length > 0 ? '5s' : '30s'];
-  const { status, stdout, stderr } = await netsplit(root, ['drill', ...named, ...settle, ...flags, '--format', 'json', '--history', 'h.json']);
-  if (process.env.KEEP) writeProject({ [`${scenarios}-${expected.length}-${path.basename(root)}.json`]: readFileSync(path.join(root, 'h.json'), 'utf8') }, process.env.KEEP);
+  const { status, stdout, stderr } = await netsplit(root, [
+    'drill',
+    ...named,
+    ...settle,
+    ...flags,
+    '--format',
+    'json',
+    '--history',
+    'h.json',
+  ]);
+  if (process.env.KEEP)
+    writeProject(
+      { [`${scenarios}-${expected.length}-${path.basename(root)}.json`]: readFileSync(path.join(root, 'h.json'), 'utf8') },
+      process.env.KEEP,
+    );
   assert.notEqual(stdout, '', stderr);
   const report = JSON.parse(stdout);
   const findings: readonly Finding[] = report.findings;
@@ -58,8 +71,7 @@ const twoLeaders = [`drill-invariant-broken ${at('lease', '# leads')}`];
 
 describe('netsplit drill', { concurrency: 3 }, () => {
   test('correct designs give no alarm', async () => {
-    const children =
-      'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}';
+    const children = 'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}';
     const files = shop(['names', 'peers', 'stores'], children);
     const setup = ['--setup', 'Session.start(1, :infinity); Session.start(2, 4_000)'];
     const { report } = await drill(files, 'console cut kill', [], ...setup);
@@ -67,9 +79,17 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.ok(report.drills[0].watched.views.includes("Mnesia's running nodes"));
   });
 
-  test('a shutdown that hangs', () => drill(shop(['peers'], 'Handoff'), 'rolling', ['drill-stop-hangs lib/shop.ex:2'], '--nodes', '2').then());
+  test('a shutdown that hangs', () =>
+    drill(
+      shop(['peers'], 'Handoff'),
+      'rolling',
+      [`drill-stop-hangs ${at('peers', 'def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)')}`],
+      '--nodes',
+      '2',
+    ).then());
 
-  test('a majority lease on the monotonic clock has one holder', () => drill(shop(['lease'], 'Lease'), 'freeze clock', [], ...leader).then());
+  test('a majority lease on the monotonic clock has one holder', () =>
+    drill(shop(['lease'], 'Lease'), 'freeze clock', [], ...leader).then());
 
   test('a store that merges loses no acknowledged write', async () => {
     const { report } = await drill(shop(['stores'], '{Orders, :union}'), 'cut kill', [], ...orders);
@@ -81,7 +101,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     const files = shop(['names', 'peers', 'stores'], '{Scheduler, :ignore}, {Tables, :stay}, Stats, Mailer, {Orders, :first_node_wins}');
     const expected = [
       twin,
-      `drill-mnesia-split ${at('stores', ':mnesia.change_config')}`,
+      `drill-mnesia-split ${at('stores', ':mnesia.start()')}`,
       `drill-process-crashes ${at('peers', '# times out')}`,
       `drill-write-lost ${at('stores', '# adds an order')}`,
     ];
@@ -92,9 +112,9 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.deepEqual(JSON.parse(rendered.stdout).findings, report.findings);
   });
 
-  test('a retry applies a write twice', async () => {
-    const expected = [`drill-write-duplicated ${at('stores', '# pays')}`];
-    await drill(shop(['stores'], 'Payments'), 'cut', expected, '--write', 'Payments.pay(i)', '--observe', 'Payments.all()');
+  test('a merge that appends applies writes twice', async () => {
+    const expected = [`drill-write-duplicated ${at('stores', '# adds an order')}`];
+    await drill(shop(['stores'], '{Orders, :append}'), 'kill', expected, ...orders);
   });
 
   test('a lease that is not checked has two holders after a freeze', async () => {

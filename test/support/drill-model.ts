@@ -86,6 +86,7 @@ export class Cluster {
   leave(node: Label, state: 'killed' | 'stopped' | 'exited' | 'frozen'): void {
     if (state === 'stopped') {
       this.emit({ type: 'node', node, state: 'stopping' });
+      this.report(node, { kind: 'holder-down', pid: this.pid(node, 'Session'), reason: ':shutdown' });
       this.report(node, { kind: 'crash', module: 'Draining', reason: 'no process', place: placeOf('Draining') });
     }
     this.emit({ type: 'node', node, state });
@@ -106,6 +107,7 @@ export class Cluster {
       add(on, 'Worker', `{:worker, :"${on}@127.0.0.1"}`);
       add(on, 'Shard', `{:shard, "${this.pid(on, 'id')}"}`);
       add(on, 'Standby', on === owner ? ':elected' : undefined);
+      if (on === node) processes[this.pid(on, 'helper')] = processOf('Billing');
       add(on, 'Poller', undefined, { waits: { id: 'poll', ...(owner && { on: this.pid(owner, 'Billing') }), place: placeOf('Poller') } });
     }
     if (owner) {
@@ -212,6 +214,7 @@ export class Cluster {
     } else {
       if (this.seeded.delete('Quiz')) this.report(victim, { kind: 'holder-down', pid: this.pid(victim, 'Quiz'), reason: ':normal' });
       this.leave(victim, name === 'kill' ? 'killed' : 'stopped');
+      this.report(heir, { kind: 'crash', module: 'Watcher', reason: '(exit) no connection', place: placeOf('Watcher') });
     }
     this.plant = plant;
     plant.act?.(this);

@@ -289,6 +289,8 @@ test('what could not be checked is inconclusive, and says why', () => {
   const killedAt = lost.clusters[0]?.events.find((event) => event.type === 'node' && event.state === 'killed')?.at ?? 0;
   const silent = edited(lost, (event) => (event.type === 'look' && event.at > killedAt ? { ...event, answered: ['c'] } : event));
   assert.equal(reasonOf(silent), 'node b did not answer');
+  const flapping: Plant = { distort: (look, _, { at }) => without(look, Math.floor(at / 500) % 2 === 0 ? 'Billing' : 'Clock') };
+  assert.match(reasonOf(historyOf(plain, [flapping])), /^The cluster kept changing and did not settle/);
   const stopped = { why: 'interrupted', message: 'Interrupted.' } as const;
   assert.equal(reasonOf({ ...edited(lost, (event) => (event.at > killedAt + 2000 ? [] : event)), stopped }), 'Interrupted.');
 });

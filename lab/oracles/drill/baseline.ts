@@ -1,7 +1,7 @@
 /** What the application does by design: learned from the control run, and from clusters before their first fault. */
 import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../drill/history';
 import type { NameRecord } from './name-records';
-import { allAnswered, applyEvent, type ClusterState, emptyState, incremental, isRole, liveHolders, liveProcesses } from './state';
+import { allAnswered, applyEvent, type ClusterState, emptyState, incremental, isRole, liveHolders, liveProcesses, nodeOf } from './state';
 
 export type Crash = Extract<Report, { kind: 'crash' }>;
 
@@ -30,8 +30,14 @@ export interface Baseline {
   readonly observationDrifts: boolean;
 }
 
-/** How many processes each module has on each node, and how many of them hold a name. */
-type Census = ReadonlyMap<string, { readonly process: Process; readonly pids: readonly Pid[]; readonly named: ReadonlyMap<Label, number> }>;
+/** The processes of a module, and how many of them hold a name on each node. */
+interface CensusEntry {
+  readonly process: Process;
+  readonly pids: Pid[];
+  readonly named: Map<Label, number>;
+}
+
+type Census = ReadonlyMap<string, CensusEntry>;
 
 interface Learned {
   readonly state: ClusterState;
@@ -104,16 +110,23 @@ function learnFromLook(learned: Learned): void {
 
 function censusOf(state: ClusterState): Census {
   const holders = new Set([...liveHolders(state).values()].flat().map(({ pid }) => pid));
-  const census = new Map<string, { process: Process; pids: Pid[]; named: Map<Label, number> }>();
+  const census = new Map<string, CensusEntry>();
   for (const [label, look] of state.looks) {
     for (const [pid, process] of Object.entries(look.processes)) {
-      const entry = census.get(process.module) ?? { process, pids: [] as Pid[], named: new Map<Label, number>() };
+      const entry: CensusEntry = census.get(process.module) ?? { process, pids: [], named: new Map() };
       entry.pids.push(pid);
       if (holders.has(pid)) entry.named.set(label, (entry.named.get(label) ?? 0) + 1);
       census.set(process.module, entry);
     }
   }
   return census;
+}
+
+/** A helper without a name runs beside the holder too. A standby runs in its place on the other nodes. */
+function hasStandby({ pids, named }: CensusEntry): boolean {
+  const unnamedOn = (node: Label) => pids.filter((pid) => nodeOf(pid) === node).length - (named.get(node) ?? 0);
+  const besideHolder = named.size > 0 ? Math.min(...[...named.keys()].map(unnamedOn)) : 0;
+  return [...new Set(pids.map(nodeOf))].some((node) => unnamedOn(node) > besideHolder);
 }
 
 const sum = (numbers: Iterable<number>): number => [...numbers].reduce((total, each) => total + each, 0);
@@ -138,7 +151,7 @@ export function baselineOf(history: DrillHistory): Baseline {
   const alone = control.formed?.census ?? censusOf(control.state);
   const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));
   const released = all.flatMap(({ state }) => [...state.names].filter(([, record]) => record.releasedWithoutFault && !isRole(record)));
-  const modulesWhere = (holds: (entry: NonNullable<ReturnType<Census['get']>>, module: string, nodes: number) => boolean) =>
+  const modulesWhere = (holds: (entry: CensusEntry, module: string, nodes: number) => boolean) =>
     new Set(formed.flatMap(({ census, nodes }) => [...census].flatMap(([module, entry]) => (holds(entry, module, nodes) ? [module] : []))));
   const runsOnce = (census: Census | undefined, module: string) => !census || census.get(module)?.pids.length === 1;
   const namedModules = new Set(all.flatMap(({ state }) => [...state.names.values()].flatMap(modulesOf)));
@@ -160,7 +173,7 @@ export function baselineOf(history: DrillHistory): Baseline {
     perNodeModules: modulesWhere(
       ({ named }, module, nodes) => named.size === nodes && sum(named.values()) >= nodes * sum(alone.get(module)?.named.values() ?? []),
     ),
-    standbyModules: formed.length > 0 ? modulesWhere(({ pids, named }) => pids.length > sum(named.values())) : undefined,
+    standbyModules: formed.length > 0 ? modulesWhere(hasStandby) : undefined,
     singletons: new Map(
       [...alone].flatMap(([module, { process, pids }]) =>
         process.place && pids.length === 1 && isSingleton(module) ? [[module, process]] : [],

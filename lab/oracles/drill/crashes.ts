@@ -6,11 +6,14 @@ import { shortened } from './text';
 
 const clusterReason = /noconnection|nodedown|badrpc|erpc|already_started/;
 
+/** The loser of a name conflict exits, and so does a watcher that returns `{:stop, reason, state}` in order to be restarted. */
+const deliberate = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
+
 export function crashProblem({ baseline, state }: Moment, node: Label, crash: Crash): Problem | undefined {
   const { module, place, reason } = crash;
   const isRunning = state.nodes.get(node) === 'up' || state.nodes.get(node) === 'booting';
-  // Exiting is how the loser of a name conflict gives way.
-  if (!place || !isRunning || /name_conflict|syn_resolve_kill/.test(reason)) return undefined;
+
+  if (!place || !isRunning || deliberate.test(reason)) return undefined;
   const isSame = (other: Crash) =>
     other.place?.path === place.path && other.place.line === place.line && clusterReason.test(other.reason) === clusterReason.test(reason);
   if (baseline.controlCrashes.some(isSame)) return undefined;

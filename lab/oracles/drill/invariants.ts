@@ -47,7 +47,7 @@ export function forbiddenOverlap(moment: Moment, key: string, pids: readonly Pid
   if (!invariant) return undefined;
   const nodes = [...new Set(pids.map(nodeOf))].sort();
   const subject = subjectOf(record);
-  const details = [`${subject} is held on ${nodesText(nodes)} at the same time`];
+  const details = [`${subject} is ${record.registry === 'role' ? 'true' : 'held'} on ${nodesText(nodes)}`];
   return { kind: 'overlap', key: `overlap ${key}`, subject, place: placeOf(moment, record) ?? invariant.place, nodes, details };
 }
 

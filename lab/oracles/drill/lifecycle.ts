@@ -30,12 +30,12 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
     kind,
     key: `${kind} ${event.node}`,
     subject: exit ? `:${exit.application.replace(/^:/, '')}` : '',
-    module: culprit?.module ?? crash?.module,
+    module: culprit?.module ?? crash?.module ?? [...(reason ?? '').matchAll(/failed to start child: ([A-Z][\w.]*)/g)].at(-1)?.[1],
     place: crash?.place ?? culprit?.place ?? event.place ?? exit?.place,
     nodes: [event.node],
     details: [
-      ...(crash ? [`${crash.module} crashed: ${shortened(crash.reason, 300)}`] : []),
-      ...(reason ? [`node ${event.node}: ${shortened(reason, 500)}`] : []),
+      ...(crash ? [`${crash.module} crashed on node ${event.node}: ${shortened(crash.reason, 300)}`] : []),
+      ...(reason && !/^:?shutdown$/.test(reason) ? [`node ${event.node}: ${shortened(reason, 500)}`] : []),
     ],
   };
 }

@@ -49,7 +49,16 @@ export const names: LookOracle = (moment) => {
     }
     if (holders.length > 1) {
       const pids = holders.map(({ pid }) => pid).sort();
-      return isLocal(moment, record) ? [] : [problem('two-holders', nodesOf(pids), `is held on ${nodesText(nodesOf(pids))}`, pids.join())];
+      return isLocal(moment, record)
+        ? []
+        : [
+            problem(
+              'two-holders',
+              nodesOf(pids),
+              `is ${record.registry === 'role' ? 'true' : 'held'} on ${nodesText(nodesOf(pids))}`,
+              pids.join(),
+            ),
+          ];
     }
     if (isRole(record)) return [];
     const twins = unnamed.filter((pid) => isTwin(moment, key, record, processes.get(pid)));

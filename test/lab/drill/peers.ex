@@ -73,7 +73,7 @@ defmodule Bouncer do
   def init(nil), do: {:ok, :net_kernel.monitor_nodes(true)}
 
   def handle_info({event, peer}, state) do
-    if event == :nodedown, do: Node.set_cookie(peer, :"banned by #{node()}")
+    if event == :nodedown, do: :net_kernel.allow([node() | Node.list()] -- [peer])
     {:noreply, state}
   end
 end
@@ -81,7 +81,7 @@ end
 defmodule Handoff do
   use GenServer, shutdown: :infinity
 
-  def start_link(_), do: GenServer.start_link(__MODULE__, nil)
-  def init(nil), do: {:ok, Process.flag(:trap_exit, true)}
+  def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)
+  def init(:handoff), do: {:ok, Process.flag(:trap_exit, true)}
   def terminate(_, _), do: if(Node.list() != [], do: receive(do: (:taken_over -> :ok)))
 end

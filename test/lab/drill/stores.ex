@@ -22,7 +22,7 @@ defmodule Orders do
   def handle_call({:add, order}, _, {merge, orders}) do
     # A peer that this node has just met may not have been asked.
     if merge == :union, do: GenServer.abcast(Node.list(), __MODULE__, {:orders, node(), [order]})
-    {:reply, :ok, {merge, Enum.uniq([order | orders])}}
+    {:reply, :ok, {merge, if(merge == :union, do: Enum.uniq([order | orders]), else: [order | orders])}}
   end
 
   def handle_cast({:hello, peer}, state), do: handle_info({:nodeup, peer}, state)
@@ -36,7 +36,7 @@ defmodule Orders do
   def handle_cast({:orders, peer, theirs}, {:first_node_wins, ours}),
     do: {:noreply, {:first_node_wins, if(peer < node(), do: theirs, else: ours)}}
 
-  def handle_cast({:orders, _, _}, {:nothing, _} = state), do: {:noreply, state}
+  def handle_cast({:orders, _, theirs}, {:append, ours}), do: {:noreply, {:append, theirs ++ ours}}
 
   def handle_info({:nodeup, peer}, {_, orders} = state) do
     GenServer.cast({__MODULE__, peer}, {:orders, node(), orders})
@@ -44,20 +44,6 @@ defmodule Orders do
   end
 
   def handle_info(_, state), do: {:noreply, state}
-end
-
-# One process has all payments, and a client sends its request again after a timeout.
-defmodule Payments do
-  def child_spec(_), do: %{id: __MODULE__, start: {Agent, :start_link, [fn -> [] end, [name: __MODULE__]]}}
-  def all, do: Agent.get({__MODULE__, owner()}, & &1)
-
-  def pay(id, attempts \\ 2) do # pays
-    Agent.update({__MODULE__, owner()}, &[id | &1], 200)
-  catch
-    :exit, _ -> if attempts > 1, do: pay(id, attempts - 1), else: :error
-  end
-
-  defp owner, do: Enum.min([node() | Node.list(:known)])
 end
 
 defmodule Flags do
