@@ -74,7 +74,7 @@ export const drillRules: readonly LabRule[] = [
     category: 'consistency',
     severity: 'error',
     rationale: `
-      An \`always\` expression was false on a node, or \`at_most_one\` or \`unique_name\` had two holders for at least a second. Invariants also apply
+      An \`always\` expression was false on a node, or \`at_most_one\` or \`unique_name\` had two holders for about a second. Invariants also apply
       during a fault. A shorter overlap is not reported, because nodes are asked at slightly different moments.
 
       In a partition, only a side with a majority of the configured nodes may lead. After a freeze or a clock step, a lease holder can still believe

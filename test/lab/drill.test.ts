@@ -1,7 +1,6 @@
 /** `netsplit drill` on real nodes: each oracle finds its fault in a small application, and is silent on the correct designs. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import path from 'node:path';
 import { describe, test } from 'node:test';
 import { type Files, mixExs, writeProject } from '../support/lab';
 import { netsplit } from '../support/race';
@@ -48,11 +47,6 @@ async function drill(files: Files, scenarios: string, expected: readonly string[
     '--history',
     'h.json',
   ]);
-  if (process.env.KEEP)
-    writeProject(
-      { [`${scenarios}-${expected.length}-${path.basename(root)}.json`]: readFileSync(path.join(root, 'h.json'), 'utf8') },
-      process.env.KEEP,
-    );
   assert.notEqual(stdout, '', stderr);
   const report = JSON.parse(stdout);
   const findings: readonly Finding[] = report.findings;
@@ -66,7 +60,7 @@ async function drill(files: Files, scenarios: string, expected: readonly string[
 const orders = ['--write', 'Orders.add(i)', '--observe', 'Orders.all()'];
 const leader = ['--at-most-one', 'Lease.leader?()'];
 const billing = at('names', '{:global, __MODULE__}');
-const twin = `drill-process-duplicated ${at('names', 'GenServer.start(__MODULE__, on_conflict)')}`;
+const twin = `drill-process-duplicated ${at('names', ':global.register_name(__MODULE__')}`;
 const twoLeaders = [`drill-invariant-broken ${at('lease', '# leads')}`];
 
 describe('netsplit drill', { concurrency: 3 }, () => {
@@ -79,17 +73,30 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.ok(report.drills[0].watched.views.includes("Mnesia's running nodes"));
   });
 
-  test('a shutdown that hangs', () =>
-    drill(
+  test('a shutdown that hangs', async () => {
+    await drill(
       shop(['peers'], 'Handoff'),
       'rolling',
       [`drill-stop-hangs ${at('peers', 'def start_link(_), do: GenServer.start_link(__MODULE__, :handoff)')}`],
       '--nodes',
       '2',
-    ).then());
+    );
+  });
 
-  test('a majority lease on the monotonic clock has one holder', () =>
-    drill(shop(['lease'], 'Lease'), 'freeze clock', [], ...leader).then());
+  test('correct designs meet and restart, and keep their state', async () => {
+    const files = shop(['names', 'stores'], 'Keeper, {Scheduler, :stop}, Standby, {Orders, :union}');
+    await drill(files, 'meet rolling', [], '--nodes', '2', '--setup', 'Orders.add(1)', '--observe', 'Orders.all()');
+  });
+
+  test('the invariants of a drill file apply during a cut', async () => {
+    const invariants = 'drill "strict" do\n  unique_name Billing\n  always "has a peer", Node.list() != []\nend\n';
+    const files = { ...shop(['names'], 'Keeper'), 'test/netsplit/strict.drill.exs': `version 1\n${invariants}` };
+    await drill(files, 'cut', [`drill-invariant-broken ${billing}`, 'drill-invariant-broken test/netsplit/strict.drill.exs:4']);
+  });
+
+  test('a majority lease on the monotonic clock has one holder', async () => {
+    await drill(shop(['lease'], 'Lease'), 'freeze clock', [], ...leader);
+  });
 
   test('a store that merges loses no acknowledged write', async () => {
     const { report } = await drill(shop(['stores'], '{Orders, :union}'), 'cut kill', [], ...orders);
@@ -137,9 +144,13 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.equal(messages, 'Billing has no registered process after node a is killed: no node takes over, so calls to it fail.');
   });
 
-  test('a node that is not let back in', () => drill(shop(['peers'], 'Bouncer'), 'kill', ['drill-views-differ lib/shop.ex:2']).then());
+  test('a node that is not let back in', async () => {
+    await drill(shop(['peers'], 'Bouncer'), 'kill', ['drill-views-differ lib/shop.ex:2']);
+  });
 
-  test('nodes that meet keep a twin', () => drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [twin]).then());
+  test('nodes that meet keep a twin', async () => {
+    await drill(shop(['names'], '{Scheduler, :ignore}, Standby'), 'meet', [twin]);
+  });
 
   test('nodes that meet wait for each other', async () => {
     await drill(shop(['peers'], 'Greeter'), 'meet', [`drill-deadlock ${at('peers', '# waits for its peer')}`], '--nodes', '2');
@@ -161,5 +172,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     assert.match(JSON.stringify(report.findings[0].drill.steps), /Peers crashes.*too many restarts of Peers/);
   });
 
-  test('the second node cannot boot', () => drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`]).then());
+  test('the second node cannot boot', async () => {
+    await drill(shop(['names'], 'Billing'), 'boot', [`drill-boot-fails ${billing}`]);
+  });
 });

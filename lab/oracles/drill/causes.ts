@@ -51,7 +51,7 @@ export function causesOf(sightings: readonly Sighting[]): readonly Cause[] {
     .sort((one, other) => order.indexOf(one.problem.kind) - order.indexOf(other.problem.kind) || one.at - other.at);
   for (const sighting of sorted) {
     const same = causes.find(({ sightings: [first] }) => rule(first) === rule(sighting) && samePlace(first, sighting));
-    const cause = causes.find(({ sightings }) => sightings.some((each) => explains(each, sighting)));
+    const cause = same ?? causes.find(({ sightings }) => sightings.some((each) => explains(each, sighting)));
     if (same) same.sightings.push(sighting);
     else if (cause) cause.consequences.push(sighting);
     else causes.push({ sightings: [sighting], consequences: [] });

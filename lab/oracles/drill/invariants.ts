@@ -6,9 +6,9 @@ import { isRole, liveHolders, nodeOf, upNodes } from './state';
 import { nodesText } from './text';
 
 /** Nodes answer a look at different moments, so a handover can show two holders once. An overlap counts when it has lasted this long. */
-export const overlapMs = 1000;
+export const overlapMs = 900;
 
-/** For each name and holder, the time by which it is known to have held the name, without a break since. */
+/** For each holder of a name that has several, the time by which it is known to have held the name, without a break since. */
 export type Claims = Map<string, Map<Pid, number>>;
 
 /** Updates `claims` with the last look, and returns the names that two holders have held together for `overlapMs`. */
@@ -16,13 +16,14 @@ export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMa
   const held = liveHolders(state);
   const up = upNodes(state);
   const overlaps = new Map<string, readonly Pid[]>();
-  for (const key of new Set([...claims.keys(), ...held.keys()])) {
+  const shared = [...held].flatMap(([key, holders]) => (holders.length > 1 ? [key] : []));
+  for (const key of new Set([...claims.keys(), ...shared])) {
     const before = claims.get(key) ?? new Map<Pid, number>();
     const holders = (held.get(key) ?? []).map(({ pid }) => pid);
     // A node that runs but missed this look keeps its claim. A frozen one starts anew when it wakes.
     const silent = [...before].filter(([pid]) => up.includes(nodeOf(pid)) && !state.looks.has(nodeOf(pid)));
     const now = new Map([...silent, ...holders.map((pid) => [pid, before.get(pid) ?? state.at] as const)]);
-    if (now.size > 0) claims.set(key, now);
+    if (now.size > 1) claims.set(key, now);
     else claims.delete(key);
     const lasting = holders.filter((pid) => state.lookedSince - (now.get(pid) ?? Infinity) >= overlapMs);
     if (lasting.length > 1) overlaps.set(key, lasting);

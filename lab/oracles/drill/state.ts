@@ -163,20 +163,36 @@ export function isRole({ registry }: Pick<Holder, 'registry'>): boolean {
   return registry === 'role' || registry === 'oban' || registry === 'ra';
 }
 
+interface Live {
+  readonly looks: readonly Look[];
+  readonly processes: ReadonlyMap<Pid, Process>;
+  readonly holders: ReadonlyMap<string, readonly Holder[]>;
+}
+
+/** Most looks equal the one before, and a cluster may have thousands of names. */
+const lastLive = new WeakMap<ClusterState, Live>();
+
+function liveOf(state: ClusterState): Live {
+  const looks = [...state.looks.values()];
+  const last = lastLive.get(state);
+  if (last?.looks.length === looks.length && looks.every((look, index) => look === last.looks[index])) return last;
+  const processes = new Map(looks.flatMap((look) => Object.entries(look.processes)));
+  const holders = new Map<string, Holder[]>();
+  for (const holder of looks.flatMap((look) => look.names)) {
+    if (!isRole(holder) && !processes.has(holder.pid)) continue;
+    const known = holders.get(nameKey(holder)) ?? [];
+    if (!known.some(({ pid }) => pid === holder.pid)) holders.set(nameKey(holder), [...known, holder]);
+  }
+  const live = { looks, processes, holders };
+  lastLive.set(state, live);
+  return live;
+}
+
 export function liveProcesses(state: ClusterState): ReadonlyMap<Pid, Process> {
-  return new Map([...state.looks.values()].flatMap((look) => Object.entries(look.processes)));
+  return liveOf(state).processes;
 }
 
 /** The different live holders of each name at the last look, by `nameKey`. */
 export function liveHolders(state: ClusterState): ReadonlyMap<string, readonly Holder[]> {
-  const processes = liveProcesses(state);
-  const holders = new Map<string, Holder[]>();
-  for (const look of state.looks.values()) {
-    for (const holder of look.names) {
-      if (!isRole(holder) && !processes.has(holder.pid)) continue;
-      const known = holders.get(nameKey(holder)) ?? [];
-      if (!known.some(({ pid }) => pid === holder.pid)) holders.set(nameKey(holder), [...known, holder]);
-    }
-  }
-  return holders;
+  return liveOf(state).holders;
 }
