@@ -44,7 +44,7 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
     shared:
       packages.find(({ service }) => service && !isIsolated(service))?.name ??
       absolutePath.exec(sources)?.[1] ??
-      variables.filter(isLocation).map((name) => `what ${name} names`)[0] ??
+      variables.filter(isLocation).map((name) => `the location in ${name}`)[0] ??
       (clientSocket.test(sources) ? 'the server that the application connects to' : undefined),
     hasFixedNames:
       nodeNames.length > 0 ||
