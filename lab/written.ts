@@ -1,6 +1,7 @@
 /** Finds and reads race files and drill files. The agent parses them. */
 import { readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { decodeText } from '../core/text/encoding';
 import { LabError } from './error';
 import { entriesOf } from './nodes/directories';
 
@@ -43,7 +44,10 @@ export async function readWritten<Block extends { readonly name: string; readonl
   parse: (text: string) => Promise<Parsed<Block>>,
 ): Promise<{ shown: string; prelude: Text; blocks: readonly Block[] }> {
   const shown = path.relative(root, realpathSync(file));
-  const parsed = await parse(readFileSync(file, 'utf8').replace(/^\uFEFF/, ''));
+  const decoded = decodeText(readFileSync(file));
+  if ('reason' in decoded) throw new LabError(`${shown} cannot be read: it is ${decoded.reason}. Save it as UTF-8.`);
+  // Elixir takes LF and CRLF, but not CR alone.
+  const parsed = await parse(decoded.text.replace(/\r(?!\n)/g, '\n'));
   if ('error' in parsed) throw new LabError(`${shown}:${parsed.line}: ${parsed.error}`);
   const twice = parsed.blocks.find((block, index) => parsed.blocks.findIndex(({ name }) => name === block.name) < index);
   if (twice) throw new LabError(`${shown}:${twice.line}: another ${kind} in this file has the same name. Rename one.`);

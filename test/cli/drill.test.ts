@@ -124,6 +124,10 @@ test('a run that stopped early is no pass and writes no baseline, but a scenario
   assert.deepEqual([events.status, events.stderr, type, why], [2, 'not all scenarios ran: no time.\n', 'report', 'time-budget']);
   assert.match((await run(cwd, ['--render', 'stopped.json', '--write-baseline', 'known.json'])).stderr, /no baseline was written/);
   assert.ok(!existsSync(path.join(cwd, 'known.json')));
+  write(cwd, {
+    'unstarted.json': changed((history) => Object.assign(history, { stopped: JSON.parse(stopped).drills[0].stopped, clusters: [] })),
+  });
+  assert.match((await run(cwd, ['--render', 'unstarted.json'])).stdout, /kill +not run +no time\.\n\nNo findings\. 2 scenarios: 2 not run/);
   const excused = await run(cwd, ['--render', 'skipped.json']);
   assert.equal(excused.status, 0, excused.stderr);
   assert.match(excused.stdout, /kill +not run +not here\./);

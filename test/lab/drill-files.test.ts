@@ -1,6 +1,6 @@
 /** The files that `netsplit drill` writes on real nodes: the history, the picture and the drill file. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { temporaryDirectory } from '../support/lab';
@@ -38,7 +38,9 @@ test('Ctrl-C keeps the history and the picture, --render repeats the report, and
   const rendered = await netsplit(root, ['drill', '--render', 'h.json', '--format', 'json']);
   assert.deepEqual([rendered.status, JSON.parse(rendered.stdout).drills], [2, first.report.drills]);
 
-  const file = /saved (\S+\.drill\.exs)/.exec(first.stderr)?.[1];
+  const file = /saved (\S+\.drill\.exs)/.exec(first.stderr)?.[1] ?? '';
+  // Any encoding and any line endings are read.
+  writeFileSync(path.join(root, file), `\uFEFF${read(file).replaceAll('\n', '\r')}`, 'utf16le');
   const again = await netsplit(root, ['drill', '--scenario', 'boot', '--format', 'json', '--history', 'again.json']);
   const [{ path: ran, nodes, status }] = JSON.parse(again.stdout).drills;
   assert.deepEqual([again.status, ran, nodes, status], [0, file, 2, 'passed'], again.stderr);

@@ -18,7 +18,9 @@ export interface Judged {
 }
 
 export function judged(history: DrillHistory, root: string, lab: typeof Lab): Judged {
-  const result = lab.judge(history);
+  const verdict = lab.judge(history);
+  // A drill that was stopped before its first scenario says nothing about the application.
+  const result = verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [] } : verdict;
   let picture: Picture | undefined;
   return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
 }
