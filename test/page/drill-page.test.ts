@@ -79,7 +79,8 @@ test('at any width a span has at most one label, which stays inside it', async (
       }),
     );
     assert.deepEqual(new Set(fits), new Set([true]), `at ${width}`);
-    assert.equal(await page.locator('.plot .on-duplicated:visible').count(), 1);
+    // The one duplicated write shows in its node's lane and in the cluster's row.
+    assert.equal(await page.locator('.plot .on-duplicated:visible').count(), 2);
     assert.equal(await overflowOf(page), 0);
   }
 });
