@@ -98,7 +98,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem
       return `Invariant ${subject} is false on ${on} ${occasion}.`;
     case 'no-holder':
       if (runsOn)
-        return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the process keeps running, but calls by name fail.`;
+        return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the ${many ? 'processes keep' : 'process keeps'} running, but calls by name fail.`;
       return `${name} ${has} no registered process ${occasion}: no node takes over, so calls to ${many ? 'them' : 'it'} fail.`;
     case 'no-leader':
       return `No node takes over ${occasion}: ${subject} ${isInvariant ? 'stays false everywhere' : 'is not elected again'}, so its work stops.`;

@@ -132,7 +132,7 @@ const about: Readonly<Record<string, string>> = {
 /** Without comments, and of a rule without its documentation, Elixir code and sentences. */
 function logicOf(file: string): string {
   const { code } = transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true });
-  if (!file.startsWith('core/rules/')) return code;
+  if (!/^core\/(?:rules\/|lint\/(?:race|drill)-rules)/.test(file)) return code;
   const text = readFileSync(file, 'utf8').replace(/^ {2}(?:summary|rationale|references|examples):.*\n(?:(?: {3}.*| {2}\].*)?\n)*/gm, '');
   return text.replace(/\/\*\*[\s\S]*?\*\/|(?<=\s)\/\/ .*|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g, (part) =>
     /^\/|\n|\S \S+ \S/.test(part) ? '' : part,
