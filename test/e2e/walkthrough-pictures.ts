@@ -1,5 +1,6 @@
 /** The screenshots of the walkthrough: one scene for each step, in a light and a dark theme. `npm run pictures` takes them. */
-import { cpSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { startBrowser } from './host/browser';
@@ -46,7 +47,7 @@ end
 
 const small = { width: 720, height: 390 };
 
-/** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship twelve. */
+/** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship fourteen. */
 const pictureWidth = 800;
 
 const webview = (page: Page) => page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
@@ -90,22 +91,49 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await pick('Stock, seats, quotas');
     await webview(page).getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   },
+  async drill({ page, run }) {
+    await run('View: Close All Editors');
+    await run('Netsplit: Open a Drill History');
+    await page.locator('.quick-input-list').getByText('history.json').click();
+    await webview(page).getByRole('heading', { level: 1, name: 'one leader' }).waitFor();
+  },
 };
 
 /** Writes `STEP-light.webp` and `STEP-dark.webp` into `target`. */
 export async function takePictures(vsix: string, target: string): Promise<void> {
+  const more = { 'history.json': electionHistory() };
   const browser = await startBrowser();
   try {
     for (const [kind, theme] of Object.entries(themes)) {
-      await inWindow(browser, vsix, theme, async (workbench) => {
-        for (const [step, scene] of Object.entries(scenes)) {
-          await scene(workbench);
-          writeFileSync(path.join(target, `${step}-${kind}.webp`), await toWebp(browser, await stableScreenshot(workbench.page)));
-        }
-      });
+      await inWindow(
+        browser,
+        vsix,
+        theme,
+        async (workbench) => {
+          for (const [step, scene] of Object.entries(scenes)) {
+            await scene(workbench);
+            writeFileSync(path.join(target, `${step}-${kind}.webp`), await toWebp(browser, await stableScreenshot(workbench.page)));
+          }
+        },
+        more,
+      );
     }
   } finally {
     await browser.close();
+  }
+}
+
+/** A real drill of `examples/election`, which needs Elixir. */
+function electionHistory(): string {
+  const scratch = scratchFolder();
+  const file = path.join(scratch, 'history.json');
+  try {
+    const args = [path.resolve('dist/cli.js'), 'drill', '--scenario', 'cut', '--history', file];
+    const { status, stderr } = spawnSync(process.execPath, args, { cwd: 'examples/election', encoding: 'utf8' });
+    if (status !== 1) throw new Error(`The drill of examples/election found no failure: ${stderr}`);
+    return readFileSync(file, 'utf8');
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
   }
 }
 
@@ -126,11 +154,17 @@ export async function takeReadmePicture(vsix: string, file: string): Promise<voi
   }
 }
 
-async function inWindow(browser: Browser, vsix: string, theme: string, use: (workbench: Workbench) => Promise<void>): Promise<void> {
+async function inWindow(
+  browser: Browser,
+  vsix: string,
+  theme: string,
+  use: (workbench: Workbench) => Promise<void>,
+  more: Readonly<Record<string, string>> = {},
+): Promise<void> {
   const scratch = scratchFolder();
   const folder = path.join(scratch, 'inventory');
   cpSync('examples/inventory', folder, { recursive: true });
-  for (const [file, text] of Object.entries(files)) writeFileSync(path.join(folder, file), text);
+  for (const [file, text] of Object.entries({ ...files, ...more })) writeFileSync(path.join(folder, file), text);
   const profile = createProfile(scratch, { ...settings, 'workbench.colorTheme': theme });
   await installExtension(vsix, profile);
   const server = await startServer({ profile });
