@@ -96,10 +96,11 @@ defmodule MyApp.Thing do
 
     give = fn node ->
       its = for {key, copy, owners} <- owned, node in owners, into: %{}, do: {key, copy}
-      GenServer.call({__MODULE__, node}, {:copy, its}, 60_000)
+      match?({[_reply], []}, GenServer.multi_call([node], __MODULE__, {:copy, its}, 60_000))
     end
 
-    Node.list() |> Enum.map(&Task.async(fn -> give.(&1) end)) |> Task.await_many(60_000)
+    tasks = Enum.map(Node.list(), &Task.async(fn -> give.(&1) end))
+    if false in Task.await_many(tasks, :infinity), do: exit(:shutdown)
 
     GenServer.cast(
       holder,
