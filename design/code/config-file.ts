@@ -1,6 +1,7 @@
 /** The `config` calls of a project, and how the settings of a recipe are added to them. */
 import { indentationAt, type Range } from '../../core/text/positions';
 import type { Draft } from './draft';
+import { drillVariable } from './drill/recipes';
 import { asList, listAt, masked, slice, split, statementFrom, withoutAliases } from './source';
 
 /** The files of a `config` folder that are read, in the order in which they apply. */
@@ -20,12 +21,14 @@ export interface Setting {
   readonly inTest: boolean;
 }
 
+/** Without those for a drill, which replace others and apply nowhere else. */
 export function settingsIn(path: string, text: string): readonly Setting[] {
   const code = masked(text);
   return [...code.matchAll(/(?<![\w.:@])config(?:\(\s*|[ \t]+)(?=:\w)/g)].flatMap(({ index, 0: head }) => {
     const [first, second, ...rest] = split(code, statementFrom(code, index + head.length));
-    if (!first || !second) return [];
-    const common = { path, app: slice(code, first).slice(1), inTest: path.endsWith('/test.exs') || isUnderTestCondition(code, index) };
+    if (!first || !second || slice(text, headAbove(code, index)).includes(drillVariable)) return [];
+    const inTest = path.endsWith('/test.exs') || testCondition.test(slice(code, headAbove(code, index)));
+    const common = { path, app: slice(code, first).slice(1), inTest };
     const keywords = (items: readonly Range[]) =>
       (items[0] && asList(code, items[0])?.items) ?? items.filter((item) => /^\w+[?!]?:\s/.test(slice(code, item)));
     if (/^(?::\w+|[A-Z][\w.]*)$/.test(slice(code, second))) {
@@ -42,12 +45,18 @@ export function settingsIn(path: string, text: string): readonly Setting[] {
   });
 }
 
-/** Whether the line stands directly under `if config_env() == :test do` or `:test ->`. */
-function isUnderTestCondition(code: string, offset: number): boolean {
+/** `if config_env() == :test do` or `:test ->`. */
+const testCondition = /\bif\b.*==\s*:test\b|^\s*:test\s*->/;
+
+/** The line that the line at this offset stands directly under; empty at the top level. */
+function headAbove(code: string, offset: number): Range {
   const depth = indentationAt(code, offset).length;
-  const lines = code.slice(0, offset).split('\n').reverse();
-  const head = lines.find((line) => line.trim() !== '' && line.search(/\S/) < depth) ?? '';
-  return /\bif\b.*==\s*:test\b|^\s*:test\s*->/.test(head);
+  let end = offset;
+  for (const line of code.slice(0, offset).split('\n').reverse()) {
+    if (line.trim() !== '' && line.search(/\S/) < depth) return { start: end - line.length, end };
+    end -= line.length + 1;
+  }
+  return { start: 0, end: 0 };
 }
 
 /** The `config` folder of a project. */

@@ -1,7 +1,9 @@
 /** Writes a recipe into a project: its files and settings, and the packages, the repo, the PubSub and the children that it needs. */
+import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
 import type { Code } from './code';
 import { Configuration } from './config-file';
 import { Draft } from './draft';
+import { drillPath } from './drill/recipes';
 import { migrationPath } from './migrations';
 import { callbackModuleOf, withCallbackModule, withExtraApplication } from './mix-file';
 import { addPackages } from './packages';
@@ -92,6 +94,9 @@ export function install(general: Recipe, project: ProjectFacts, app: string, wri
     note(`Run \`mix ecto.migrate\` before the application starts${lacksRepo ? ', also with `MIX_ENV=test`' : ''}.`);
   if (children.some((child) => child.includes('{Agent, fn -> :the_work end}')))
     note('Replace `{Agent, fn -> :the_work end}` in the supervision tree with your own child.');
+  const advice = recipe.pieces.some(([path]) => path === drillPath) && ignoreFilterAdviceFor(draft.read('mix.exs') ?? '', 'drill');
+  if (advice && isKnown)
+    note(`On Elixir 1.19 and later, add \`${ignoreFilter}\` to \`project/0\` in mix.exs, or \`mix test\` warns about the drill file.`);
   for (const text of recipe.notes ?? []) note(text);
   return { files: draft.files, children: unstarted.map(write), dependencies, configuration, notes: [...new Set(draft.notes)] };
 }

@@ -120,7 +120,9 @@ function unwritten({ files, module, none }: Code, assessment: Assessment): reado
 }
 
 function generatedTests({ files }: Code): readonly string[] {
-  return files.filter(({ path }) => path.endsWith('_test.exs')).map(({ path, what }) => `Run \`mix test ${path}\`. ${what}`);
+  const run = (command: string, suffix: string) =>
+    files.filter(({ path }) => path.endsWith(suffix)).map(({ path, what }) => `Run \`${command} ${path}\`. ${what}`);
+  return [...run('mix test', '_test.exs'), ...run('netsplit drill', '.drill.exs')];
 }
 
 function labelled(texts: Readonly<Record<string, string | undefined>>): readonly Labelled[] {

@@ -88,6 +88,7 @@ export function analysis({ algorithms, consistency }: Evaluation, level: number)
 export function operation(report: Report, level: number): Lines {
   const { code, evaluation } = report;
   const firstScreen = answerMarkdown(report);
+  const drills = code.files.filter(({ path }) => path.endsWith('.drill.exs'));
   const { design, quorum, failures, partitionHandling, cluster, plan, configuration, operations, gotchas, debugging } = evaluation;
   return [
     ...section(level, 'Quorum and failure modes', [
@@ -101,7 +102,7 @@ export function operation(report: Report, level: number): Lines {
     ...section(level, 'Cluster configuration', facts(cluster)),
     ...section(level, 'Plan', [
       ...section(level + 1, 'Implementation', numbered(plan.implementation.map(proseMarkdown))),
-      ...section(level + 1, 'Testing', sentences(plan.testing)),
+      ...section(level + 1, 'Testing', [...sentences(plan.testing), ...drills.flatMap(listing)]),
       ...section(
         level + 1,
         'Monitoring and alerts',

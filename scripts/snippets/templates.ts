@@ -8,11 +8,11 @@ import { titles } from './titles';
 
 const peerClusterImport = /^Code\.require_file\(.*peer_cluster\.exs.*\n\n/;
 
-/** One snippet for each template. Its path is the prefix: `postgres/stock.ex` is `postgres-stock`. */
+/** One snippet for each template that is not a drill file. Its path is the prefix: `postgres/stock.ex` is `postgres-stock`. */
 export function templateDrafts(root: string): readonly Draft[] {
   const files = readdirSync(path.join(root, 'design/code'), { recursive: true, encoding: 'utf8' })
     .map((file) => file.split(path.sep).join('/'))
-    .filter((file) => /\.exs?$/.test(file));
+    .filter((file) => /\.exs?$/.test(file) && !file.endsWith('.drill.exs'));
   const texts = new Map(files.map((file) => [file, readTemplate(root, file)]));
 
   return [...texts].map(([file, text]) => {

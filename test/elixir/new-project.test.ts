@@ -1,18 +1,14 @@
 /** Generated code in projects from `mix new`: with its edits they compile without a warning, are formatted, boot and pass their tests. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/mix-project';
 import { codeOf } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/options/index';
-import { directory, netsplit, read, write } from '../cli/netsplit';
-
-/** Filled by scripts/install-for-tests.mjs. */
-const ra = path.resolve('node_modules/.cache/netsplit/ra');
-const withRa = existsSync(ra) || process.env.CI === 'true' ? {} : { skip: `:ra is not in ${ra}` };
+import { directory, netsplit, write } from '../cli/netsplit';
+import { fetchRa, withRa } from '../support/ra';
 
 function mix(cwd: string, ...args: readonly string[]): string {
   const { status, stdout, stderr } = spawnSync('mix', args, { cwd, encoding: 'utf8', env: { ...process.env, TMPDIR: path.dirname(cwd) } });
@@ -24,14 +20,6 @@ function newProject(t: TestContext, ...flags: readonly string[]): string {
   const parent = directory(t, {});
   mix(parent, 'new', 'shop', ...flags);
   return path.join(parent, 'shop');
-}
-
-/** In the place of `mix deps.get`: the compiled :ra of the tests. */
-function fetchRa(cwd: string): void {
-  cpSync(ra, path.join(cwd, 'vendor'), { recursive: true });
-  const local = readdirSync(ra).map((name) => `{:${name.split('-')[0]}, path: "vendor/${name}", compile: "true"}`);
-  assert.match(read(cwd, 'mix.exs'), /\{:ra, "[^"]+"\}/);
-  write(cwd, { 'mix.exs': read(cwd, 'mix.exs').replace(/\{:ra, "[^"]+"\}/, local.join(', ')) });
 }
 
 /** Writes each recipe whose packages are these, named after its option and kind. Returns how many. */

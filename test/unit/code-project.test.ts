@@ -294,7 +294,7 @@ test('any sign of FunWithFlags means no migration and no settings', async () => 
 
 test('a setting that the project has is kept with a note; a comment or a longer name is no setting', async () => {
   const own = await generate({ ...phoenix, 'config/prod.exs': 'import Config\nconfig :ra,\n  data_dir: ~c"/data"\n' }, 'ra', 'other');
-  assert.doesNotMatch(own.text('config/runtime.exs'), /config :ra/);
+  assert.doesNotMatch(own.text('config/runtime.exs'), /^config :ra/m);
   assert.match(own.notes, /config\/prod\.exs already has `config :ra, :data_dir`/);
   const other = 'import Config\n# config :ra, data_dir: "x"\nconfig :rabbit, data_dir: "x"\nconfig :ra, wal_max_entries: 1\n';
   assert.match((await generate({ ...phoenix, 'config/runtime.exs': other }, 'ra', 'other')).text('config/runtime.exs'), /RA_DATA_DIR/);

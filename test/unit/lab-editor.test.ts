@@ -5,7 +5,7 @@ import test from 'node:test';
 import { tools } from '../../client/src/lab/tools';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
-import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/workspace/ignore-filter';
+import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
 import { drillMixEnv } from '../../lab/drill/drill';
 import { draftDrillFile, drafters } from '../../server/src/drill-draft';
 import { drillsIn, racesIn } from '../../server/src/lab-files';

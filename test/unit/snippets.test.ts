@@ -40,7 +40,7 @@ test('a template is inserted to the letter, unless snippets/source replaces it',
   const replaced = ['hash-ring/keeper.ex', 'horde/worker.ex', 'ra/config.exs', 'ra/machine.ex'];
   const files = readdirSync('design/code', { recursive: true, encoding: 'utf8' }).map((file) => file.replaceAll('\\', '/'));
   // Tests get their helper inline; test/elixir compiles them.
-  for (const file of files.filter((one) => /\.exs?$/.test(one) && !one.endsWith('test.exs') && !replaced.includes(one))) {
+  for (const file of files.filter((one) => /\.exs?$/.test(one) && !/(?:test|drill)\.exs$/.test(one) && !replaced.includes(one))) {
     const text = readFileSync(`design/code/${file}`, 'utf8').replace(/^import Config\n\n/, '');
     const [, module = 'Thing'] = /^defmodule (\S+) do$/m.exec(text) ?? [];
     const path = `lib/${module

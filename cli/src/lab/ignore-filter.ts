@@ -1,9 +1,9 @@
 /** The line that `mix.exs` needs for files in `test/netsplit`. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ignoreFilterAdviceFor } from '../../../core/workspace/ignore-filter';
+import { ignoreFilterAdviceFor } from '../../../core/text/ignore-filter';
 
-export { ignoreFilter } from '../../../core/workspace/ignore-filter';
+export { ignoreFilter } from '../../../core/text/ignore-filter';
 
 /** What to tell the user after a file is saved in `root`, if anything. */
 export function ignoreFilterAdvice(root: string, kind: 'race' | 'drill' = 'race'): string | undefined {

@@ -1,6 +1,6 @@
 /** Writes a race file or a drill file to `test/netsplit` and opens it. It never replaces a file, and runs nothing. */
 import { env, Range, Uri, type ViewColumn, window, workspace } from 'vscode';
-import { ignoreFilter, ignoreFilterAdviceFor } from '../../../core/workspace/ignore-filter';
+import { ignoreFilter, ignoreFilterAdviceFor } from '../../../core/text/ignore-filter';
 import type { LabFile, ReproduceArguments } from '../../../core/workspace/protocol';
 import { exists } from '../folders';
 import type { ToolName } from './tools';

@@ -1,8 +1,11 @@
 /** The recipes of the option `delta-crdt`. */
 
+import { withDrill } from '../drill/recipes';
 import { cluster, partitionTest } from '../partition/recipes';
 import { main, type Recipe, type Recipes, started } from '../recipe';
+import counterDrill from './counter.drill.exs';
 import counter from './counter.ex';
+import mapDrill from './map.drill.exs';
 import map from './map.ex';
 import mapTest from './map_test.exs';
 
@@ -18,7 +21,7 @@ const merged: Recipe = {
 };
 
 export const recipes: Recipes = {
-  counter: started(counter, 'A PN-Counter for each key.', 'delta_crdt'),
-  cart: { ...merged, children: ['{MyApp.Thing, max_age: :timer.hours(7 * 24)}'] },
-  other: merged,
+  counter: withDrill(started(counter, 'A PN-Counter for each key.', 'delta_crdt'), counterDrill),
+  cart: withDrill({ ...merged, children: ['{MyApp.Thing, max_age: :timer.hours(7 * 24)}'] }, mapDrill),
+  other: withDrill(merged, mapDrill),
 };

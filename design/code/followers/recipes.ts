@@ -2,11 +2,12 @@
 
 import { onRaft } from '../ra/recipes';
 import type { Recipes } from '../recipe';
+import drill from './store.drill.exs';
 import followed from './store.ex';
 
 export const recipes: Recipes = {
   other: {
-    ...onRaft(followed, 'Three nodes write, all read.'),
+    ...onRaft(followed, drill, 'Three nodes write, all read.'),
     members: (nodes) => Math.min(3, nodes),
     children: ['MyApp.Thing.Raft', 'MyApp.Thing'],
   },

@@ -1,5 +1,7 @@
 /** The recipes of the option `hash-ring`. */
 
+import entityDrill from '../drill/entity.drill.exs';
+import { withDrill } from '../drill/recipes';
 import { main, processes, type Recipe, type Recipes } from '../recipe';
 import cache from './cache.ex';
 import ringEntity from './entity.ex';
@@ -7,6 +9,7 @@ import keeper from './keeper.ex';
 import limiter from './limiter.ex';
 import lock from './lock.ex';
 import owner from './owner.ex';
+import ringDrill from './ring.drill.exs';
 import ring from './ring.ex';
 
 const onRing: Recipe = {
@@ -40,9 +43,9 @@ function atOwner(template: string, what: string): Recipe {
 }
 
 export const recipes: Recipes = {
-  cache: atOwner(cache, 'One copy of each key, on the node that owns it.'),
-  lock: atOwner(lock, 'Runs the work for each key in turn, on the node that owns it.'),
-  'rate-limit': atOwner(limiter, 'Counts each client on the node that owns it.'),
-  always: kept(onRing),
-  other: onRing,
+  cache: withDrill(atOwner(cache, 'One copy of each key, on the node that owns it.'), ringDrill),
+  lock: withDrill(atOwner(lock, 'Runs the work for each key in turn, on the node that owns it.'), ringDrill),
+  'rate-limit': withDrill(atOwner(limiter, 'Counts each client on the node that owns it.'), ringDrill),
+  always: withDrill(kept(onRing), entityDrill),
+  other: withDrill(onRing, entityDrill),
 };

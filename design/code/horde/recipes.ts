@@ -1,8 +1,11 @@
 /** The recipes of the option `horde`. */
 
+import { withDrill } from '../drill/recipes';
 import { main, type Recipe, type Recipes } from '../recipe';
 import horde from './cluster.ex';
+import keeperDrill from './keeper.drill.exs';
 import keeper from './keeper.ex';
+import workerDrill from './worker.drill.exs';
 import hordeWorker from './worker.ex';
 
 const once: Recipe = {
@@ -17,14 +20,17 @@ const once: Recipe = {
 };
 
 export const recipes: Recipes = {
-  job: once,
-  leader: once,
-  other: {
-    pieces: [
-      [main, horde, 'The cluster-wide registry and supervisor.'],
-      ['lib/my_app/thing/worker.ex', hordeWorker, 'A process that runs once.'],
-    ],
-    children: ['MyApp.Thing'],
-    needs: ['horde'],
-  },
+  job: withDrill(once, keeperDrill),
+  leader: withDrill(once, keeperDrill),
+  other: withDrill(
+    {
+      pieces: [
+        [main, horde, 'The cluster-wide registry and supervisor.'],
+        ['lib/my_app/thing/worker.ex', hordeWorker, 'A process that runs once.'],
+      ],
+      children: ['MyApp.Thing'],
+      needs: ['horde'],
+    },
+    workerDrill,
+  ),
 };

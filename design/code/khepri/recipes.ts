@@ -1,6 +1,8 @@
 /** The recipes of the option `khepri`. */
 
-import { main, type Recipes } from '../recipe';
+import { withDrill } from '../drill/recipes';
+import { main, type Recipe, type Recipes } from '../recipe';
+import drill from './settings.drill.exs';
 import settings from './settings.ex';
 
 const testing = `import Config
@@ -9,15 +11,15 @@ const testing = `import Config
 config :my_app, khepri_dir: Path.join(System.tmp_dir!(), "khepri-#{System.os_time()}")
 `;
 
-export const recipes: Recipes = {
-  other: {
-    pieces: [
-      [main, settings, 'Values that a majority writes and each member reads from memory.'],
-      ['config/test.exs', testing, 'A new directory for each test run.'],
-    ],
-    children: ['MyApp.Thing'],
-    needs: ['khepri'],
-    connectsNodes: true,
-    notes: ['In production, set `KHEPRI_DATA_DIR` to a persistent disk, and call `MyApp.Thing.join/1` once on each further member.'],
-  },
+const recipe: Recipe = {
+  pieces: [
+    [main, settings, 'Values that a majority writes and each member reads from memory.'],
+    ['config/test.exs', testing, 'A new directory for each test run.'],
+  ],
+  children: ['MyApp.Thing'],
+  needs: ['khepri'],
+  connectsNodes: true,
+  notes: ['In production, set `KHEPRI_DATA_DIR` to a persistent disk, and call `MyApp.Thing.join/1` once on each further member.'],
 };
+
+export const recipes: Recipes = { other: withDrill(recipe, drill, 'config :my_app, khepri_dir: "drill-khepri"') };

@@ -1,7 +1,9 @@
 /** The recipes of the option `local-process`. */
 
+import { withDrill } from '../drill/recipes';
 import { kept } from '../hash-ring/recipes';
 import { main, processes, type Recipe, type Recipes, table } from '../recipe';
+import drill from './entity.drill.exs';
 import entity from './entity.ex';
 import heartbeat from './heartbeat.ex';
 import entityMigration from './migration.exs';
@@ -16,4 +18,4 @@ const ownedByRow: Recipe = {
   needs: ['ecto_sql', 'postgrex'],
 };
 
-export const recipes: Recipes = { always: kept(ownedByRow), other: ownedByRow };
+export const recipes: Recipes = { always: withDrill(kept(ownedByRow), drill), other: withDrill(ownedByRow, drill) };

@@ -1,23 +1,29 @@
 /** The recipes of the option `mnesia`. */
 
-import { main, type Recipes } from '../recipe';
+import { drillNodes, withDrill } from '../drill/recipes';
+import { main, type Recipe, type Recipes } from '../recipe';
 import mnesiaConfig from './config.exs';
 import mnesiaHeal from './heal.ex';
+import drill from './table.drill.exs';
 import mnesia from './table.ex';
 
-export const recipes: Recipes = {
-  other: {
-    pieces: [
-      [main, mnesia, 'Values that only a majority may change.'],
-      ['lib/my_app/thing/heal.ex', mnesiaHeal, 'Reloads the minority from the majority after a partition.'],
-      ['config/runtime.exs', mnesiaConfig, 'The nodes and their disks.'],
-    ],
-    children: ['MyApp.Thing', 'MyApp.Thing.Heal'],
-    applications: ['mnesia'],
-    connectsNodes: true,
-    notes: [
-      'For production, put the names of your nodes into config/runtime.exs, set `MNESIA_DIR` to a persistent disk, and call `MyApp.Thing.form()` once when all of them run.',
-    ],
-    needs: [],
-  },
+const drillSettings = `config :mnesia, dir: ~c"drill-mnesia"
+members = ${drillNodes}
+config :my_app, mnesia_nodes: members`;
+
+const recipe: Recipe = {
+  pieces: [
+    [main, mnesia, 'Values that only a majority may change.'],
+    ['lib/my_app/thing/heal.ex', mnesiaHeal, 'Reloads the minority from the majority after a partition.'],
+    ['config/runtime.exs', mnesiaConfig, 'The nodes and their disks.'],
+  ],
+  children: ['MyApp.Thing', 'MyApp.Thing.Heal'],
+  applications: ['mnesia'],
+  connectsNodes: true,
+  notes: [
+    'For production, put the names of your nodes into config/runtime.exs, set `MNESIA_DIR` to a persistent disk, and call `MyApp.Thing.form()` once when all of them run.',
+  ],
+  needs: [],
 };
+
+export const recipes: Recipes = { other: withDrill(recipe, drill, drillSettings) };

@@ -1,9 +1,11 @@
 /** The recipes of the option `oban`. */
 
+import { withDrill } from '../drill/recipes';
 import { main, type Recipe, type Recipes } from '../recipe';
 import obanConfig from './config.exs';
 import event from './event.ex';
 import eventConfig from './event_config.exs';
+import leaderDrill from './leader.drill.exs';
 import leader from './leader.ex';
 import obanMigration from './migration.exs';
 import { adaptToOban, obanChild } from './setup';
@@ -31,13 +33,16 @@ function onOban(template: string, what: string, config: string): Recipe {
 }
 
 export const recipes: Recipes = {
-  leader: {
-    ...onOban(leader, 'Does the work on the node that Oban has elected.', eventConfig),
-    children: [obanChild, '{MyApp.Thing, fn -> :the_work end}'],
-    notes: ['Replace `fn -> :the_work end` in the supervision tree with the function that the leader calls.'],
-    // The election needs no queue and no Lifeline, so an Oban that is set up stays as it is.
-    adapt: (recipe, target) => adaptToOban(recipe, target, false),
-  },
+  leader: withDrill(
+    {
+      ...onOban(leader, 'Does the work on the node that Oban has elected.', eventConfig),
+      children: [obanChild, '{MyApp.Thing, fn -> :the_work end}'],
+      notes: ['Replace `fn -> :the_work end` in the supervision tree with the function that the leader calls.'],
+      // The election needs no queue and no Lifeline, so an Oban that is set up stays as it is.
+      adapt: (recipe, target) => adaptToOban(recipe, target, false),
+    },
+    leaderDrill,
+  ),
   events: onOban(event, 'Delivers an event to each receiver.', eventConfig),
   other: onOban(worker, 'The job.', obanConfig),
 };

@@ -1,5 +1,6 @@
 /** Fits the Oban recipes to a project: its database, and the Oban that it may run already. */
 import { applyEdits, indentationAt } from '../../../core/text/positions';
+import { drillPath } from '../drill/recipes';
 import { signsOf } from '../in-use';
 import type { Piece, Recipe, Target } from '../recipe';
 import { asList, keywordIn, listAt, masked, slice, withItems } from '../source';
@@ -51,7 +52,7 @@ export function adaptToOban(general: Recipe, target: Target, runsJobs = true): R
   return {
     ...recipe,
     pieces: recipe.pieces.flatMap(([path, text, what]): Piece[] =>
-      path.startsWith('lib/') ? [[path, calling(instance, text), what]] : [],
+      path.startsWith('lib/') || path === drillPath ? [[path, calling(instance, text), what]] : [],
     ),
     // One that is started stays in the list, so that the others are placed after it.
     children: (recipe.children ?? []).filter((child) => child !== obanChild || starts(child)),

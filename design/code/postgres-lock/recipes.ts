@@ -1,21 +1,27 @@
 /** The recipes of the option `postgres-lock`. */
 
+import { withDrill } from '../drill/recipes';
 import { inPostgres, one, type Recipes } from '../recipe';
 import lockedJob from './job.ex';
 import jobMigration from './job_migration.exs';
+import leaderDrill from './leader.drill.exs';
 import lockedLeader from './leader.ex';
+import lockDrill from './lock.drill.exs';
 import lockedKey from './lock.ex';
 import lockedLong from './long.ex';
 
 export const recipes: Recipes = {
-  long: one(lockedLong, 'Runs one job for each key at a time.', 'ecto_sql', 'postgrex'),
-  lock: one(lockedKey, 'A per-key lock.', 'ecto_sql', 'postgrex'),
+  long: withDrill(one(lockedLong, 'Runs one job for each key at a time.', 'ecto_sql', 'postgrex'), lockDrill),
+  lock: withDrill(one(lockedKey, 'A per-key lock.', 'ecto_sql', 'postgrex'), lockDrill),
   job: {
     ...inPostgres(lockedJob, jobMigration, 'Runs once per period, on the node that gets the lock.'),
     children: ['{MyApp.Thing, every: :timer.hours(1)}'],
   },
-  other: {
-    ...one(lockedLeader, 'Runs a child on the node that holds the lock.', 'ecto_sql', 'postgrex'),
-    children: ['{MyApp.Thing, {Agent, fn -> :the_work end}}'],
-  },
+  other: withDrill(
+    {
+      ...one(lockedLeader, 'Runs a child on the node that holds the lock.', 'ecto_sql', 'postgrex'),
+      children: ['{MyApp.Thing, {Agent, fn -> :the_work end}}'],
+    },
+    leaderDrill,
+  ),
 };

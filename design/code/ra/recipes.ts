@@ -1,18 +1,28 @@
 /** The recipes of the option `ra`. */
 
+import { drillNodes, withDrill } from '../drill/recipes';
 import { cluster, partitionTest } from '../partition/recipes';
 import { main, type Piece, type Recipe, type Recipes } from '../recipe';
 import raftConfig from './config.exs';
+import leaderDrill from './leader.drill.exs';
 import raftLeader from './leader.ex';
+import lockDrill from './lock.drill.exs';
 import raftLock from './lock.ex';
 import raftMachine from './machine.ex';
 import raft from './raft.ex';
+import stockDrill from './stock.drill.exs';
 import raftStock from './stock.ex';
 import raftStockTest from './stock_test.exs';
+import storeDrill from './store.drill.exs';
 import raftStore from './store.ex';
 
-export function onRaft(template: string, what: string, more: readonly Piece[] = [], group = raft): Recipe {
-  return {
+/** All nodes of the drill are members, and a node that restarts finds its log again. */
+const drillSettings = `config :ra, data_dir: ~c"drill-ra"
+members = ${drillNodes}
+config :my_app, MyApp.Thing.Raft, nodes: members`;
+
+export function onRaft(template: string, drill: string, what: string, more: readonly Piece[] = [], group = raft): Recipe {
+  const recipe: Recipe = {
     pieces: [
       [main, template, what],
       ['lib/my_app/thing/raft.ex', group, 'Runs the Raft group, independently of its state machine.'],
@@ -27,20 +37,21 @@ export function onRaft(template: string, what: string, more: readonly Piece[] = 
       'For production, put the names of your nodes into config/runtime.exs, set `RA_DATA_DIR` to a persistent disk, and call `MyApp.Thing.Raft.form()` once when all of them run.',
     ],
   };
+  return withDrill(recipe, drill, drillSettings);
 }
 
 const raftedLeader: Recipe = {
-  ...onRaft(raftLeader, 'Runs a child on the elected node.'),
+  ...onRaft(raftLeader, leaderDrill, 'Runs a child on the elected node.'),
   children: ['MyApp.Thing.Raft', '{MyApp.Thing, {Agent, fn -> :the_work end}}'],
 };
 
 export const recipes: Recipes = {
-  inventory: onRaft(raftStock, 'Stock whose changes a majority of the nodes commits.', [
+  inventory: onRaft(raftStock, stockDrill, 'Stock whose changes a majority of the nodes commits.', [
     [partitionTest, raftStockTest, 'Partitions three real nodes, and sells on both sides.'],
     cluster,
   ]),
-  lock: onRaft(raftLock, 'A per-key lock.'),
+  lock: onRaft(raftLock, lockDrill, 'A per-key lock.'),
   leader: raftedLeader,
   job: raftedLeader,
-  other: onRaft(raftStore, 'Values with versions, which a majority writes.'),
+  other: onRaft(raftStore, storeDrill, 'Values with versions, which a majority writes.'),
 };

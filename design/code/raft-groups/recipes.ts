@@ -1,10 +1,11 @@
 /** The recipes of the option `raft-groups`. */
 
 import { onRaft } from '../ra/recipes';
+import storeDrill from '../ra/store.drill.exs';
 import type { Recipes } from '../recipe';
 import groups from './raft.ex';
 import groupsStore from './store.ex';
 
 export const recipes: Recipes = {
-  other: { ...onRaft(groupsStore, 'Values with versions, each on three of the nodes.', [], groups), members: (nodes) => nodes },
+  other: { ...onRaft(groupsStore, storeDrill, 'Values with versions, each on three of the nodes.', [], groups), members: (nodes) => nodes },
 };

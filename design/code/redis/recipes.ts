@@ -1,12 +1,16 @@
 /** The recipes of the option `redis`. */
 
+import { withDrill } from '../drill/recipes';
 import { kept } from '../hash-ring/recipes';
 import { main, processes, type Recipe, type Recipes } from '../recipe';
 import redisCounter from './counter.ex';
+import entityDrill from './entity.drill.exs';
 import redisEntity from './entity.ex';
 import redisItems from './items.ex';
+import leaderDrill from './leader.drill.exs';
 import redisLeader from './leader.ex';
 import redisLimiter from './limiter.ex';
+import lockDrill from './lock.drill.exs';
 import redisLock from './lock.ex';
 import redisOnline from './online.ex';
 import redisSlots from './slots.ex';
@@ -46,11 +50,14 @@ export const recipes: Recipes = {
   cart: inRedis(redisItems, 'A hash for each owner, with a field for each item.'),
   counter: counters,
   ids: counters,
-  lock: inRedis(redisLock, 'A per-key lock that its holder renews.'),
-  leader: {
-    ...leader,
-    notes: [...(leader.notes ?? []), 'Replace `{Agent, …}` in the supervision tree with the child that the leader runs.'],
-  },
+  lock: withDrill(inRedis(redisLock, 'A per-key lock that its holder renews.'), lockDrill),
+  leader: withDrill(
+    {
+      ...leader,
+      notes: [...(leader.notes ?? []), 'Replace `{Agent, …}` in the supervision tree with the child that the leader runs.'],
+    },
+    leaderDrill,
+  ),
   events: {
     ...stream,
     notes: [
@@ -59,8 +66,8 @@ export const recipes: Recipes = {
     ],
   },
   concurrency: inRedis(redisSlots, 'Slots that expire.'),
-  entity: ownedByKey,
-  always: kept(ownedByKey),
+  entity: withDrill(ownedByKey, entityDrill),
+  always: withDrill(kept(ownedByKey), entityDrill),
   'rate-limit': inRedis(redisLimiter, 'One count for all nodes.'),
   job: 'Exq provides this: a job is a module with `perform`, and `Exq.enqueue/4` adds one.',
   presence: inRedis(redisOnline, 'Lists who was seen in the last minute.'),

@@ -1,0 +1,26 @@
+/** What the recipes with a drill file share. */
+
+import type { Piece, Recipe } from '../recipe';
+
+export const drillPath = 'test/netsplit/thing.drill.exs';
+
+/** Set in the nodes of a drill: the names of the cluster's nodes, separated by commas. */
+export const drillVariable = 'NETSPLIT_NODES';
+
+/** For `config`: the nodes of the drill, in `settings`. */
+export const drillNodes = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)';
+
+/**
+ * The recipe with its drill file. Add one only after it has passed on the generated code. `settings` are the `config` calls that replace those
+ * of the Mix environment in a drill.
+ */
+export function withDrill(recipe: Recipe, template: string, settings?: string): Recipe {
+  const drill: Piece = [drillPath, template, 'Checks its guarantee on real nodes that are cut off and stopped.'];
+  return { ...recipe, pieces: [...recipe.pieces, ...(settings === undefined ? [] : [configFor(settings)]), drill] };
+}
+
+function configFor(settings: string): Piece {
+  const condition = `${settings.includes(drillNodes) ? 'nodes = ' : ''}System.get_env("${drillVariable}")`;
+  const text = `import Config\n\n# In the nodes of \`netsplit drill\`.\nif ${condition} do\n${settings.replace(/^(?=.)/gm, '  ')}\nend\n`;
+  return ['config/runtime.exs', text, 'The settings for a drill.'];
+}

@@ -1,0 +1,18 @@
+version(1)
+
+alias MyApp.Repo
+alias MyApp.Thing
+
+# Not promised: a reply while the owner is cut off, or for 30 seconds after it was killed. A drill
+# cuts the links between nodes, not those to Postgres.
+drill "no acknowledged change is lost when a process moves" do
+  write do
+    Thing.call(rem(i, 8), {:put, i, true})
+  end
+
+  # What the next owner would load.
+  observe do
+    %{rows: rows} = Repo.query!(~s|SELECT jsonb_object_keys(data) FROM "thing"|)
+    for [key] <- rows, do: String.to_integer(key)
+  end
+end

@@ -1,0 +1,17 @@
+version(1)
+
+alias MyApp.Thing
+
+# Not promised: the users of the other side during a cut, or those of a node that stops.
+drill "every node lists the users of both sides after a cut" do
+  scenarios([:cut, :freeze])
+
+  # An entry lives as long as its process.
+  write do
+    Agent.start(fn -> :ok = Thing.enter("drill", i) end)
+  end
+
+  observe do
+    Enum.map(Thing.online("drill"), &String.to_integer/1)
+  end
+end

@@ -1,0 +1,124 @@
+/** What Netsplit suggests and generates, drilled on real nodes: the election of examples/election, and the inventory on `:ra`. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { cpSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { describe, test } from 'node:test';
+import type { DrillEvent, HistoryFile, Label, ScenarioName } from '../../lab/drill/history';
+import { scenarios } from '../../lab/drill/scenarios/index';
+import { bundle, outcomeOf } from '../cli/netsplit';
+import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
+import { fetchRa, withRa } from '../support/ra';
+
+async function netsplit(cwd: string, status: number, ...args: readonly string[]): Promise<string> {
+  const outcome = await outcomeOf(spawn(process.execPath, [bundle, ...args], { cwd, env: labEnv }));
+  assert.equal(outcome.status, status, outcome.stdout + outcome.stderr);
+  return outcome.stdout;
+}
+
+/** The JSON report of the project's one drill, and the events of each scenario. */
+async function drill(cwd: string, status: number, ...flags: readonly string[]) {
+  const file = path.join(cwd, 'history.json');
+  const { findings, drills } = JSON.parse(await netsplit(cwd, status, 'drill', '--format', 'json', '--history', file, ...flags));
+  const history: HistoryFile = JSON.parse(readFileSync(file, 'utf8'));
+  const events = new Map<ScenarioName, DrillEvent[]>();
+  for (const timeline of history.drills.flatMap(({ clusters }) => clusters)) {
+    let current: DrillEvent[] = [];
+    for (const event of timeline.events) {
+      if (event.type === 'scenario') {
+        current = [];
+        events.set(event.scenario, current);
+      }
+      current.push(event);
+    }
+  }
+  return { findings, result: drills[0], events, timelines: history.drills.flatMap(({ clusters }) => clusters) };
+}
+
+/** The leaders just before each heal and each kill, and at the end, with the sides of the last cut. */
+function leadersOver(events: readonly DrillEvent[]) {
+  const leads = new Set<Label>();
+  const moments: { readonly before: string; readonly leaders: readonly Label[]; readonly sides: readonly (readonly Label[])[] }[] = [];
+  let sides: readonly (readonly Label[])[] = [];
+  const note = (before: string) => moments.push({ before, leaders: [...leads], sides });
+  for (const event of events) {
+    if (event.type === 'links' && event.state === 'open') note('heal');
+    else if (event.type === 'links') sides = event.sides;
+    else if (event.type === 'node' && event.state === 'killed') {
+      note('kill');
+      leads.delete(event.node);
+    } else if (event.type === 'look') {
+      for (const [label, { names }] of Object.entries(event.changed))
+        leads[names.some(({ registry }) => registry === 'role') ? 'add' : 'delete'](label);
+    }
+  }
+  note('end');
+  return moments;
+}
+
+describe('drills', { concurrency: 2 }, () => {
+  test('an election without a quorum has two leaders in a 3 | 2 split, and one after the suggestion is applied', async () => {
+    const cwd = temporaryDirectory();
+    cpSync('examples/election', cwd, { recursive: true });
+
+    const split = await drill(cwd, 1, '--scenario', 'cut');
+    assert.equal(split.findings.length, 1);
+    assert.match(split.findings[0].message, /leader/);
+    const [during] = leadersOver(split.events.get('cut') ?? []);
+    assert.deepEqual(
+      during?.sides.map((side) => [side.length, side.filter((label) => during.leaders.includes(label)).length]),
+      [
+        [2, 1],
+        [3, 1],
+      ],
+    );
+
+    const checked = await netsplit(cwd, 1, 'check');
+    const [, place = ''] = /^(\S+:\d+):\d+: warning\[election-without-quorum\].*\n$/.exec(checked) ?? assert.fail(checked);
+    await netsplit(cwd, 0, 'check', '--apply-suggestion', place);
+    await netsplit(cwd, 0, 'check', '--fail-on', 'info');
+
+    const { result, timelines } = await drill(cwd, 0);
+    assert.deepEqual(
+      result.scenarios.map(({ scenario, status }: { scenario: string; status: string }) => `${scenario} ${status}`),
+      ['cut passed', 'kill-in-cut passed'],
+    );
+    // The three nodes elect. Without their leader they are two of five, and nobody leads until the heal.
+    const sizesOfLeadersSides = leadersOver(timelines[0]?.events ?? []).map(({ before, leaders, sides }) => [
+      before,
+      before === 'end' ? leaders.length : leaders.map((label) => sides.find((side) => side.includes(label))?.length),
+    ]);
+    assert.deepEqual(sizesOfLeadersSides, [
+      ['heal', [3]],
+      ['kill', [3]],
+      ['heal', []],
+      ['end', 1],
+    ]);
+  });
+
+  test('the generated inventory on :ra loses no acknowledged write in any scenario', withRa, async () => {
+    const parent = temporaryDirectory();
+    execFileSync('mix', ['new', 'shop', '--sup'], { cwd: parent, env: labEnv });
+    const cwd = writeProject({ 'answers.yaml': 'kind: inventory\nname: seats\nnodes: 3\n' }, path.join(parent, 'shop'));
+    await netsplit(cwd, 0, 'decide', '--answers', 'answers.yaml', '--option', 'ra', '--code', '.', '--apply');
+    fetchRa(cwd);
+
+    const runs = [await drill(cwd, 0), await drill(cwd, 0, '--scenario', 'kill-in-cut')];
+    const statuses = runs.flatMap(({ result }) =>
+      result.scenarios.map(({ scenario, status }: Record<string, string>) => [scenario, status]),
+    );
+    // The members of a Raft group are replaced by command.
+    const expected = Object.keys(scenarios).map((name) => [name, name === 'replace' ? 'not-run' : 'passed']);
+    assert.deepEqual(Object.fromEntries(statuses), Object.fromEntries(expected));
+    for (const { result, events } of runs) {
+      assert.deepEqual([result.watched.writes.lost, result.watched.writes.duplicated], [0, 0]);
+      for (const [scenario, during] of events) {
+        // After the fault has begun, where the scenario has one besides the boot.
+        const fault = scenarios[scenario].run ? during.findIndex(({ type }) => type === 'setup') : 0;
+        const from = during.findIndex(({ type }, index) => index >= fault && type === 'step');
+        const acknowledged = during.slice(from).filter((event) => event.type === 'write' && event.outcome === 'acknowledged');
+        assert.ok(scenario === 'replace' || acknowledged.length > 0, `no write was acknowledged in ${scenario}`);
+      }
+    }
+  });
+});

@@ -1,0 +1,75 @@
+/** The drill files that come with generated code. test/lab/drill-examples.test.ts runs one of them. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { changesFor, conflictIn } from '../../design/code/changes';
+import { codeOf } from '../../design/code/code';
+import { drillPath } from '../../design/code/drill/recipes';
+import { recipes } from '../../design/code/recipes';
+import { decide } from '../../design/decide/decide';
+import type { OptionId } from '../../design/decide/options/index';
+import { documentMarkdown } from '../../design/show/document';
+import { reportOf } from '../../design/show/report';
+import { scenarios } from '../../lab/drill/scenarios/index';
+import { drillsIn } from '../../server/src/lab-files';
+
+const extract = await createExtractor();
+const shop = { app: 'shop', dependencies: [], files: new Map() };
+const path = 'test/netsplit/seat_holds.drill.exs';
+
+const drilled = (Object.keys(recipes) as OptionId[]).flatMap((option) =>
+  Object.entries(recipes[option]).flatMap(([kind, recipe]) => {
+    const template = typeof recipe === 'string' ? undefined : recipe.pieces.find(([file]) => file === drillPath)?.[1];
+    return template === undefined ? [] : [{ option, kind, template }];
+  }),
+);
+
+test('every drill template belongs to a recipe', () => {
+  const files = readdirSync('design/code', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.drill.exs'));
+  assert.ok(files.length > 15);
+  const unused = files.filter((file) => !drilled.some(({ template }) => template === readFileSync(`design/code/${file}`, 'utf8')));
+  assert.deepEqual(unused, []);
+});
+
+test('each drill file parses, checks something, says what is not promised, and calls only functions of its code', () => {
+  for (const { option, kind } of drilled) {
+    const name = `${option} ${kind}`;
+    const { files } = codeOf(option, kind, 'Seat holds', shop);
+    const text = files.find((file) => file.path === path)?.text ?? assert.fail(name);
+    const facts = extract(path, text);
+    const { drills, isBroken } = drillsIn(facts);
+    assert.ok(!isBroken && drills.length > 0, name);
+    assert.match(text, /^version\(1\)\n[\s\S]*^# Not promised: [\s\S]*^ {2}(?:observe|at_most_one)\b/m, name);
+    for (const [, list = ''] of text.matchAll(/scenarios\(\[(.*)\]\)/g))
+      for (const scenario of list.split(', ')) assert.ok(scenario.slice(1).replaceAll('_', '-') in scenarios, `${name}: ${scenario}`);
+
+    const defined = files
+      .filter((file) => file.path.startsWith('lib/'))
+      .flatMap((file) => extract(file.path, file.text).modules)
+      .flatMap((module) => module.functions.filter((def) => def.kind === 'def').map((def) => ({ module: module.name, def })));
+    for (const call of facts.exprs) {
+      if (call.kind !== 'call' || !call.module?.startsWith('Shop.SeatHolds')) continue;
+      const { length } = call.args;
+      assert.ok(
+        defined.some(
+          ({ module, def }) => module === call.module && def.name === call.name && length >= def.minArity && length <= def.arity,
+        ),
+        `${name}: ${call.module}.${call.name}/${length}`,
+      );
+    }
+  }
+});
+
+test('a drill file that the user has changed is kept, and does not hold back the code', async () => {
+  const changes = await changesFor(codeOf('gossip', 'other', 'Seat holds', shop), async (file) =>
+    file === path ? '# Mine.\n' : undefined,
+  );
+  assert.deepEqual([changes.differing.map((file) => file.path), changes.edited, conflictIn(changes)], [[path], [], undefined]);
+});
+
+test('the full evaluation has the drill file and its command', () => {
+  const document = documentMarkdown(reportOf(decide({ kind: 'inventory', name: 'Seat holds', runs: ['none'] }), shop));
+  assert.ok(document.includes(`Run \`netsplit drill ${path}\``));
+  assert.match(document, /^alias Shop\.SeatHolds\n[\s\S]*SeatHolds\.Raft\.form\(\)/m);
+});
