@@ -15,6 +15,7 @@ System.put_env("CLUSTER_DNS", "my-app.internal")
 System.put_env("REDIS_URL", "redis://localhost")
 System.put_env("NODE_IP", "127.0.0.1")
 for name <- ~w(CERTFILE KEYFILE CACERTFILE), do: System.put_env("CLUSTER_#{name}", "node.pem")
+System.put_env("NETSPLIT_NODES", "a@127.0.0.1,b@127.0.0.1")
 {settings, modules} = Enum.split_with(files, &(&1 =~ "/config/"))
 
 for file <- settings,
