@@ -14,5 +14,7 @@ export async function runItem(label: string): Promise<void> {
 }
 
 export async function expand(label: string): Promise<void> {
+  // A file is listed before the server has parsed it.
+  await row(label).and(workbench.page.locator('[aria-expanded]')).waitFor();
   if ((await row(label).getAttribute('aria-expanded')) === 'false') await row(label).locator('.monaco-tl-twistie').click();
 }

@@ -1,0 +1,99 @@
+/** Drills in VS Code's window, on real nodes: from a finding to a run, a squiggle and the picture. */
+import assert from 'node:assert/strict';
+import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { ignoreFilter } from '../../core/workspace/ignore-filter';
+import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
+import { design as shown } from './design-window';
+import { dialog, expand, problem, row, runItem, slow } from './testing-view';
+import { folder, openWindow, step, workbench } from './window';
+
+/** Mix writes this file whenever it loads the project. */
+const loaded = path.join(temporaryDirectory(), 'loaded');
+const history = path.join(temporaryDirectory(), 'history.json');
+const drillFile = 'test/netsplit/election_leader.drill.exs';
+const mine = 'drill "my own" do\n  scenarios [:boot]\nend\n';
+const name = 'Election.Leader has one leader in a 3 | 2 split';
+
+const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
+
+openWindow({
+  settings: {
+    'editor.minimap.enabled': false,
+    'workbench.colorTheme': 'Dark Modern',
+    // The example names its five nodes.
+    'netsplit.drill.arguments': ['--nodes', '5', '--scenario', 'cut', '--history', history],
+    'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
+  },
+  viewport: { width: 1600, height: 950 },
+  prepare() {
+    rmSync(folder, { recursive: true });
+    for (const part of ['lib', 'config']) cpSync(`examples/election/${part}`, path.join(folder, part), { recursive: true });
+    const mixExs = readFileSync('examples/election/mix.exs', 'utf8').replace(ignoreFilter, '');
+    writeProject({ 'mix.exs': `File.write!("${loaded}", "")\n${mixExs}`, [drillFile]: mine }, folder);
+  },
+});
+
+const heading = (text: string) => shown().getByRole('heading', { level: 1, name: text });
+
+async function closePage(): Promise<void> {
+  await workbench.page.getByRole('tab', { name: /^Drill/ }).click({ button: 'middle' });
+  await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor({ state: 'hidden' });
+}
+
+step('Run this on real nodes writes a second drill file, and runs nothing before the confirmation', async () => {
+  await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
+  await expand('inventory');
+  await expand('election_leader.drill.exs');
+  await row('my own').waitFor();
+  await workbench.open('leader.ex');
+  await workbench.page.keyboard.press('Control+End');
+  await workbench.underlined('warning').waitFor();
+  await workbench.line('if leader_dead?(state)').getByText('leader_dead?').click();
+  await workbench.quickFix('Run this on real nodes');
+  for (const text of [folder, 'MIX_ENV=dev', 'Mail, HTTP calls and other stores']) await dialog().getByText(text).waitFor();
+  await workbench.line('at_most_one "leader", Election.leader?()').waitFor();
+  await workbench.picture('drill-confirmation');
+  assert.equal(readFileSync(path.join(folder, drillFile), 'utf8'), mine);
+  assert.equal(existsSync(loaded), false);
+});
+
+step('two leaders are a failed test, a squiggle with its steps, and a picture that the light bulb opens again', async () => {
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await heading(name).waitFor(slow);
+  await expand('election_leader_2.drill.exs');
+  await row(/has one leader.*Failed/).waitFor();
+  await workbench.picture('drill-failure');
+  await closePage();
+  await workbench.run('View: Focus Problems');
+  await problem('cut off').first().waitFor();
+  await problem('netsplit drill').click();
+  await workbench.underlined('error').click({ force: true });
+  await workbench.picture('drill-squiggle');
+  await workbench.quickFix('Show the picture of this drill');
+  await heading(name).waitFor();
+});
+
+step('saving the file has shown the line that mix.exs lacks', async () => {
+  await workbench.run('Notifications: Show Notifications');
+  await workbench.page.locator('.notifications-center').getByText(ignoreFilter).waitFor();
+  await workbench.run('Notifications: Clear All Notifications');
+});
+
+step('a saved history opens as the same page', async () => {
+  await closePage();
+  await workbench.run('Netsplit: Open a Drill History');
+  const input = workbench.page.locator('.quick-input-widget:visible input').first();
+  await workbench.page.locator('.quick-input-list').getByText('mix.exs').waitFor();
+  await input.fill(history);
+  await workbench.page.locator('.quick-input-list').getByText('history.json').waitFor();
+  await input.press('Enter');
+  await heading(name).waitFor();
+});
+
+step('the application is drilled without its drill files, and with nothing to check it does not pass', async () => {
+  await runItem('Drill the application');
+  await row('Drill the application (survived, nothing checked)').locator('.codicon-testing-skipped-icon').waitFor(slow);
+  await heading(name).waitFor({ state: 'hidden' });
+  await workbench.picture('drill-survived');
+});
