@@ -21,5 +21,12 @@ function readDraft(root: string, prefix: string): Draft {
   let code = template ? templateCode(root, template) : paragraphs.join('\n\n');
   const [appended, name] = field('append')?.split(' as ') ?? [];
   if (appended) code += `\n${readDraft(root, appended).code.replace(/\$\{module\}/g, `$&.${name}`)}`;
-  return { prefix, title, description, needs: field('needs')?.split(', ') ?? [], code, ...(field('folder') === 'test' && { folder: 'test' }) };
+  return {
+    prefix,
+    title,
+    description,
+    needs: field('needs')?.split(', ') ?? [],
+    code,
+    ...(field('folder') === 'test' && { folder: 'test' }),
+  };
 }
