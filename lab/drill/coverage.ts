@@ -32,8 +32,14 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const unshared = unique(allViews.filter((view) => view.kind !== 'pg' && view.kind !== 'tracker' && !isShared(view)).map(viewText));
   const attempts = states.flatMap((state) => state.writes);
   const acknowledged = attempts.filter(({ outcome }) => outcome === 'acknowledged').length;
-  const total = (kind: 'lost' | 'duplicated') => examinations.reduce((sum, examination) => sum + examination[kind].size, 0);
-  const writes = { acknowledged, indeterminate: attempts.length - acknowledged, lost: total('lost'), duplicated: total('duplicated') };
+  const total = (kind: 'lost' | 'duplicated' | 'unchecked') => examinations.reduce((sum, examination) => sum + examination[kind].size, 0);
+  const writes = {
+    acknowledged,
+    indeterminate: attempts.length - acknowledged,
+    lost: total('lost'),
+    duplicated: total('duplicated'),
+    unchecked: total('unchecked'),
+  };
   const unread = unique(looks.flatMap((look) => look.unread));
   const wasRead = looks.some(({ observed }) => observed && (expressions.write ? 'values' in observed : !('error' in observed)));
   const survives = states.some(({ expected }) => mustSurvive({ history, baseline }, expected));
@@ -69,9 +75,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     names.length > 0 && `Watched ${counted(names.length, 'cluster-wide name')}: ${some(names)}.`,
     views.length > 0 && `Compared across nodes: ${some(views)}.`,
     invariants.length > 0 && `Checked at every look: ${some(invariants.map(({ name }) => `"${name}"`))}.`,
-    expressions.write &&
-      attempts.length > 0 &&
-      `Writes: ${acknowledged} acknowledged, ${writes.indeterminate} indeterminate, ${writes.lost} lost, ${writes.duplicated} duplicated.`,
+    expressions.write && attempts.length > 0 && writesText(writes),
+    writes.unchecked > 0 &&
+      `Not checked: ${counted(writes.unchecked, 'acknowledged write')}, made after the last read or not readable after the last fault.`,
     !expressions.write &&
       wasRead &&
       !baseline.observationDrifts &&
@@ -94,6 +100,14 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     checked: names.length + views.length + invariants.length > 0 || wasRead,
     doubt: doubts[0],
   };
+}
+
+/** Claims nothing about writes that were not checked. */
+function writesText({ acknowledged, indeterminate, lost, duplicated, unchecked }: NonNullable<Coverage['watched']['writes']>): string {
+  const made = `Writes: ${acknowledged} acknowledged, ${indeterminate} indeterminate`;
+  const fates = `${lost} lost, ${duplicated} duplicated`;
+  if (unchecked === acknowledged) return `${made}${duplicated > 0 ? `, ${duplicated} duplicated` : ''}. Whether any was lost is unknown.`;
+  return unchecked === 0 ? `${made}, ${fates}.` : `${made}. Of the ${acknowledged - unchecked} checked: ${fates}.`;
 }
 
 const unique = (items: readonly string[]): readonly string[] => [...new Set(items)].sort();

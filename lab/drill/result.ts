@@ -52,7 +52,8 @@ export interface DrillResult {
   readonly watched: {
     readonly names: readonly string[];
     readonly views: readonly string[];
-    readonly writes?: Readonly<Record<'acknowledged' | 'indeterminate' | 'lost' | 'duplicated', number>>;
+    /** `unchecked`: acknowledged, but not read back after the last fault. `lost` says nothing about those. */
+    readonly writes?: Readonly<Record<'acknowledged' | 'indeterminate' | 'lost' | 'duplicated' | 'unchecked', number>>;
   };
   /** Sentences on what was watched and what was not. */
   readonly coverage: readonly string[];

@@ -61,6 +61,11 @@ test('a history of version 1 is reported in every format, without Elixir', async
   );
   const [{ id, status: verdict, watched, failures, picture }] = drills;
   assert.deepEqual([id, verdict, watched.names, watched.writes.acknowledged], ['ledger', 'failed', ['Ledger.Book'], 33]);
+  assert.equal(watched.writes.unchecked, 33);
+  assert.match(
+    stdout,
+    /^Writes: 33 acknowledged, 14 indeterminate\. Whether any was lost is unknown\.\nNot checked: 33 acknowledged writes/m,
+  );
   assert.deepEqual([failures[0].path, picture.name], ['lib/ledger/book.ex', 'ledger']);
   assert.deepEqual(summary.scenarios, { failed: 1, passed: 1, survived: 0, inconclusive: 0, 'not-run': 0 });
 

@@ -302,3 +302,24 @@ test('the state of a growing timeline is that of a replay', () => {
     assert.deepEqual(stateOf(timeline), [...replay(timeline)].at(-1)?.[1]);
   }
 });
+
+test('writes that no read covered after the last fault are not checked', () => {
+  const design: Design = { ...plain, data: 'writes' };
+  const history = historyOf(design);
+  assert.equal(judge(history).watched.writes?.unchecked, 0);
+
+  const events = history.clusters[0]?.events ?? [];
+  const killedAt = events.find((event) => event.type === 'node' && event.state === 'killed')?.at ?? 0;
+  const interrupted = edited(history, (event) => (event.at > killedAt ? [] : event));
+  const unreadable = historyOf(design, [{ distort: (look) => ({ ...look, observed: { error: 'no process' } }) }]);
+  for (const { watched, coverage } of [interrupted, unreadable].map(judge)) {
+    assert.ok(watched.writes?.acknowledged);
+    assert.equal(watched.writes.unchecked, watched.writes.acknowledged);
+    assert.doesNotMatch(coverage.join('\n'), /0 lost/);
+  }
+
+  const at = (events.at(-1)?.at ?? 0) + 1;
+  const late: DrillEvent = { type: 'write', at, since: at, node: 'b', value: 9999, outcome: 'acknowledged' };
+  const { coverage } = judge({ ...history, clusters: [{ repetition: 1, events: [...events, late] }] });
+  assert.match(coverage.join('\n'), /Of the \d+ checked: 0 lost, 0 duplicated\.\nNot checked: 1 acknowledged write,/);
+});

@@ -71,6 +71,8 @@ export interface Examination {
   /** The acknowledged values that a node lacks, and the values that one has twice, when the cluster was judged. */
   readonly lost: ReadonlySet<number>;
   readonly duplicated: ReadonlySet<number>;
+  /** The acknowledged values that were neither read back after the last fault nor found to be lost. */
+  readonly unchecked: ReadonlySet<number>;
 }
 
 export function examine(history: DrillHistory, timeline: Timeline, baseline: Baseline = baselineOf(history)): Examination {
@@ -83,6 +85,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   const noted = new Set<string>();
   const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
   const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
+  let found: readonly number[] = [];
   let looks: (readonly Problem[])[] = [];
 
   for (const [event, state] of replay(timeline)) {
@@ -97,6 +100,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       noted.add(`${scenario} ${key}`);
     };
 
+    if (event === state.fault) found = [];
     if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event))));
     if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
@@ -120,14 +124,18 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       for (const problem of lasting) sight(problem, true);
       if (!event.settled && lasting.length === 0) sight(unrest(looks.at(-1) ?? []));
       const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
-      const check = lasting.length > 0 ? checkWrites(state) : undefined;
+      const check = checkWrites(state);
+      found = check?.found ?? [];
       if (check && has('write-lost')) for (const value of check.lost) lost.add(value);
       if (check && has('write-missing')) for (const value of valuesIn(check.missing)) lost.add(value);
       if (check && has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
       looks = [];
     }
   }
-  return { sightings: [...sightings.values()], notes, lost, duplicated };
+  const checked = new Set([...found, ...lost]);
+  const acknowledged = events.flatMap((event) => (event.type === 'write' && event.outcome === 'acknowledged' ? [event.value] : []));
+  const unchecked = new Set(acknowledged.filter((value) => !checked.has(value)));
+  return { sightings: [...sightings.values()], notes, lost, duplicated, unchecked };
 }
 
 /** Something was wrong when the wait ended, but not for long enough to be sure. Groups whose members come and go never agree for long. */

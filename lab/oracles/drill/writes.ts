@@ -9,6 +9,8 @@ import type { ClusterState } from './state';
 import { byAnswer, listOf } from './text';
 
 export interface WriteCheck {
+  /** Acknowledged, and on at least one node. */
+  readonly found: readonly number[];
   /** Acknowledged, and on no node. */
   readonly lost: readonly number[];
   /** Acknowledged, and on other nodes but not on this one. */
@@ -33,10 +35,12 @@ export function checkWrites(state: ClusterState): WriteCheck | undefined {
     );
   const acknowledged = valuesOf('acknowledged');
   const attempted = state.writes.map(({ value }) => value).sort((a, b) => a - b);
+  const found = acknowledged.filter(isStored);
   return {
+    found,
     // A node that could not be read may have them.
     lost: reads.length < state.looks.size ? [] : acknowledged.filter((value) => !isStored(value)),
-    missing: perNode(acknowledged.filter(isStored), (count) => count === 0),
+    missing: perNode(found, (count) => count === 0),
     disputed: perNode(valuesOf('indeterminate').filter(isStored), (count) => count === 0),
     duplicated: perNode(attempted, (count) => count > 1),
   };
