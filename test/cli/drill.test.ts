@@ -252,3 +252,13 @@ end
 `,
   );
 });
+
+test('a finding names all the scenarios that have it', async (t) => {
+  const twice = changed(({ drill, clusters }) => {
+    drill.scenarios.push('rolling');
+    clusters.push(JSON.parse(JSON.stringify(clusters[0]).replaceAll('"scenario":"kill"', '"scenario":"rolling"')));
+  });
+  const cwd = directory(t, { 'history-1.json': twice });
+  for (const format of ['pretty', 'concise', 'github', 'sarif', 'junit', 'json'])
+    assert.match((await run(cwd, [...render, '--format', format])).stdout, /calls to it fail\. Also in: rolling\./, format);
+});

@@ -40,9 +40,21 @@ export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 /** The most severe first, and of those the one with the fewest steps. */
 export function occurrencesOf(drills: readonly Judged[]): readonly Occurrence<DrillFailure, DrillResult>[] {
   const rankOf = ({ severity }: DrillFailure) => severities.indexOf(severity);
+  const all = drills.flatMap(({ result }) => result.failures);
   return drills
-    .flatMap(({ result }) => result.failures.map((failure) => ({ failure, source: result, related: relatedOf(failure) })))
+    .flatMap(({ result }) =>
+      result.failures.map((failure) => ({ failure: withOtherScenarios(failure, all), source: result, related: relatedOf(failure) })),
+    )
     .sort((a, b) => rankOf(a.failure) - rankOf(b.failure) || a.failure.steps.length - b.failure.steps.length);
+}
+
+/** Failures of one rule and line become one finding, and most formats show only its message. */
+function withOtherScenarios(failure: DrillFailure, all: readonly DrillFailure[]): DrillFailure {
+  const same = all.filter(
+    ({ rule, place }) => rule === failure.rule && place.path === failure.place.path && place.line === failure.place.line,
+  );
+  const others = [...new Set(same.map(({ scenario }) => scenario))].filter((scenario) => scenario !== failure.scenario);
+  return others.length === 0 ? failure : { ...failure, message: `${failure.message} Also in: ${others.join(', ')}.` };
 }
 
 function relatedOf({ steps }: DrillFailure): Occurrence['related'] {
