@@ -31,9 +31,18 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     at: first.at,
     nodes,
     steps: stepsOf(timeline, cause),
-    details:
-      details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details,
+    details: [
+      ...(details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details),
+      ...waitOf(timeline, first),
+    ],
   };
+}
+
+/** A problem that outlasted the wait may still end later. */
+function waitOf({ events }: Timeline, { lasting, at }: Sighting): readonly string[] {
+  const wait = events.filter((event) => event.type === 'judged').find((event) => event.at === at);
+  if (!lasting || !wait) return [];
+  return [`The drill waited ${Math.round((at - wait.since) / 100) / 10} s for recovery. Use --settle to wait longer.`];
 }
 
 /** The fault, as the end of a sentence. */

@@ -49,6 +49,7 @@ test('a history of version 1 is reported in every format, without Elixir', async
   assert.deepEqual([status, stderr], [1, '']);
   assert.match(stdout, /^error\[drill-process-lost\]: Ledger\.Book .+\n --> lib\/ledger\/book\.ex:8:5\n {2}\|\n8 \| {5}case GenServer/);
   assert.match(stdout, /^ +8\.0 s +a is killed$/m);
+  assert.match(stdout, /^ {2}The drill waited 12\.1 s for recovery\. Use --settle to wait longer\.$/m);
   assert.match(stdout, /^ {2}scenario: kill \(1 of 1 run\)$/m);
   assert.match(stdout, /^ledger: 3 nodes, split 2 \| 1\n {2}boot +passed +8\.0 s\n {2}kill +failed +13\.2 s {2}1 of 1 run\nWatched/m);
   assert.match(stdout, /\n1 error\. 2 scenarios: 1 failed, 1 passed\.\n$/);

@@ -215,7 +215,7 @@ test('nine lost games are one finding, however long their names are', () => {
   );
   assert.deepEqual(
     failures.map(({ message, details }) => [message, details.length]),
-    [['9 names of Game have no registered process after node a is killed: no node takes over, so calls to them fail.', 9]],
+    [['9 names of Game have no registered process after node a is killed: no node takes over, so calls to them fail.', 9 + 1]],
   );
 });
 
@@ -322,4 +322,11 @@ test('writes that no read covered after the last fault are not checked', () => {
   const late: DrillEvent = { type: 'write', at, since: at, node: 'b', value: 9999, outcome: 'acknowledged' };
   const { coverage } = judge({ ...history, clusters: [{ repetition: 1, events: [...events, late] }] });
   assert.match(coverage.join('\n'), /Of the \d+ checked: 0 lost, 0 duplicated\.\nNot checked: 1 acknowledged write,/);
+});
+
+test('only a failure that outlasted the wait says how long that was', () => {
+  const lastDetail = (plant: Plant) => judge(historyOf(plain, [plant])).failures[0]?.details.at(-1) ?? '';
+  for (const plant of [billingLost, onOther(({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') }))])
+    assert.match(lastDetail(plant), /^The drill waited [\d.]+ s for recovery\. Use --settle/);
+  assert.match(lastDetail({ act: (cluster) => crash(cluster, other(cluster)) }), /^Peers crashed/);
 });
