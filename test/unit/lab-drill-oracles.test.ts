@@ -330,3 +330,32 @@ test('only a failure that outlasted the wait says how long that was', () => {
     assert.match(lastDetail(plant), /^The drill waited [\d.]+ s for recovery\. Use --settle/);
   assert.match(lastDetail({ act: (cluster) => crash(cluster, other(cluster)) }), /^Peers crashed/);
 });
+
+test("a call that is stuck on a library's server is reported at the call, and other waits are not", () => {
+  const call = { path: 'lib/sync.ex', line: 21 };
+  const failuresOf = (callee: Process, idOf = (_at: number) => '1') => {
+    const plant = onOther((look, label, { at }) => ({
+      processes: {
+        ...look.processes,
+        [`${label}/x`]: processOf('Sync', { waits: { id: idOf(at), on: `${label}/y`, place: call } }),
+        [`${label}/y`]: callee,
+      },
+    }));
+    return judge(historyOf(plain, [plant])).failures;
+  };
+  const tracker = { module: 'Swarm.Tracker' };
+  assert.deepEqual(
+    failuresOf(tracker).map(({ rule, severity, place, message, details }) => [rule, severity, place, message, details[0]]),
+    [
+      [
+        'drill-deadlock',
+        'error',
+        call,
+        'Sync is blocked after node a is killed: its call on node c never returns.',
+        'Sync on node c waits for Swarm.Tracker on node c',
+      ],
+    ],
+  );
+  assert.deepEqual(failuresOf(processOf('LongPoll')), []);
+  assert.deepEqual(failuresOf(tracker, String), []);
+});
