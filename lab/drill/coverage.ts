@@ -8,7 +8,7 @@ import { stateOf } from '../oracles/drill/state';
 import { counted, listOf, shortened } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillHistory, Look } from './history';
-import type { DrillResult } from './result';
+import type { DrillResult, ScenarioOutcome } from './result';
 
 export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage'> {
   /** Whether there was anything to check but that the application stays up. */
@@ -100,6 +100,14 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     checked: names.length + views.length + invariants.length > 0 || wasRead,
     doubt: doubts[0],
   };
+}
+
+/** One clean `boot-together` says little: a race between booting nodes shows only in some runs. */
+export function adviceOn(scenarios: readonly ScenarioOutcome[]): readonly string[] {
+  const isCleanOnce = scenarios.some(
+    ({ scenario, status, runs }) => scenario === 'boot-together' && (status === 'passed' || status === 'survived') && runs.of === 1,
+  );
+  return isCleanOnce ? ['boot-together ran once, and boot races are intermittent. Try --scenario boot-together --repeat 10.'] : [];
 }
 
 /** Claims nothing about writes that were not checked. */

@@ -2,7 +2,7 @@
 import { baselineOf } from '../oracles/drill/baseline';
 import { causesOf } from '../oracles/drill/causes';
 import { type Examination, examine } from '../oracles/drill/index';
-import { type Coverage, coverageOf } from './coverage';
+import { adviceOn, type Coverage, coverageOf } from './coverage';
 import { describeFailure } from './failure';
 import type { DrillHistory, ScenarioName, Timeline } from './history';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
@@ -36,7 +36,7 @@ export function judge(history: DrillHistory): DrillResult {
     scenarios,
     failures,
     watched: covered.watched,
-    coverage: covered.coverage,
+    coverage: [...covered.coverage, ...adviceOn(scenarios)],
   };
 }
 

@@ -359,3 +359,19 @@ test("a call that is stuck on a library's server is reported at the call, and ot
   assert.deepEqual(failuresOf(processOf('LongPoll')), []);
   assert.deepEqual(failuresOf(tracker, String), []);
 });
+
+test('one clean boot-together suggests --repeat', () => {
+  const advises = (history: DrillHistory) => judge(history).coverage.some((line) => /intermittent.+--repeat/.test(line));
+  const together = (plants: readonly Plant[]): DrillHistory => {
+    const history = edited(historyOf(plain, plants), (event) =>
+      'scenario' in event && event.scenario === 'kill' ? { ...event, scenario: 'boot-together' } : event,
+    );
+    return { ...history, drill: { ...history.drill, scenarios: ['boot-together'] } };
+  };
+  assert.deepEqual([together([{}]), together([{}, {}]), together([billingLost]), historyOf(plain)].map(advises), [
+    true,
+    false,
+    false,
+    false,
+  ]);
+});
