@@ -20,6 +20,8 @@ export interface DrillOptions extends LabOptions {
   readonly budgetMs?: number | undefined;
   /** Divides drills, and the chains of one that has the default scenarios. */
   readonly shard?: Shard | undefined;
+  /** The clusters share a store, whether or not the project shows it. */
+  readonly serial?: boolean;
   onEvent(event: DrillProgress): void;
 }
 
@@ -53,7 +55,7 @@ function plan({ project }: Lab, spec: DrillSpec, { shard, nodeNames = [] }: Dril
 
 async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: DrillOptions): Promise<readonly DrillHistory[]> {
   const { budgetMs = Number.POSITIVE_INFINITY, onEvent } = options;
-  const traits = traitsOf(lab, options.env, options.nodeNames ?? []);
+  const traits = traitsOf(lab, options.env, options.nodeNames ?? [], options.serial);
   const budget = new AbortController();
   const timer = setTimeout(() => budget.abort(new OutOfTime('the time budget was spent.')), Math.min(budgetMs, 2 ** 31 - 1));
   const interruption = new AbortController();

@@ -24,7 +24,7 @@ export const defaultSettleMs = 12_000;
 const absolutePath = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
 const clientSocket = /:(?:gen_tcp|ssl)\.connect\b/;
 
-export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[]): Traits {
+export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[], serial = false): Traits {
   const sources = sourcesOf(lab.project);
   const packages = lab.project.dependencies.flatMap((ebin) => {
     const name = path.basename(path.dirname(ebin));
@@ -45,7 +45,8 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
       packages.find(({ service }) => service && !isIsolated(service))?.name ??
       absolutePath.exec(sources)?.[1] ??
       variables.filter(isLocation).map((name) => `the location in ${name}`)[0] ??
-      (clientSocket.test(sources) ? 'the server that the application connects to' : undefined),
+      (clientSocket.test(sources) ? 'the server that the application connects to' : undefined) ??
+      (serial ? 'a store, as --serial says' : undefined),
     hasFixedNames:
       nodeNames.length > 0 ||
       sources.includes('NETSPLIT_NODES') ||

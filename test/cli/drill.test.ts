@@ -205,6 +205,7 @@ test('wrong flags and damaged histories fail before anything is built or written
     ['--output-file sarif:missing/out', /the report cannot be written/],
     ['--history out --html ./out', /`--history` and `--html` name the same file/],
     ['--render history-1.json --html history-1.json', /`--render` and `--html` name the same file/],
+    ['--render history-1.json --serial', /runs nothing.+`--serial`/],
     ['--render history-1.json --scenario cut', /runs nothing.+`--scenario`/],
     ['--render missing.json', /`missing\.json` cannot be read/],
     ['--render binary.json', /`binary\.json` cannot be read/],

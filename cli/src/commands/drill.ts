@@ -57,7 +57,7 @@ async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<Exit
   if (saved !== undefined) checkRenderFlags(parsed);
   const overrides = readOverrides(parsed);
   const spec: DrillSpec = { ...readExpressions(parsed), ...overrides };
-  const asked = { ...readRunOptions(parsed), overrides };
+  const asked = { ...readRunOptions(parsed), overrides, serial: parsed.has('serial') };
   checkPaths(parsed, cwd);
 
   return withLab(host, async (lab) => {

@@ -22,6 +22,7 @@ const runFlags: Flags = {
   },
   'at-most-one': { value: 'EXPR', repeatable: true, help: 'must be true on at most one node, also during a cut; may be repeated' },
   settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
+  serial: { help: 'run one cluster at a time, for clusters that share a store outside their nodes' },
   'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
   save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
