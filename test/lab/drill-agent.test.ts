@@ -397,5 +397,13 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.deepEqual(report.place, at('billing', 5));
         assert.match(report.reason, /failed to start child: :billing .*already started/);
       });
+
+      await t.test('a long boot error keeps its end', async () => {
+        const failing = '{Function, :identity, [{:error, {String.duplicate("x", 600), :the_cause}}]}';
+        await b.eval(`Application.stop(:shop); Application.put_env(:shop, :more, [%{id: :long, start: ${failing}}])`);
+        const isExit = ({ kind }: Report) => kind === 'application-exit';
+        const report = (await reportsOf(b, () => assert.rejects(b.call(start, {})), isExit)).at(-1);
+        assert.match(report && 'reason' in report ? report.reason : '', /:the_cause\}$/);
+      });
     });
 });

@@ -375,3 +375,10 @@ test('one clean boot-together suggests --repeat', () => {
     false,
   ]);
 });
+
+test('a long boot error keeps its cause', () => {
+  const cause = `failed to start child: Cache (EXIT) no with clause matching: {:aborted, ${'{:nested, '.repeat(60)}:cstruct}`;
+  const reason = `Shop.start(:normal, []) returned an error: ${'shutdown: failed to start child: Shop.Tree (EXIT) '.repeat(12)}${cause}`;
+  const plant: Plant = { act: (cluster) => cluster.emit({ type: 'node', node: 'f', state: 'boot-failed', reason }) };
+  assert.deepEqual(judge(historyOf(plain, [plant])).failures[0]?.details, [`node f: … ${cause}`]);
+});

@@ -35,9 +35,15 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
     nodes: [event.node],
     details: [
       ...(crash ? [`${crash.module} crashed on node ${event.node}: ${shortened(crash.reason, 300)}`] : []),
-      ...(reason && !/^:?shutdown$/.test(reason) ? [`node ${event.node}: ${shortened(reason, 500)}`] : []),
+      ...(reason && !/^:?shutdown$/.test(reason) ? [`node ${event.node}: ${causeOf(reason)}`] : []),
     ],
   };
+}
+
+/** The cause comes last, so a long reason loses the supervisors above the child that failed. */
+function causeOf(reason: string): string {
+  const innermost = reason.lastIndexOf('failed to start child: ');
+  return shortened(reason.length > 500 && innermost > 0 ? `… ${reason.slice(innermost)}` : reason, 1500);
 }
 
 /** A supervisor counts restarts for five seconds by default, and its tree then needs time to shut down. */

@@ -14,6 +14,8 @@ defmodule Netsplit.Drill.Reports do
   @loggers [:proc_lib, :supervisor, :application_controller]
   # Reports that differ only in their reason are sent once in this time.
   @interval 1_000
+  # The cause of a failed boot comes last, after each supervisor above it.
+  @longest_exit 4_000
 
   @spec start() :: :ok
   def start do
@@ -139,7 +141,8 @@ defmodule Netsplit.Drill.Reports do
   defp report({:exit, application, reason}, state) do
     place = Blame.application(state.blame, application, reason)
     report = Places.put(%{kind: "application-exit", application: application}, place)
-    emit(state, report, fn -> %{reason: Text.one_line(Application.format_error(reason))} end)
+    text = fn -> Text.one_line(Application.format_error(reason), @longest_exit) end
+    emit(state, report, fn -> %{reason: text.()} end)
   end
 
   defp report(:mnesia, state), do: emit(state, %{kind: "mnesia-inconsistent"})

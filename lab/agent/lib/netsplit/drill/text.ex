@@ -46,8 +46,8 @@ defmodule Netsplit.Drill.Text do
   def exit_reason(reason), do: shorten(value(reason))
 
   @doc "Leaves out stack traces, and what differs each time that the same thing fails."
-  @spec one_line(String.t()) :: String.t()
-  def one_line(text) do
+  @spec one_line(String.t(), pos_integer) :: String.t()
+  def one_line(text, longest \\ @longest) do
     text
     |> String.split("\n")
     |> Enum.reject(&(&1 =~ ~r/^\s{4,}(\(\w+ [^)]*\) |\S+\.(exs?|erl):\d+: )/))
@@ -55,12 +55,12 @@ defmodule Netsplit.Drill.Text do
     |> Enum.join(" ")
     |> String.replace(~r/#(PID|Reference|Port)<[\d.]+>/, "#\\1<>")
     |> String.replace("** ", "")
-    |> shorten()
+    |> shorten(longest)
   end
 
-  @spec shorten(String.t()) :: String.t()
-  def shorten(text) do
-    case String.split_at(text, @longest) do
+  @spec shorten(String.t(), pos_integer) :: String.t()
+  def shorten(text, longest \\ @longest) do
+    case String.split_at(text, longest) do
       {_, ""} -> text
       {start, _} -> start <> "…"
     end
