@@ -205,6 +205,19 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.deepEqual(reports, [{ kind: 'holder-down', pid, reason: ':normal' }]);
       });
 
+      await t.test('a server that overwrites its initial call is known by its callback module', async () => {
+        await a.eval(`{:ok, pid} = GenServer.start(Shop.Billing, nil, name: {:global, :labelled})
+          :sys.replace_state(pid, fn state -> Process.put(:"$initial_call", {Shop, :join, 0}); state end)`);
+        const { names, processes } = await look(a);
+        const pid = names.find(({ name }) => name === ':labelled')?.pid ?? '';
+        assert.deepEqual(processes[pid], { module: 'Shop.Billing', place: at('billing', 5) });
+        await reportsOf(
+          a,
+          () => a.eval('GenServer.stop({:global, :labelled})'),
+          ({ kind }) => kind === 'holder-down',
+        );
+      });
+
       await t.test('a holder that crashes is reported with its error', async () => {
         await a.eval('{:ok, pid} = GenServer.start(Shop.Worker, nil, name: {:global, :fragile})');
         await look(a);

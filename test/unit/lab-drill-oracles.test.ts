@@ -382,3 +382,20 @@ test('a long boot error keeps its cause', () => {
   const plant: Plant = { act: (cluster) => cluster.emit({ type: 'node', node: 'f', state: 'boot-failed', reason }) };
   assert.deepEqual(judge(historyOf(plain, [plant])).failures[0]?.details, [`node f: … ${cause}`]);
 });
+
+test('the first line of a module that is no server is not blamed for a name', () => {
+  const history = withLooks(historyOf(plain, [billingLost]), (look) => ({
+    ...look,
+    processes: Object.fromEntries(
+      Object.entries(look.processes).map(([pid, process]) => [
+        pid,
+        process.module === 'Billing' ? { ...process, place: { path: 'lib/invoice.ex', line: 1 } } : process,
+      ]),
+    ),
+  }));
+  const { failures } = judge({ ...history, landmarks: { ...history.landmarks, global: placeOf('Names') } });
+  assert.deepEqual(
+    failures.map(({ place }) => place),
+    [placeOf('Names')],
+  );
+});

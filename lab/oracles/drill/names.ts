@@ -139,11 +139,13 @@ export function placeOf({ history, baseline, state }: Moment, record: NameRecord
     const invariant = history.drill.invariants.find(({ name }) => name === record.name);
     return invariant?.target ?? invariant?.place;
   }
-  const own = [...record.holders.values()].find((process) => process?.place)?.place;
+  const places = [...record.holders.values()].flatMap((process) => process?.place ?? []);
+  // A module that neither starts nor names a process has only its first line.
+  const own = places.find(({ line }) => line > 1);
   if (own) return own;
   const words: readonly string[] = record.name.match(/[A-Z][\w.]*/g) ?? [];
   const mentioned = [...baseline.singletons.values(), ...liveProcesses(state).values()].find(
-    ({ module, place }) => place && words.includes(module),
+    ({ module, place }) => place && place.line > 1 && words.includes(module),
   );
-  return mentioned?.place ?? history.landmarks[record.registry];
+  return mentioned?.place ?? history.landmarks[record.registry] ?? places[0];
 }

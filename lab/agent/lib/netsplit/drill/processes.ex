@@ -27,6 +27,8 @@ defmodule Netsplit.Drill.Processes do
     "Elixir.Task": :await_many
   ]
 
+  @serving ~w(loop handle_msg try_dispatch try_handle_call try_handle_cast try_handle_info try_handle_continue)a
+
   # In words. A backtrace prints every term on the stack.
   @largest_heap 500_000
 
@@ -50,8 +52,40 @@ defmodule Netsplit.Drill.Processes do
     with [status: status, initial_call: spawned, dictionary: dictionary] <-
            Process.info(pid, [:status, :initial_call, :dictionary]) do
       recorded = with {_, call} <- List.keyfind(dictionary, :"$initial_call", 0), do: call
-      {module(recorded) || spawned_module(pid, spawned), status == :waiting}
+      module = callback_module(pid, recorded) || module(recorded) || spawned_module(pid, spawned)
+      {module, status == :waiting}
     end
+  end
+
+  # A GenServer may overwrite its initial call, as a label. Its loop keeps the callback module on the
+  # stack: by itself, or in a record since OTP 26. An Agent is known by its initial call.
+  defp callback_module(pid, {module, function, _})
+       when module != :supervisor and function != :init do
+    with [current_stacktrace: stack, total_heap_size: heap] when heap <= @largest_heap <-
+           Process.info(pid, [:current_stacktrace, :total_heap_size]),
+         true <- Enum.any?(stack, &serving?/1),
+         {_, trace} <- Process.info(pid, :backtrace),
+         false <- String.contains?(trace, "'Elixir.Agent.Server'"),
+         slots = Regex.scan(module_slot(), trace, capture: :all_but_first),
+         [callback] <- for([name] <- slots, own <- own_server(name), uniq: true, do: own) do
+      callback
+    else
+      _ -> nil
+    end
+  end
+
+  defp callback_module(_pid, _recorded), do: nil
+
+  defp module_slot,
+    do: ~r/^y\(\d+\) +(?:\{(?:callback_cache|server_data),.*fun )?'(Elixir\.[\w.]+)'/m
+
+  defp serving?({module, function, _, _}), do: module == :gen_server and function in @serving
+
+  defp own_server(name) do
+    module = String.to_existing_atom(name)
+    if Places.own?(module) and function_exported?(module, :init, 1), do: [module], else: []
+  rescue
+    ArgumentError -> []
   end
 
   @doc "The module of an initial call as `:proc_lib` records it."
