@@ -89,18 +89,26 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen:
   return `<section class="failure">${failures.map((failure) => headlineOf(failure, host)).join('')}${isOpen ? story : fold('Timeline and steps', story)}</section>`;
 }
 
-function headlineOf({ message, place, source, rule, scenario, runs, details }: Failure, host: Host): string {
+function headlineOf({ message, place, source, rule, scenario, runs, details, possibleCauses = [] }: Failure, host: Host): string {
   const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
   const list = (lines: readonly string[]) =>
     lines.length > 0 ? `<ul class="details">${lines.map((line) => `<li>${prose(line)}</li>`).join('')}</ul>` : '';
   const shown = details.length > openDetails + 1 ? openDetails : details.length;
   return [
     `<div class="headline"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>`,
-    source === undefined ? '' : `<p class="source"><span>${Number(place.line)}</span><samp>${escaped(source)}</samp></p>`,
+    sourceView(place, source),
     list(details.slice(0, shown)),
     shown < details.length ? `<details><summary>${details.length - shown} more</summary>${list(details.slice(shown))}</details>` : '',
+    ...possibleCauses.map(
+      (cause) =>
+        `<p><strong>Possible cause:</strong> ${host.place(cause.place)} · ${host.rule(cause.rule)}<br>${prose(cause.message)}</p>${sourceView(cause.place, cause.source)}`,
+    ),
     '</div>',
   ].join('');
+}
+
+function sourceView({ line }: Place, source: string | undefined): string {
+  return source === undefined ? '' : `<p class="source"><span>${Number(line)}</span><samp>${escaped(source)}</samp></p>`;
 }
 
 /** The steps of all these failures in the order of time, each once. */

@@ -92,6 +92,14 @@ export interface Runs {
   readonly of: number;
 }
 
+/** A finding of `netsplit check` that can cause a failure. */
+export interface PossibleCause {
+  readonly rule: string;
+  readonly message: string;
+  readonly place: Place;
+  readonly source?: string;
+}
+
 export interface Failure {
   readonly rule: string;
   readonly message: string;
@@ -102,6 +110,7 @@ export interface Failure {
   readonly runs: Runs;
   readonly steps: readonly Step[];
   readonly details: readonly string[];
+  readonly possibleCauses?: readonly PossibleCause[];
   /** Indexes into `scenes`: its scenario, and what the same cluster went through before, if a step lies there. */
   readonly scene?: number;
   readonly sceneBefore?: number;

@@ -14,6 +14,13 @@ export interface DrillStep {
   readonly place?: Place;
 }
 
+/** A finding of `netsplit check` that can cause a failure. */
+export interface PossibleCause {
+  readonly rule: string;
+  readonly message: string;
+  readonly place: Place;
+}
+
 export interface DrillFailure {
   readonly rule: string;
   readonly severity: Severity;
@@ -28,6 +35,8 @@ export interface DrillFailure {
   readonly steps: readonly DrillStep[];
   /** A line each: the names that were lost, what each node sees, the values that are missing. */
   readonly details: readonly string[];
+  /** The command adds them, since they need the sources. */
+  readonly possibleCauses?: readonly PossibleCause[];
   /** "n of m runs". */
   readonly runs: { readonly failed: number; readonly of: number };
 }

@@ -7,14 +7,16 @@ import type { DrillSpec } from '../../../lab/drill/spec';
 import type * as Lab from '../../../lab/index';
 import { describeFlags, describeRows, type Parsed } from '../arguments';
 import { cachePicture, checkPaths, historyText, readHistory, writeAsked } from '../drill/files';
-import { judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
+import { explained, judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
 import { jsonDrills } from '../drill/json';
 import { sourceLinks } from '../drill/links';
 import { checkRenderFlags, drillFilesOf, flags, readExpressions, readOverrides } from '../drill/options';
+import { type Candidate, findCandidates } from '../drill/possible-causes';
 import { drillNarration } from '../drill/progress';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
 import type { ExitStatus, Host } from '../host';
 import { labCommand, type Reporter } from '../lab/command';
+import { shownFrom } from '../lab/findings';
 import { readRunOptions } from '../lab/flags';
 import { withLab } from '../lab/load';
 import { runInLab } from '../lab/run';
@@ -65,9 +67,12 @@ async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<Exit
       return report({ root: rootOf(cwd, lab), histories: readHistory(saved, cwd, lab) }, parsed, host, lab, reporter);
     const files = drillFilesOf(parsed, lab, cwd);
     const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
-    const narration = drillNarration((history) => judged(history, rootOf(cwd, lab), lab));
+    const root = rootOf(cwd, lab);
+    // An event reports each drill as it ends, and linting then would delay the drills that still run.
+    const candidates = parsed.value('format') === 'events' ? await findCandidates(root, parsed.value('config'), host) : undefined;
+    const narration = drillNarration((history) => explained(judged(history, root, lab), candidates ?? [], root, shownFrom(cwd, root), lab));
     const result = await runInLab(parsed, host, narration, (options) => lab.drill(planner, { ...asked, ...options }));
-    const status = await report(result, parsed, host, lab, reporter);
+    const status = await report(result, parsed, host, lab, reporter, candidates);
     if (parsed.has('save')) saveFiles('drill', [lab.drillFileOf(spec)], result.root, host);
     return status;
   });
@@ -82,9 +87,19 @@ function rootOf(cwd: string, lab: typeof Lab): string {
   }
 }
 
-async function report({ root, histories }: DrillRun, parsed: Parsed, host: Host, lab: typeof Lab, reporter: Reporter): Promise<ExitStatus> {
+async function report(
+  { root, histories }: DrillRun,
+  parsed: Parsed,
+  host: Host,
+  lab: typeof Lab,
+  reporter: Reporter,
+  known?: readonly Candidate[],
+): Promise<ExitStatus> {
   const unwritten = [...writeAsked(parsed, 'history', () => historyText(histories), host.cwd)];
-  const drills = histories.map((history) => judged(history, root, lab));
+  const verdicts = histories.map((history) => judged(history, root, lab));
+  const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
+  const candidates = known ?? (hasFailed ? await findCandidates(root, parsed.value('config'), host) : []);
+  const drills = verdicts.map((verdict) => explained(verdict, candidates, root, shownFrom(host.cwd, root), lab));
   const results = drills.map(({ result }) => result);
   const html = () =>
     lab.htmlOf(

@@ -1,15 +1,17 @@
 /** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { DrillHistory } from '../../../lab/drill/history';
 import type { Picture } from '../../../lab/drill/picture/picture';
-import type { DrillFailure, DrillResult } from '../../../lab/drill/result';
+import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/drill/result';
 import type * as Lab from '../../../lab/index';
 import type { Place } from '../../../lab/race/scenario';
 import { disk } from '../../../server/src/disk.node';
 import type { Problem } from '../lab/command';
-import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
+import { type LabFinding, labFindingsOf, type Occurrence, type Shown } from '../lab/findings';
 import { isWithin } from '../paths';
 import { severities } from '../report';
+import { type Candidate, possibleCausesOf } from './possible-causes';
 
 export interface Judged {
   readonly history: DrillHistory;
@@ -23,6 +25,31 @@ export function judged(history: DrillHistory, root: string, lab: typeof Lab): Ju
   const result = verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [] } : verdict;
   let picture: Picture | undefined;
   return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
+}
+
+/** Adds possible causes to each failure whose source is there. The picture links to them; the other reports have them in the details. */
+export function explained(
+  { history, result }: Judged,
+  candidates: readonly Candidate[],
+  root: string,
+  shown: Shown,
+  lab: typeof Lab,
+): Judged {
+  const failures = result.failures.map((failure): DrillFailure => {
+    const possibleCauses = existsSync(path.resolve(root, failure.place.path)) ? possibleCausesOf(failure, candidates) : [];
+    return possibleCauses.length > 0 ? { ...failure, possibleCauses } : failure;
+  });
+  const detailOf = ({ rule, message, place }: PossibleCause) => `Possible cause: ${shown(place.path)}:${place.line} (${rule}): ${message}`;
+  const detailed = failures.map((failure) => ({
+    ...failure,
+    details: [...(failure.possibleCauses ?? []).map(detailOf), ...failure.details],
+  }));
+  let picture: Picture | undefined;
+  return {
+    history,
+    result: { ...result, failures: detailed },
+    picture: () => (picture ??= lab.pictureOf(history, { ...result, failures }, (place) => lineAt(place, root))),
+  };
 }
 
 function lineAt({ path: file, line }: Place, root: string): string | undefined {
@@ -57,10 +84,11 @@ function withOtherScenarios(failure: DrillFailure, all: readonly DrillFailure[])
   return others.length === 0 ? failure : { ...failure, message: `${failure.message} Also in: ${others.join(', ')}.` };
 }
 
-function relatedOf({ steps }: DrillFailure): Occurrence['related'] {
-  return steps.flatMap(({ at, node, text, place }) =>
+function relatedOf({ steps, possibleCauses = [] }: DrillFailure): Occurrence['related'] {
+  const own = steps.flatMap(({ at, node, text, place }) =>
     place ? [{ message: `At ${seconds(at)}${node === undefined ? '' : ` on node ${node}`}: ${text}`, place }] : [],
   );
+  return [...own, ...possibleCauses.map(({ rule, message, place }) => ({ message: `Possible cause (${rule}): ${message}`, place }))];
 }
 
 /** The first reason why the run ended early. */

@@ -42,6 +42,11 @@ export function jsonDrill({ history, result: { drill, failures, ...rest }, pictu
   };
 }
 
-function jsonFailure({ place, steps, ...rest }: DrillFailure, shown: Shown): object {
-  return { ...rest, ...jsonPlace(place, shown), steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })) };
+function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: Shown): object {
+  return {
+    ...rest,
+    ...jsonPlace(place, shown),
+    steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
+    ...(possibleCauses && { possibleCauses: possibleCauses.map(({ place: at, ...cause }) => ({ ...cause, ...jsonPlace(at, shown) })) }),
+  };
 }

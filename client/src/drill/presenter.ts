@@ -18,6 +18,7 @@ interface DrillFailure extends Failure {
   readonly scenario: string;
   readonly steps: readonly Step[];
   readonly details: readonly string[];
+  readonly possibleCauses?: readonly (Place & { readonly rule: string; readonly message: string })[];
 }
 
 interface Outcome {
@@ -74,14 +75,19 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     summaryOf: () => [],
     causeOf: ({ drill }) => ({ failure: drill, scenarios: drill.drills }),
     // A fault has no place in the code, but it is what led to the failure, so it is listed at the finding's own line.
-    relatedOf: ({ drill, path, range }) =>
-      drill.steps.map((step) => {
+    relatedOf: ({ drill, path, range }) => [
+      ...drill.steps.map((step) => {
         const start = { line: step.line ?? 1, column: 1 };
         return {
           message: stepText(step),
           ...(step.path === undefined ? { path, range } : { path: step.path, range: { start, end: start } }),
         };
       }),
+      ...(drill.possibleCauses ?? []).map((cause) => {
+        const start = { line: cause.line, column: 1 };
+        return { message: `Possible cause (${cause.rule}): ${cause.message}`, path: cause.path, range: { start, end: start } };
+      }),
+    ],
     pageOfFailure: pageOf,
     pageOfResult: (origin, result) => (result.scenarios.some(({ status }) => status !== 'not-run') ? pageOf(origin, result) : undefined),
     isShown: isShownDrill,

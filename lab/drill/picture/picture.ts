@@ -54,15 +54,20 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     return scenes.push(sceneOf(material, { from, to })) - 1;
   }
 
+  const sourceAt = (place: Place) => {
+    const source = lineAt?.(place)?.trim().slice(0, 200);
+    return source ? { source } : {};
+  };
   const failures = result.failures.map((failure): Failure => {
     const { rule, message, place, scenario } = failure;
     const run = runOf(failure);
-    const source = lineAt?.(place)?.trim().slice(0, 200);
+    const possibleCauses = failure.possibleCauses?.map((cause) => ({ ...cause, ...sourceAt(cause.place) }));
     const shown = run && failure.at < run.from ? { from: run.origin, to: run.to } : run;
     const hasEarlier = run && shown && failure.steps.some(({ at }) => at < shown.from);
     return {
       ...{ rule, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },
-      ...(source && { source }),
+      ...sourceAt(place),
+      ...(possibleCauses && { possibleCauses }),
       ...(run && { scene: draw(run, true, shown) }),
       ...(hasEarlier && { sceneBefore: draw(run, true, { from: run.origin, to: shown.from }) }),
     };

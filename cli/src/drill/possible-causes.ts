@@ -1,0 +1,62 @@
+/** The findings of `netsplit check` that can explain a failure of a drill. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { possibleCauseRules } from '../../../core/lint/drill-rules';
+import { rules } from '../../../core/rules/index';
+import { positionAt } from '../../../core/text/positions';
+import type { DrillFailure, PossibleCause } from '../../../lab/drill/result';
+import { findTargets } from '../files';
+import type { Host } from '../host';
+import { lintTargets } from '../lint';
+import { relativePath } from '../paths';
+import { oneLine } from '../terminal';
+import { openWorkspace } from '../workspace';
+
+/** A finding, with the first and last line of its module, or of its file if it is in none. */
+export interface Candidate extends PossibleCause {
+  readonly module: { readonly from: number; readonly to: number };
+}
+
+const mostCauses = 2;
+
+/** Lints the project with its configuration. It never throws: the result of a drill stands without possible causes. */
+export async function findCandidates(root: string, configuration: string | undefined, host: Host): Promise<readonly Candidate[]> {
+  if (!existsSync(path.join(root, 'mix.exs'))) return [];
+  try {
+    return await lint(root, configuration, host.cwd);
+  } catch (error) {
+    host.note(oneLine(`could not lint the project for possible causes: ${error instanceof Error ? error.message : error}`));
+    return [];
+  }
+}
+
+async function lint(root: string, configuration: string | undefined, cwd: string): Promise<readonly Candidate[]> {
+  const wanted = new Set(Object.values(possibleCauseRules).flat());
+  const run = await openWorkspace(cwd, [root], { configuration });
+  const { targets } = await findTargets([root], run.workspace, { levels: new Map() }, cwd);
+  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => wanted.has(id)), cwd });
+  return after.results.flatMap(({ path: shown, findings }) => {
+    const target = targets.find((each) => each.shown === shown);
+    const document = after.documents.get(shown);
+    if (!target || !document) return [];
+    const { modules } = run.workspace.projects.sourceOf(target.settings.root, target.settings.path, document.text).facts();
+    const lineOf = (offset: number) => positionAt(document.starts, offset).line;
+    return findings.map(({ rule, message, range: { start } }) => {
+      const around = modules.filter(({ range }) => range.start <= start && start < range.end).at(-1)?.range;
+      return {
+        rule: rule.id,
+        message,
+        place: { path: relativePath(root, target.file), line: lineOf(start) },
+        module: { from: lineOf(around?.start ?? 0), to: lineOf(around?.end ?? document.text.length) },
+      };
+    });
+  });
+}
+
+/** The findings of a fitting rule in the failure's module, or else the only such finding in the project. */
+export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, all: readonly Candidate[]): readonly PossibleCause[] {
+  const { path: file, line } = failure.place;
+  const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));
+  const near = fitting.filter(({ place, module }) => place.path === file && module.from <= line && line <= module.to);
+  return (fitting.length === 1 ? fitting : near).slice(0, mostCauses).map(({ rule, message, place }) => ({ rule, message, place }));
+}
