@@ -15,6 +15,25 @@ export function targetOf({ history: { drill } }: Pick<Moment, 'history'>, ...nam
   return names.map((name) => drill.expressions[name]?.target).find(Boolean) ?? drill.place;
 }
 
+/**
+ * Where the process starts that holds the state: one with a cluster-wide name that has moved or restarted. Nothing says which process
+ * `observe` reads, so one that it names, or in the file that it calls, comes first. Any other counts only if no other has moved, and
+ * if the nodes agree, as they do when they all ask one process.
+ */
+function movedProcess({ history: { drill }, state }: Moment, nodesAgree: boolean): Place | undefined {
+  const { observe, setup } = drill.expressions;
+  if (!observe || !state.fault) return undefined;
+  const moved = [...state.names.values()].flatMap(({ name, holders }) => {
+    const process = [...holders.values()].at(-1);
+    return holders.size > 1 && process?.place ? [{ name, place: process.place }] : [];
+  });
+  const only = (some: typeof moved) =>
+    new Set(some.map(({ place }) => `${place.path}:${place.line}`)).size === 1 ? some[0]?.place : undefined;
+  const inFileOf = (target: Place | undefined) => only(moved.filter(({ place }) => place.path === target?.path));
+  if (observe.target) return inFileOf(observe.target) ?? (nodesAgree ? only(moved) : undefined);
+  return only(moved.filter(({ name }) => observe.text.includes(name))) ?? inFileOf(setup?.target) ?? only(moved);
+}
+
 /** Whether the value must stay as it is. Without a setup it may be a leader's name; the name of a node changes at a takeover. */
 export function mustSurvive({ history, baseline }: Pick<Moment, 'history' | 'baseline'>, expected: Observation | undefined): boolean {
   if (!expected || !('text' in expected) || !history.drill.expressions.setup || baseline.observationDrifts) return false;
@@ -28,8 +47,16 @@ export const observed: LookOracle = (moment) => {
   if (!expressions.observe || all.length === 0 || (expressions.setup && state.setupAt === undefined)) return [];
   const subject = expressions.observe.text;
   const details = byAnswer(all.map(([label, observation]) => [label, textOf(observation)]));
+  const nodesAgree = new Set(all.map(([, observation]) => textOf(observation))).size === 1;
   const problem = (kind: Problem['kind'], nodes: readonly Label[], before: readonly string[] = []): readonly Problem[] => [
-    { kind, key: kind, subject, place: targetOf(moment, 'observe'), nodes, details: [...before, ...details] },
+    {
+      kind,
+      key: kind,
+      subject,
+      place: movedProcess(moment, nodesAgree) ?? targetOf(moment, 'observe'),
+      nodes,
+      details: [...before, ...details],
+    },
   ];
 
   const failing = all.flatMap(([label, observation]) => ('error' in observation ? [label] : []));
