@@ -78,11 +78,11 @@ function placeLanes(lanes: readonly Lane[], start: number): readonly PlacedLane[
   });
 }
 
-/** A module keeps its end, which tells it from others. */
+/** A module, a tuple such as `{Registry, key}` and a string keep their end, which tells them from others. */
 function shortened(title: string): string {
   const characters = [...title];
   if (characters.length <= longestTitle) return title;
-  return /^[A-Z]\w*\./.test(title)
+  return /^(?:[A-Z]\w*\.|[{"])/.test(title)
     ? `…${characters.slice(1 - longestTitle).join('')}`
     : `${characters.slice(0, longestTitle - 1).join('')}…`;
 }

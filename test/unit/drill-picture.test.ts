@@ -199,3 +199,9 @@ test('in a job of GitHub or GitLab the file links to the lines of the commit', (
   assert.equal(linksIn(github)({ path: '../../outside.ex', line: 2 }), undefined);
   assert.equal(linksIn({})({ path: 'a.ex', line: 2 }), undefined);
 });
+
+test('the label of a long name keeps its key', () => {
+  const agent = holding('a', 'Shop.Agent', ['{Shop.DistributedRegistry, "agent1"}']);
+  const html = htmlOf([draw(storyOf([scenario(0, 'kill'), ...boot('abc'), look(5000, { a: agent }), look(9000, {})]))]);
+  assert.match(html, />…\w+Registry, (?:"|&quot;|&#34;)agent1(?:"|&quot;|&#34;)\}<\/text>/);
+});
