@@ -35,12 +35,20 @@ export function verdictOf({ status, failures, scenarios }: Picture): string {
   const having = (wanted: Status): string =>
     `${scenarios.filter((each) => each.status === wanted).length} of ${counted(scenarios.length, 'scenario')}`;
   return {
-    failed: `${counted(failures.length, 'failure')} in ${having('failed')}`,
+    failed: `${findingsIn(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
     survived: 'Not a pass: the nodes survived, but there was nothing to check',
     inconclusive: 'Inconclusive: the drill could not tell',
     'not-run': 'Not run',
   }[status];
+}
+
+/** As the report counts: one finding for each rule and line, with its highest severity, however many scenarios show it. */
+function findingsIn(failures: readonly Failure[]): string {
+  const distinct = (some: readonly Failure[]) => new Set(some.map(({ rule, place }) => `${rule} ${place.path}:${place.line}`)).size;
+  const errors = distinct(failures.filter(({ severity }) => severity !== 'warning'));
+  const warnings = distinct(failures) - errors;
+  return [...(errors > 0 ? [counted(errors, 'error')] : []), ...(warnings > 0 ? [counted(warnings, 'warning')] : [])].join(' and ');
 }
 
 export function headerOf(picture: Picture, host: Host): string {

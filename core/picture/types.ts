@@ -102,6 +102,8 @@ export interface PossibleCause {
 
 export interface Failure {
   readonly rule: string;
+  /** A stored picture may have none. It is then an error. */
+  readonly severity?: string;
   readonly message: string;
   readonly place: Place;
   /** The text of that line, if it could be read. */

@@ -205,3 +205,10 @@ test('the label of a long name keeps its key', () => {
   const html = htmlOf([draw(storyOf([scenario(0, 'kill'), ...boot('abc'), look(5000, { a: agent }), look(9000, {})]))]);
   assert.match(html, />…\w+Registry, (?:"|&quot;|&#34;)agent1(?:"|&quot;|&#34;)\}<\/text>/);
 });
+
+test('the verdict counts as the report does: once for each rule and line, by severity', () => {
+  const picture = draw(twoLeaders());
+  const failure = picture.failures[0]!;
+  const failures = [failure, { ...failure, scenario: 'freeze' }, { ...failure, rule: 'drill-process-crashes', severity: 'warning' }];
+  assert.match(htmlOf([{ ...picture, failures }]), /<strong>1 error and 1 warning in 1 of /);
+});

@@ -59,13 +59,13 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     return source ? { source } : {};
   };
   const failures = result.failures.map((failure): Failure => {
-    const { rule, message, place, scenario } = failure;
+    const { rule, severity, message, place, scenario } = failure;
     const run = runOf(failure);
     const possibleCauses = failure.possibleCauses?.map((cause) => ({ ...cause, ...sourceAt(cause.place) }));
     const shown = run && failure.at < run.from ? { from: run.origin, to: run.to } : run;
     const hasEarlier = run && shown && failure.steps.some(({ at }) => at < shown.from);
     return {
-      ...{ rule, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },
+      ...{ rule, severity, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },
       ...sourceAt(place),
       ...(possibleCauses && { possibleCauses }),
       ...(run && { scene: draw(run, true, shown) }),
