@@ -165,7 +165,7 @@ export const drillRules: readonly LabRule[] = [
   },
   {
     id: 'drill-process-lost',
-    summary: 'A cluster-wide name, a leader or a singleton has no process after a fault.',
+    summary: 'A cluster-wide name, a leader or a singleton has no process after a fault, or its process runs on without the name.',
     category: 'availability',
     severity: 'error',
     rationale: `
@@ -173,7 +173,11 @@ export const drillRules: readonly LabRule[] = [
       takeover is slower by design, raise \`--settle\`.
 
       Let every node monitor the holder and try to start it when it goes down. Names that contain a node's name, processes that finish, and temporary
-      processes that die with their node are not reported. It is a warning if the process may be one that starts on demand.`,
+      processes that die with their node are not reported. It is a warning if the process may be one that starts on demand.
+
+      The process can also be alive without its name, so that calls by name fail. After a partition heals, Horde unregisters the loser of a name
+      conflict and sends it an exit signal. A process that traps exits and ignores the signal keeps running, so its supervisor does not start it
+      again. Stop on \`{:EXIT, _, {:name_conflict, _, _, _}}\`.`,
     whyNoEdit,
     examples: [
       {
@@ -185,6 +189,11 @@ export const drillRules: readonly LabRule[] = [
             {:ok, pid} -> Process.monitor(pid)
             {:error, {:already_started, pid}} -> Process.monitor(pid)
           end`,
+      },
+      {
+        title: 'A process that traps exits outlives its Horde name',
+        bad: 'def handle_info({:EXIT, _from, _reason}, state), do: {:noreply, state}',
+        good: 'def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state), do: {:stop, :normal, state}',
       },
     ],
   },
