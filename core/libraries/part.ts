@@ -106,8 +106,8 @@ export const namePerSide = usual('one holder', 'one-per-side', 'Registers the na
 export const needsMajority = usual(
   'consensus',
   'majority',
-  'Commits if most of its members are here',
-  'Cannot commit unless most of its members are here',
+  'Available if most of its members are here',
+  'Unavailable unless most of its members are here',
   'Catches up',
 );
 export const needsDatabase = usual('database', 'outside', reachable, reachable, 'Continues from the database');

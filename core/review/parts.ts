@@ -55,15 +55,16 @@ export function componentsOf(
     const byPath = groupBy(parts, ({ path }) => path);
     const isListed = (kind: PartKind, { path, range }: Place): boolean =>
       byPath.get(path)?.some((part) => part.kind.id === kind.id && contains(range, part.range)) ?? false;
-    const unusedOf = (part: Part): Unused | undefined =>
-      unusedCode(part, reading, part.trace.use ?? part.trace.child) ??
-      (!mayUse(part.kind) && isOnlyStarted(part, reading, readings) ? 'only started' : undefined);
+    const unusedOf = (part: Part): Unused | undefined => {
+      const unused = unusedCode(part, reading, part.trace.use ?? part.trace.child);
+      return unused !== 'not in production' && !mayUse(part.kind) && isOnlyStarted(part, reading, readings) ? 'only started' : unused;
+    };
     return [
       ...parts
         .filter(({ kind, name }) => kind.purpose !== 'cache' || !synced.has(name))
-        .map((part) => ({ ...componentOf(part, reading), unused: unusedOf(part) })),
+        .map((part) => withUse(componentOf(part, reading), unusedOf(part))),
       ...found.sightings.flatMap(({ kind, name, note, ...place }) =>
-        isListed(kind, place) ? [] : { kind, name, note, at: spotOf(place), unused: unusedCode(place, reading) },
+        isListed(kind, place) ? [] : withUse({ kind, name, note, at: spotOf(place) }, unusedCode(place, reading)),
       ),
     ];
   });
@@ -99,6 +100,12 @@ export function componentSignsOf(components: readonly Component[]): ReviewedClus
     const what = signs[kind.id];
     return what === undefined ? [] : { ...at, what };
   });
+}
+
+/** A module that nothing names may be new, or be called from another application, so its component counts. */
+function withUse(component: Component, unused: Unused | undefined): Component {
+  if (unused !== 'no caller') return { ...component, unused };
+  return { ...component, note: [unusedTexts[unused], component.note].filter(Boolean).join('. ') };
 }
 
 export function partOf(kind: PartKind, components: readonly Component[], findings: readonly ReviewFinding[]): ReviewedPart {

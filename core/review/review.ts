@@ -261,7 +261,7 @@ function sectionOf(rule: string, present: ReadonlySet<string>): string {
 
 function reviewed(finding: ProjectFinding, reading: Reading): ReviewFinding {
   const { rule, severity, message, loweredFrom } = finding;
-  const unused = splitBrainRules.includes(rule.id) ? unusedCode(finding, reading) : undefined;
+  const unused = splitBrainRules.includes(rule.id) && unusedCode(finding, reading) === 'not in production' && 'not in production';
   return {
     ...reading.spotOf(finding),
     rule: rule.id,

@@ -43,8 +43,8 @@ test('the example: its cluster, each part that is spread over nodes with its pla
     machine?.findings.some(({ rule, path: file }) => rule === 'ra-machine-side-effect' && file === 'lib/inventory/stock_machine.ex'),
   );
   assert.deepEqual(machine?.glance, [
-    'Commits if most of its members are here',
-    'Cannot commit unless most of its members are here',
+    'Available if most of its members are here',
+    'Unavailable unless most of its members are here',
     'Catches up',
   ]);
   const kinds = parts.map(({ kind }) => kind);
@@ -74,7 +74,7 @@ test('the five answers come first, then what each side of a partition has', asyn
   );
   assert.match(
     markdown,
-    /\| `:ra` state machines \| Commits if most of its members are here \| Cannot commit unless [^|]+ \| Catches up \|/,
+    /\| `:ra` state machines \| Available if most of its members are here \| Unavailable unless [^|]+ \| Catches up \|/,
   );
   // The five answers stay short.
   assert.ok((markdown.split(/## (?:Things to check|Scope)/)[0] ?? '').split(/\s+/).length < 550, markdown);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { ignoreFilter } from '../../core/workspace/ignore-filter';
+import { ignoreFilter } from '../../core/text/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
 import { design as shown } from './design-window';
 import { dialog, expand, problem, row, runItem, slow } from './testing-view';

@@ -75,6 +75,7 @@ describe('drills', { concurrency: 2 }, () => {
 
     const checked = await netsplit(cwd, 1, 'check');
     const [, place = ''] = /^(\S+:\d+):\d+: warning\[election-without-quorum\].*\n$/.exec(checked) ?? assert.fail(checked);
+    assert.ok(readFileSync('README.md', 'utf8').includes(`netsplit check --apply-suggestion ${place} `));
     await netsplit(cwd, 0, 'check', '--apply-suggestion', place);
     await netsplit(cwd, 0, 'check', '--fail-on', 'info');
 

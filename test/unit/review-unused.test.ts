@@ -90,10 +90,7 @@ const cases: readonly (readonly [title: string, children: string, files: Files, 
   ],
   ['a presence that tracks nothing', '[App.Presence]', presence, 'only started'],
   ['a presence that tracks', '[App.Presence]', { ...presence, ...web('def f, do: App.Presence.track(self(), "t", 1, %{})') }, 'used'],
-  ['a ring without callers', '[]', ring, 'no caller'],
-  ['a ring with a caller', '[]', { ...ring, ...web('def f, do: App.Ring.owner(1)') }, 'used'],
-  ['a ring that a script calls', '[]', { ...ring, 'rel/env.sh.eex': 'bin/app eval "App.Ring.owner(1)"' }, 'used'],
-  ['a ring in a package', '[]', { ...ring, 'mix.exs': mix('{:libcluster, "~> 3.3"}', ', package: []') }, 'used'],
+  ['a ring without callers', '[]', ring, 'used'],
   ['a start in development', 'if(Mix.env() == :dev, do: [{Highlander, App.Job}], else: [])', {}, 'not in production'],
   ['a start outside tests', 'if(Mix.env() == :test, do: [], else: [{Highlander, App.Job}])', {}, 'used'],
 ];
@@ -106,10 +103,19 @@ test('an unused component is shown, but gives no rating and no consistency model
   assert.doesNotMatch(text, /Moderate|per side|two holders|Registers the/);
 });
 
-test('an election without callers is high only if it is used', () => {
+test('an election without callers is still rated, and has a note', () => {
   const leader = { 'lib/leader.ex': module('App.Leader', 'def leader?, do: Enum.min([node() | Node.list()]) == node()') };
-  assert.match(said('[]', leader), /Not rated: .* If they are, the risk is high\./);
-  assert.match(said('[]', { ...leader, ...web('def f, do: App.Leader.leader?()') }), /High:/);
+  const notes = (files: Files) => review('[]', files).parts.flatMap(({ items }) => items.map(({ note }) => note));
+  assert.match(said('[]', leader), /High:/);
+  assert.match(notes(leader).join(), /No other code names its module/);
+  assert.doesNotMatch(notes({ ...leader, ...web('def f, do: App.Leader.leader?()') }).join(), /No other code/);
+});
+
+test('a module that a script names, or that is in a package, has no note on its callers', () => {
+  const hasNote = (more: Files) => JSON.stringify(review('[]', { ...ring, ...more }).parts).includes('No other code names');
+  assert.equal(hasNote({}), true);
+  assert.equal(hasNote({ 'rel/env.sh.eex': 'bin/app eval "App.Ring.owner(1)"' }), false);
+  assert.equal(hasNote({ 'mix.exs': mix('{:libcluster, "~> 3.3"}', ', package: []') }), false);
 });
 
 test('`:syn` groups have no holder', () => {
