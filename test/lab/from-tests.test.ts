@@ -57,6 +57,7 @@ const root = writeProject({
   'apps/shop/lib/repo.ex': `defmodule Shop.Item do
       defstruct [:id, :name, :stock, :note, __meta__: %{state: :loaded, prefix: nil}]
       def __schema__(:primary_key), do: [:id]
+      def __schema__(:query_fields), do: [:id, :name, :stock]
     end
     defmodule Shop.Repo do
       use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres
@@ -91,7 +92,8 @@ const root = writeProject({
       use ExUnit.Case
       test "sells" do
         Application.put_env(:shop, :open, true)
-        assert {:ok, 1} = Task.await(Task.async(Web.Live, :mount, [%{Shop.add("tea") | note: "gift"}, nil, nil]))
+        stale = %{Shop.add("tea") | note: "gift", stock: 9}
+        assert {:ok, _} = Task.await(Task.async(Web.Live, :mount, [stale, nil, nil]))
       end
     end`,
 });

@@ -10,7 +10,9 @@ defmodule Netsplit.Record.Arguments do
 
   @doc """
   Replaces each loaded Ecto struct by a reference to its row, so that the replayed call loads it
-  as its real caller would. Fields that differ from the row now keep their recorded values.
+  as its real caller would. Fields that a query does not load, such as virtual ones and preloads,
+  keep their recorded values. Columns do not: a test's struct is often stale, and its old value
+  would hide the other call's write in a serial order.
   """
   @spec detach(list, module) :: list
   def detach(args, repo), do: Replay.map_structs(args, &row(&1, repo))
@@ -22,7 +24,7 @@ defmodule Netsplit.Record.Arguments do
     case key != [] && repo.get_by(schema, key, options ++ [log: false, telemetry_event: nil]) do
       %{} = stored ->
         kept = Enum.reject(Map.to_list(struct), fn {k, v} -> Map.get(stored, k) == v end)
-        kept = Keyword.delete(kept, :__meta__)
+        kept = Keyword.drop(kept, [:__meta__ | schema.__schema__(:query_fields)])
         %Row{repo: repo, schema: schema, key: key, options: options, kept: kept}
 
       _ ->
