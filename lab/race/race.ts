@@ -24,6 +24,9 @@ export interface RaceOptions extends LabOptions {
   readonly onEvent?: (event: RaceEvent) => void;
 }
 
+const unknownOban =
+  'This version of Oban is not recognised. If it skips the lock of unique jobs in testing mode, a job that is inserted twice may be a false failure.';
+
 class OutOfTime extends Error {}
 
 /** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
@@ -44,6 +47,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const runner = await boot();
     const unpaused = await runner.instrument(dependencies);
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
+    if (!(await runner.enableObanLock())) notes.push(unknownOban);
     return { ...known, notes, ...(await runScenarios(runner, scenarios, options)) };
   } finally {
     await lab.close();

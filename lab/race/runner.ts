@@ -59,6 +59,7 @@ type Conduct = {
 
 const init = request('Netsplit.Race', 'init');
 const instrument = request<{ dependencies: readonly string[] }, readonly Unpaused[]>('Netsplit.Race.Instrument', 'load');
+const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
 const clean = request<NoArgument, boolean>('Netsplit.Race', 'clean');
 const isDown = request<NoArgument, boolean>('Netsplit.Race', 'down?');
 const begin = request<{ run: number; local_pauses: boolean }>('Netsplit.Race', 'begin');
@@ -106,6 +107,11 @@ export class Runner {
   async instrument(dependencies: readonly string[]): Promise<readonly Unpaused[]> {
     await this.nodes[0].call(instrument, { dependencies });
     return this.nodes[1].call(instrument, { dependencies });
+  }
+
+  /** Returns false if Oban's version is not recognised. Call it after `instrument`, which may reload Oban's modules. */
+  async enableObanLock(): Promise<boolean> {
+    return (await this.nodes[0].call(enableObanLock, {})) && this.nodes[1].call(enableObanLock, {});
   }
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {

@@ -44,6 +44,20 @@ test('state in memory and in Redis', async (t) => {
   assert.deepEqual(actual, expected);
 });
 
+/** Like Oban in a testing mode, it skips the lock of a unique job. `lock` names the function that does so. */
+const oban = (lock: string) => `defmodule Oban do
+  def insert(repo, key), do: repo.transaction(fn -> Oban.Engines.Basic.insert_unique(%{repo: repo, testing: :manual}, key) end)
+end
+defmodule Oban.Engines.Basic do
+  def insert_unique(conf, key) do
+    with true <- ${lock}(conf, 1), [] <- conf.repo.query!("SELECT id FROM orders WHERE token = $1", [key]).rows,
+      do: conf.repo.query!("INSERT INTO orders (token) VALUES ($1)", [key])
+    :ok
+  end
+  defp ${lock}(%{testing: :disabled} = conf, key), do: conf.repo.query!("SELECT 1 WHERE pg_try_advisory_xact_lock(#{key})", []).rows != []
+  defp ${lock}(_conf, _key), do: true
+end`;
+
 test('SQL', async (t) => {
   const postgres = await startPostgres();
   t.after(() => postgres.stop());
@@ -87,6 +101,24 @@ test('SQL', async (t) => {
     const { status: refused, stderr: why } = await netsplit(root, ['race', '--call', 'Shop.order_new("ann")', '--max-rows', '3'], { env });
     assert.equal(refused, 2);
     assert.match(why, /the database has more than 3 rows\. .*--max-rows/);
+  });
+
+  const insertUniqueJob = async (lock: string) => {
+    writeProject({ 'deps/ecto_sql/lib/oban.ex': oban(lock) }, root);
+    return netsplit(root, ['race', '--call', 'Oban.insert(Shop.Repo, "k")'], { env });
+  };
+
+  await t.test('Oban takes the lock of a unique job in testing mode', async () => {
+    const locked = await insertUniqueJob('acquire_lock');
+    assert.equal(locked.status, 0, locked.stdout + locked.stderr);
+    assert.doesNotMatch(locked.stdout + locked.stderr, /Oban is not recognised/);
+  });
+
+  await t.test('an unknown version of Oban runs without the lock, with a note', async () => {
+    const unlocked = await insertUniqueJob('take_lock');
+    assert.equal(unlocked.status, 1, unlocked.stderr);
+    assert.match(unlocked.stdout, /orders: 2 rows; in a serial order: 1/);
+    assert.match(unlocked.stdout + unlocked.stderr, /This version of Oban is not recognised/);
   });
 
   await t.test('a DBConnection that sends statements in an unknown way is refused', async () => {
