@@ -1,6 +1,6 @@
 /** One cluster of a drill: starts, stops and cuts its nodes, and records all of that in its timeline. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { isPortTaken, missingVariable, nodeNamesError, startError, startTimeoutError } from '../nodes/explain';
+import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
 import type { NodeGroup } from '../nodes/group';
 import { type LabNode, start, startTimeoutMs, strangers } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
@@ -200,12 +200,17 @@ export class Cluster {
   async checkNames(): Promise<void> {
     const asked = this.members.filter(({ state }) => state === 'up' || state === 'booting');
     const names = await this.race(Promise.all(asked.map(({ node }) => node.call(strangers, {}, joinTimeoutMs).catch(() => []))));
-    if (names.flat().length > 0) throw nodeNamesError([...new Set(names.flat())].sort());
+    if (names.flat().length > 0) throw this.#missingNodes(names.flat());
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error('The cluster is closed.'));
     await this.group.close();
+  }
+
+  #missingNodes(names: readonly string[]): Error {
+    const own = [...this.options.names].flatMap(([label, name]) => (label === consoleLabel ? [] : [name]));
+    return missingNodesError([...new Set(names)].sort(), own);
   }
 
   #nameOf(label: Label): string {
@@ -256,7 +261,7 @@ export class Cluster {
     const log = node.vm.output();
     const isHung = failure instanceof TimeoutError;
     const names = await node.call(strangers, {}, joinTimeoutMs).catch(() => []);
-    if (names.length > 0) throw nodeNamesError(names);
+    if (names.length > 0) throw this.#missingNodes(names);
     const isInput = isPortTaken(failure.message) || missingVariable(failure.message) !== undefined;
     member.bootError = isHung
       ? startTimeoutError(log, node.label, startTimeoutMs)

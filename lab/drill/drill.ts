@@ -9,7 +9,7 @@ import { type PlannedDrill, Runner } from './runner';
 import { scenarios } from './scenarios/index';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
-import { traitsOf } from './traits';
+import { configurationOf, listedNodes, traitsOf } from './traits';
 
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 
@@ -47,7 +47,8 @@ export async function drill(planner: DrillPlanner, options: DrillOptions): Promi
 
 function plan({ project }: Lab, spec: DrillSpec, { shard, nodeNames = [] }: DrillOptions): readonly PlannedDrill[] {
   const [only, other] = project.applications;
-  const outline = outlineOf(spec, project.root, only && !other ? only.name : 'umbrella', nodeNames.length);
+  const named = nodeNames.length || listedNodes(configurationOf(project));
+  const outline = outlineOf(spec, project.root, only && !other ? only.name : 'umbrella', named);
   const chains = chainsOf(spec).filter((_, index) => isInShard(outline.id, shard, index));
   const inShard = outline.scenarios.filter((name) => chains.flat().includes(name));
   return chains.length > 0 ? [{ spec, chains, outline: { ...outline, scenarios: inShard } }] : [];

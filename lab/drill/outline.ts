@@ -19,7 +19,7 @@ export function withOverrides(spec: DrillSpec, overrides: Partial<DrillSpec>): D
   return { ...rest, ...(keepsNodes && nodes !== undefined && { nodes }), ...(keepsSplit && split && { split }) };
 }
 
-/** Throws unless the drill can run on these many nodes. `named` is the number of `--node-name` flags. */
+/** Throws unless the drill can run on these many nodes. `named` is the number of nodes that `--node-name` or the configuration names. */
 export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 'split'> {
   const where = spec.place ? `${spec.place.path}:${spec.place.line}: ` : '';
   const nodes = spec.nodes ?? (spec.split ? sum(spec.split) : named > 1 ? named : 3);

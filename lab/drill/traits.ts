@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { packageOf } from '../../core/libraries/functions';
 import type { Environment } from '../nodes/child';
-import type { Lab } from '../nodes/lab';
+import { type Lab, labelOf, maxNodes } from '../nodes/lab';
 import type { Project } from '../nodes/project';
 import type { DrillHistory } from './history';
 
@@ -54,20 +54,37 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
   };
 }
 
-/** The user's code and the configuration of this Mix environment, without comment lines. */
-function sourcesOf({ applications, config, mixEnv }: Project): string {
-  const read = <T>(reader: () => T, otherwise: T) => {
-    try {
-      return reader();
-    } catch {
-      return otherwise;
-    }
-  };
-  const code = applications.flatMap(({ directory }) => {
+/** How many of the default node names a configuration lists, from the first one on. */
+export function listedNodes(configuration: string): number {
+  const listed = new Set(configuration.match(/(?<![\w.-])[a-z]@127\.0\.0\.1\b/g));
+  let count = 0;
+  while (count < maxNodes && listed.has(`${labelOf(count)}@127.0.0.1`)) count++;
+  return count;
+}
+
+/** The configuration of this Mix environment, without comment lines. */
+export function configurationOf({ config, mixEnv }: Project): string {
+  return textOf([config, ...[`${mixEnv}.exs`, 'runtime.exs'].map((name) => path.join(path.dirname(config), name))]);
+}
+
+/** The user's code and configuration, without comment lines. */
+function sourcesOf(project: Project): string {
+  const code = project.applications.flatMap(({ directory }) => {
     const lib = path.join(directory, 'lib');
     const names = read(() => readdirSync(lib, { recursive: true, encoding: 'utf8' }), []);
     return names.filter((name) => name.endsWith('.ex')).map((name) => path.join(lib, name));
   });
-  const configs = [config, ...[`${mixEnv}.exs`, 'runtime.exs'].map((name) => path.join(path.dirname(config), name))];
-  return [...configs, ...code].map((file) => read(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
+  return `${configurationOf(project)}\n${textOf(code)}`;
+}
+
+function textOf(files: readonly string[]): string {
+  return files.map((file) => read(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
+}
+
+function read<T>(reader: () => T, otherwise: T): T {
+  try {
+    return reader();
+  } catch {
+    return otherwise;
+  }
 }

@@ -43,6 +43,21 @@ export function nodeNamesError(names: readonly string[]): LabError {
   );
 }
 
+/** Like `nodeNamesError`, where `--nodes` sets the size. `own` are the names of the cluster's nodes, in order. */
+export function missingNodesError(names: readonly string[], own: readonly string[]): LabError {
+  const host = own[0]?.split('@')[1];
+  const defaults = [...'abcdefghi'].map((label) => `${label}@${host}`);
+  const given = own.filter((name, index) => name !== defaults[index]);
+  const all = [...new Set([...given, ...names])];
+  const flags = all.every((name) => defaults.includes(name))
+    ? `--nodes ${Math.max(...all.map((name) => defaults.indexOf(name))) + 1}`
+    : `${all.map((name) => `--node-name ${name}`).join(' ')}${all.length > 1 ? ` --nodes ${all.length}` : ''}`;
+  return new LabError(
+    `the application contacts ${names.join(', ')} by name, and the lab has no such node. ` +
+      `Run the drill with ${flags}, or take the names from Node.list/0.`,
+  );
+}
+
 /** A full or read-only disk is the user's to fix. Any other error is returned as it is. */
 export function diskError(error: unknown): unknown {
   const { code = '', message = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;

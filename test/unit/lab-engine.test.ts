@@ -4,6 +4,8 @@ import test from 'node:test';
 import { capacityOf } from '../../lab/drill/capacity';
 import { chainsOf, sizeOf, withOverrides } from '../../lab/drill/outline';
 import { scenarioNames } from '../../lab/drill/scenarios/index';
+import { listedNodes } from '../../lab/drill/traits';
+import { missingNodesError } from '../../lab/nodes/explain';
 import { isInShard } from '../../lab/shard';
 
 test('the default split cuts off the largest minority', () => {
@@ -47,4 +49,23 @@ test('cores, memory and database connections limit the clusters that run at once
       assert.ok((clusters * nodes + 2) * repos * (poolLimit + 1) <= 95, `${nodes} nodes with ${repos} Repos`);
     }
   }
+});
+
+test('a drill has as many nodes as the configuration lists', () => {
+  const sizes = [
+    'hosts: [:"a@127.0.0.1", :"b@127.0.0.1"]',
+    'nodes: ~w(d@127.0.0.1 c@127.0.0.1 b@127.0.0.1 a@127.0.0.1)a',
+    'seed: :"a@127.0.0.1"',
+    'hosts: [:"data@127.0.0.1", :"web@127.0.0.1"]',
+    'hosts: [:"a@127.0.0.1", :"b@127.0.0.10"]',
+  ].map((configuration) => sizeOf({}, listedNodes(configuration)).nodes);
+  assert.deepEqual(sizes, [2, 4, 3, 3, 3]);
+  assert.equal(sizeOf({ nodes: 5 }, 2).nodes, 5);
+});
+
+test('the error for a missing node gives the flags that add it', () => {
+  const flags = (names: string, own: string) => /with (.*), or/.exec(missingNodesError(names.split(' '), own.split(' ')).message)?.[1];
+  assert.equal(flags('d@h e@h', 'a@h b@h c@h'), '--nodes 5');
+  assert.equal(flags('x@y z@y', 'a@h b@h c@h'), '--node-name x@y --node-name z@y --nodes 2');
+  assert.equal(flags('n3@y', 'n1@y n2@y c@y'), '--node-name n1@y --node-name n2@y --node-name n3@y --nodes 3');
 });
