@@ -170,6 +170,40 @@ test('each rule of a drill has a planted fault', () => {
   assert.deepEqual([...new Set(faults.map(([, rule]) => `drill-${rule}`))].sort(), ids);
 });
 
+test('a node that stays outside a :ra cluster fails the scenario, unless a sound cluster has such a node too', () => {
+  const messages = (soundMembers: readonly string[]) => {
+    const history = historyOf(plain);
+    const formed = (scenario: 'boot' | 'meet', members: readonly string[], settled: boolean) => {
+      const labels = ['a', 'b', 'c'];
+      const lookOf = (label: string): Look => ({
+        peers: labels.filter((peer) => peer !== label),
+        names: [],
+        views: members.includes(label) ? [{ kind: 'ra', name: ':kv', members }] : [],
+        processes: {},
+        broken: [],
+        unread: [],
+      });
+      const events: DrillEvent[] = [
+        { at: 0, type: 'scenario', scenario },
+        ...labels.map((node) => ({ at: 1, type: 'node', node, state: 'up' }) as const),
+        { at: 9, type: 'look', since: 8, answered: labels, changed: Object.fromEntries(labels.map((label) => [label, lookOf(label)])) },
+        { at: 10, type: 'judged', since: 2, settled },
+        { at: 11, type: 'scenario-end', scenario },
+      ];
+      return { repetition: 1, events };
+    };
+    return judge({
+      ...history,
+      drill: { ...history.drill, scenarios: ['meet'], invariants: [], expressions: {} },
+      control: { repetition: 1, events: [] },
+      reference: formed('boot', soundMembers, true),
+      clusters: [formed('meet', ['a'], false)],
+    }).failures.map(({ message }) => message);
+  };
+  assert.match(messages(['a', 'b', 'c']).join('\n'), /^Nodes disagree about the members of the :ra cluster :kv .*converge\.$/);
+  assert.deepEqual(messages(['a', 'b']), []);
+});
+
 test('an intermittent failure is counted, and damages only its cluster', () => {
   const history = historyOf(plain, [{}, billingLost, {}]);
   const { failures, scenarios } = judge(history);

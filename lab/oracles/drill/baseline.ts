@@ -21,6 +21,8 @@ export interface Baseline {
   readonly singletons: ReadonlyMap<string, Process>;
   /** The views that have spanned nodes, by `viewKey`. */
   readonly sharedViews: ReadonlySet<string>;
+  /** The views that each node of a sound cluster has. */
+  readonly viewsOnEachNode: ReadonlySet<string>;
   readonly controlCrashes: readonly Crash[];
   /** Where processes of the control run wait in a call, by `waitKey`. */
   readonly controlWaits: ReadonlySet<string>;
@@ -42,7 +44,7 @@ type Census = ReadonlyMap<string, CensusEntry>;
 interface Learned {
   readonly state: ClusterState;
   /** When it first settled, before any fault and the setup. */
-  formed: { readonly census: Census; readonly nodes: number } | undefined;
+  formed: { readonly census: Census; readonly nodes: number; readonly views: readonly string[] } | undefined;
   afterSetup: Census | undefined;
   /** The modules of which a process has exited without a fault. */
   readonly shortLived: Set<string>;
@@ -86,7 +88,7 @@ function learnFrom(learned: Learned, event: DrillEvent): void {
   if (event.type === 'look') learnFromLook(learned);
   // Nodes that boot together may start the same process twice.
   if (event.type === 'judged' && event.settled && state.scenario !== 'boot-together') {
-    if (state.setupAt === undefined) learned.formed ??= { census: censusOf(state), nodes: state.looks.size };
+    if (state.setupAt === undefined) learned.formed ??= { census: censusOf(state), nodes: state.looks.size, views: viewsOnEachNode(state) };
     else learned.afterSetup ??= censusOf(state);
   }
 }
@@ -106,6 +108,11 @@ function learnFromLook(learned: Learned): void {
     if (observed && 'digest' in observed && state.expected && 'digest' in state.expected)
       learned.drifts ||= observed.digest !== state.expected.digest;
   }
+}
+
+function viewsOnEachNode({ looks }: ClusterState): readonly string[] {
+  const [first = [], ...others] = [...looks.values()].map(({ views }) => views.map(viewKey));
+  return first.filter((key) => others.every((keys) => keys.includes(key)));
 }
 
 function censusOf(state: ClusterState): Census {
@@ -180,6 +187,7 @@ export function baselineOf(history: DrillHistory): Baseline {
       ),
     ),
     sharedViews: new Set(clusters.flatMap(({ sharedViews }) => [...sharedViews])),
+    viewsOnEachNode: new Set(formed.flatMap(({ views }) => views)),
     controlCrashes: control.crashes,
     controlWaits: control.waits,
     controlBroken: control.broken,

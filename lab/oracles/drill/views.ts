@@ -35,8 +35,10 @@ function disputes({ history, baseline, state }: Moment, view: View, listed: Read
   // A Mnesia or a `:ra` cluster that has never spanned nodes is each node's own.
   if ((kind === 'mnesia' || kind === 'ra' || kind === 'horde') && !baseline.sharedViews.has(viewKey(view))) return [];
   // A node lists no empty group, and no Mnesia that has stopped. The other views exist only where their server runs.
-  const answers = [...state.looks].flatMap(([label]): (readonly [Label, readonly string[]])[] => {
-    const members = listed.get(label) ?? (kind === 'pg' || kind === 'mnesia' ? [] : undefined);
+  // A node without the `:ra` server that each node of a sound cluster has is outside that cluster.
+  const isExpected = kind === 'ra' && baseline.viewsOnEachNode.has(viewKey(view));
+  const answers = [...state.looks].flatMap(([label, { unread }]): (readonly [Label, readonly string[]])[] => {
+    const members = listed.get(label) ?? (kind === 'pg' || kind === 'mnesia' || (isExpected && unread.length === 0) ? [] : undefined);
     return members ? [[label, members]] : [];
   });
   const sets = answers.map(([, members]) => new Set(members));
