@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
 import type { NodeGroup } from '../nodes/group';
 import { type LabNode, start, startTimeoutMs, strangers } from '../nodes/node';
-import { type NoArgument, request } from '../nodes/protocol';
+import { event, type NoArgument, request } from '../nodes/protocol';
 import type { LinkState } from '../nodes/relay';
 import { AgentError, TimeoutError } from '../nodes/vm';
 import { look, reported, shiftClock } from './agent';
@@ -13,6 +13,7 @@ const advertise = request<{ members: readonly string[] }, null>('Netsplit.Cluste
 const join = request<NoArgument, null>('Netsplit.Cluster', 'join');
 const keepConnected = request<NoArgument, null>('Netsplit.Cluster', 'keep_connected');
 const discovers = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?');
+const discoveryStarted = event<null>('discovery_started');
 const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
 const permanent = request<NoArgument, readonly string[]>('Netsplit.Node', 'permanent');
 
@@ -31,6 +32,8 @@ type Cause = Pick<Extract<DrillEvent, { type: 'node' }>, 'reason' | 'place'>;
 export interface Member {
   readonly node: LabNode;
   state: NodeState | 'loaded';
+  /** Its discovery has started, so the other nodes connect to it. */
+  isDiscoverable?: boolean;
   /** The outcome of its boot is recorded. */
   booted?: Promise<void>;
   /** What to tell the user if the application boots nowhere. */
@@ -56,6 +59,7 @@ export class Cluster {
   readonly #began = performance.now();
   readonly #members = new Map<Label, Member>();
   readonly #closing = new AbortController();
+  #advertised: Promise<unknown> = Promise.resolve();
   /** Aborted when the drill stops or the cluster is closed. */
   readonly signal: AbortSignal;
 
@@ -116,6 +120,7 @@ export class Cluster {
       if (label === consoleLabel) return;
       const fatal = await node.call(permanent, {});
       node.on(reported, (report) => this.#onReport(member, report, fatal));
+      node.on(discoveryStarted, () => void this.#reveal([member]).catch((error) => this.signal.aborted || this.options.fail(error)));
       await this.options.prepare(node);
     });
     await this.race(Promise.all(loading));
@@ -125,7 +130,7 @@ export class Cluster {
   async start(labels: readonly Label[]): Promise<void> {
     const members = labels.map((label) => this.member(label));
     await this.#admit(members, 'booting');
-    await this.race(Promise.all(members.map(({ node }) => this.#connectEarly(node))));
+    await this.race(this.#connectEarly(members));
     for (const member of members) member.booted = this.#boot(member).catch(this.options.fail);
     await this.race(Promise.all(members.map((member) => this.#untilBootedOrStalled(member))));
     // A boot that waits for a node which the drill lacks would otherwise run into its timeout.
@@ -230,22 +235,50 @@ export class Cluster {
       (member) => newcomers.includes(member) || (isAlive(member) && member.state !== 'loaded'),
     );
     const labels = [...this.#members.keys()];
-    const members = present.filter(({ node }) => node.label !== consoleLabel).map(({ node }) => node.name);
-    const tell = (work: (node: LabNode) => Promise<unknown>) =>
-      this.race(Promise.all(present.map((member) => this.#unlessEnded(member, work(member.node)))));
-    await tell((node) => this.group.introduce(node, this.options.names, labels));
+    await this.#tell(present, (node) => this.group.introduce(node, this.options.names, labels));
+    // The others still look for the previous life of a node that restarts.
+    await this.#advertise(newcomers);
     for (const member of newcomers) {
       this.#set(member, state);
       this.group.relay.route(member.node.label, member.node.port);
     }
-    await tell((node) => node.call(advertise, { members }));
+  }
+
+  #tell(members: readonly Member[], work: (node: LabNode) => Promise<unknown>): Promise<unknown> {
+    return this.race(Promise.all(members.map((member) => this.#unlessEnded(member, work(member.node)))));
+  }
+
+  /** Tells the running nodes and `newcomers` what discovery finds. One list follows the other, so that no node keeps an older one. */
+  #advertise(newcomers: readonly Member[] = []): Promise<unknown> {
+    const send = () => {
+      const running = [...this.#members.values()].filter(({ state }) => state === 'booting' || state === 'up');
+      const members = this.members.filter((member) => member.isDiscoverable && isAlive(member)).map(({ node }) => node.name);
+      return this.#tell([...running, ...newcomers], (node) => node.call(advertise, { members }));
+    };
+    this.#advertised = this.#advertised.then(send, send);
+    return this.#advertised;
+  }
+
+  async #reveal(members: readonly Member[]): Promise<void> {
+    if (members.every(({ isDiscoverable }) => isDiscoverable)) return;
+    for (const member of members) member.isDiscoverable = true;
+    await this.#advertise();
+  }
+
+  async #keepConnected(member: Member): Promise<void> {
+    await this.#reveal([member]);
+    await this.#unlessEnded(member, member.node.call(keepConnected, {}));
   }
 
   /** With a discovery library the node connects where the application starts that. */
-  async #connectEarly(node: LabNode): Promise<void> {
-    if (await node.call(discovers, {})) return;
-    await node.call(join, {}, joinTimeoutMs).catch(() => {});
-    await node.call(keepConnected, {});
+  async #connectEarly(members: readonly Member[]): Promise<void> {
+    if (await members[0]?.node.call(discovers, {})) return;
+    await this.#reveal(members);
+    const connecting = members.map(async ({ node }) => {
+      await node.call(join, {}, joinTimeoutMs).catch(() => {});
+      await node.call(keepConnected, {});
+    });
+    await Promise.all(connecting);
   }
 
   async #boot(member: Member): Promise<void> {
@@ -256,7 +289,7 @@ export class Cluster {
       if (member.exit) return this.#end(member, 'exited', member.exit);
       this.#set(member, 'up');
       // The application may leave out its discovery child in this Mix environment.
-      return this.#unlessEnded(member, node.call(keepConnected, {}));
+      return this.#keepConnected(member);
     }
     const log = node.vm.output();
     const isHung = failure instanceof TimeoutError;
@@ -286,7 +319,7 @@ export class Cluster {
       const now = await member.node.call(loadedModules, {}, joinTimeoutMs).catch(() => modules);
       [modules, unchanged] = [now, now === modules ? unchanged + 1 : 0];
     }
-    if (member.state === 'booting') await this.#unlessEnded(member, member.node.call(keepConnected, {}));
+    if (member.state === 'booting') await this.#keepConnected(member);
     else await member.booted;
   }
 

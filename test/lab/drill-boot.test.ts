@@ -31,6 +31,26 @@ describe('boots', { concurrency: 3 }, () => {
     assert.match(scenarios[1].reason, /names of the nodes are fixed/);
   });
 
+  test('a node is connected when it starts its discovery, and not before', async () => {
+    const root = writeProject({
+      'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}', project: 'deps: [{:libcluster, path: "libcluster"}]' }),
+      'libcluster/mix.exs': mixExs('libcluster'),
+      'libcluster/lib/supervisor.ex': 'defmodule Cluster.Supervisor do def start_link(_), do: raise("discovery ran") end',
+      'lib/shop.ex': `defmodule Shop do
+        def start(_, _) do
+          # Longer than the others take to retry.
+          Process.sleep(600)
+          [] = Node.list()
+          Cluster.Supervisor.start_link([])
+          if node() == :"b@127.0.0.1", do: [_] = Node.list()
+          Supervisor.start_link([], strategy: :one_for_one)
+        end
+      end`,
+    });
+    const { status, stdout, stderr } = await startDrill(root, ['--scenario', 'boot', '--nodes', '2']).ended;
+    assert.equal(status, 0, stdout + stderr);
+  });
+
   test('without --node-name, the names that it waits for are bad input', async () => {
     const { status, stderr } = await startDrill(quorum, ['--scenario', 'boot', '--nodes', '2']).ended;
     assert.equal(status, 2);

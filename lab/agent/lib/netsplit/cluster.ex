@@ -124,10 +124,27 @@ defmodule Netsplit.Cluster do
   @doc false
   @spec discover(atom, [term], function) :: :ignore
   def discover(_name, _arguments, _original) do
+    drill? = :persistent_term.get(@members, nil) != nil
+
+    if drill? and not advertised?() do
+      Netsplit.Control.emit(:discovery_started, nil)
+      await_advertised(2000)
+    end
+
     Enum.each(members(), &Node.connect/1)
-    if :persistent_term.get(@members, nil), do: keep_connected(%{})
+    if drill?, do: keep_connected(%{})
     :ignore
   end
+
+  # Of two nodes that start their discovery at once, at least one then finds the other.
+  defp await_advertised(tries) do
+    if tries > 0 and not advertised?() do
+      Process.sleep(5)
+      await_advertised(tries - 1)
+    end
+  end
+
+  defp advertised?, do: node() in :persistent_term.get(@members)
 
   defp members, do: List.delete(:persistent_term.get(@members, reachable()), node())
   defp peers, do: :persistent_term.get(@peers, %{})
