@@ -233,7 +233,7 @@ test('the drawing has both sides, and an even split no majority', async (t) => {
   assert.match(drawing, /majority x--x\|partition\| minority/);
   const odd = await review(repository, '--format', 'mermaid', 'examples/inventory');
   assert.match(odd, /subgraph majority\["inventory, majority: 3 of 5 nodes"\]/);
-  assert.match(odd, /a\d+\[":ra state machines: commits if [^"]+"\].*b\d+\[":ra state machines: cannot commit [^"]+"\]/s);
+  assert.match(odd, /a\d+\[":ra state machines: available if [^"]+"\].*b\d+\[":ra state machines: unavailable unless [^"]+"\]/s);
 });
 
 test('any path of a project stands for the whole of it, seen from anywhere', async (t) => {
