@@ -29,6 +29,8 @@ defmodule ProcessesTest do
       assert Entity.call(:a, {:put, "n", 2}) == {:error, {:owned_by, "other@host"}}
       sql(~s|UPDATE "order_nodes" SET alive_until = now() WHERE node = 'other@host'|)
       assert Entity.call(:a, {:get, "n"}) == 1
+      # As its drill reads the stored keys.
+      assert sql(~s|SELECT jsonb_object_keys(data) FROM "order"|) == [["n"]]
     end
 
     test "the heartbeat outlives every outage, and signs off at shutdown" do
