@@ -16,6 +16,8 @@ export interface Flag {
 export type Flags = Readonly<Record<string, Flag>>;
 
 export interface Parsed {
+  /** As they were given. */
+  readonly args: readonly string[];
   readonly positionals: readonly string[];
   has(flag: string): boolean;
   /** The value of a flag; undefined when it is not given. */
@@ -59,6 +61,7 @@ export function parseArguments(args: readonly string[], flags: Flags): Parsed {
     given.set(token.name, values);
   }
   return {
+    args,
     positionals,
     has: (flag) => given.has(flag),
     value: (flag) => given.get(flag)?.[0],
@@ -89,6 +92,26 @@ export function asChoice<T extends string>(value: string, choices: readonly T[],
   if (choice === undefined)
     throw new Failure(`${where} must be one of ${choices.join(', ')}; got \`${value}\`.${didYouMean(value, choices)}`);
   return choice;
+}
+
+export function wholeNumber(parsed: Parsed, flag: string, most = 1_000_000, least = 1): number | undefined {
+  const value = parsed.value(flag);
+  if (value === undefined) return undefined;
+  if (!/^[1-9]\d*$/.test(value) || Number(value) > most || Number(value) < least)
+    throw new Failure(`\`--${flag}\` must be a whole number from ${least} to ${most}; got \`${value}\`.`);
+  return Number(value);
+}
+
+const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+export function duration(parsed: Parsed, flag: string): number | undefined {
+  const value = parsed.value(flag);
+  if (value === undefined) return undefined;
+  const [, amount, unit = 's'] = /^(\d{1,6})(ms|s|m|h)?$/.exec(value) ?? [];
+  const ms = Number(amount) * (unitMs[unit] ?? 0);
+  if (!(ms > 0 && ms <= 86_400_000))
+    throw new Failure(`\`--${flag}\` must be a duration of up to 24h, such as 90s or 10m; got \`${value}\`.`);
+  return ms;
 }
 
 /** ` Did you mean …?` for the end of an error; nothing when no known word is near. */

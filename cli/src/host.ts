@@ -1,3 +1,5 @@
+import type { StatusLine } from './status-line';
+
 /** Where text goes. */
 export interface Output {
   readonly isTTY: boolean;
@@ -20,6 +22,8 @@ export interface Host {
   readInput(): Promise<Buffer>;
   /** A line on stderr: notes and errors. */
   note(message: string): void;
+  /** On stderr, if that is a terminal. `stdout` and `note` erase it before they write. */
+  readonly statusLine?: StatusLine | undefined;
 }
 
 /** 0: nothing at or above `--fail-on`; 1: findings; 2: what was asked could not be done. */

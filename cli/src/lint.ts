@@ -77,6 +77,8 @@ export interface LintRequest {
   readonly suggesting?: boolean;
   /** Is told what came of each file. */
   readonly watch?: (target: Target, linted: Linted) => void;
+  /** Is told how many of the targets are linted: first 0, then as each is done. */
+  readonly progress?: (done: number, total: number) => void;
 }
 
 /** Lints all targets, project by project. Writes nothing: fixed texts are only known to `disk`. */
@@ -90,6 +92,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const before = collect(cwd, disk);
   const after = collect(cwd, disk);
   const fixes: FixedFile[] = [];
+  // Fixing lints a file again.
+  const done = new Set<string>();
+  const markDone = ({ file }: Target) => request.progress?.(done.add(file).size, targets.length);
+  request.progress?.(0, targets.length);
 
   const readTarget = (target: Target): string | undefined => {
     const source = timings.measure('read files', () => readable(target, disk.read(target.file)));
@@ -121,7 +127,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (candidates.length === 0) unneeded.push({ target, text });
       return candidates.length > 0 || watch ? [{ target, text, candidates }] : [];
     });
-    for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
+    for (const { target, text } of unneeded) {
+      timings.measure('check syntax', () => examine(target, text, false));
+      markDone(target);
+    }
     for (const { target, text, candidates } of speaking) {
       // The IR of the files that the last one asked for is only freed between two turns of the event loop.
       await setImmediate();
@@ -132,6 +141,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       } catch (error) {
         notes.push({ path: target.shown, message: `could not be linted: ${error instanceof Error ? error.message : error}`, fatal: true });
       }
+      markDone(target);
     }
     return found;
   };

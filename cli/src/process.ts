@@ -1,6 +1,7 @@
 /** Runs a command as this process: its streams are the host, and its result is the exit status. */
 import { Failure } from './failure';
 import type { ExitStatus, Host } from './host';
+import { openStatusLine } from './status-line';
 import { noteText } from './terminal';
 
 async function readInput(): Promise<Buffer> {
@@ -9,21 +10,30 @@ async function readInput(): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
+const statusLine = openStatusLine(process.stderr, process.env);
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  statusLine?.erase();
+  stream.write(text);
+}
+
 const host: Host = {
   cwd: process.cwd(),
   env: process.env,
   bundles: __dirname,
   program: __filename,
   stdin: process.stdin,
-  stdout: process.stdout,
+  stdout: { isTTY: process.stdout.isTTY, write: (text) => write(process.stdout, text) },
   stderr: process.stderr,
   readInput,
-  note: (message) => void process.stderr.write(noteText(message)),
+  note: (message) => write(process.stderr, noteText(message)),
+  statusLine,
 };
 
 export function runAsProcess(run: (args: readonly string[], host: Host) => Promise<ExitStatus>, args: readonly string[]): void {
   run(args, host).then(
     (status) => {
+      statusLine?.erase();
       process.exitCode = status;
     },
     (error: unknown) => {

@@ -4,6 +4,7 @@ import test from 'node:test';
 import { shownProgress } from '../../cli/src/lab/progress';
 import { raceNarration } from '../../cli/src/race/progress';
 import { coverage } from '../../cli/src/race/text';
+import { openStatusLine } from '../../cli/src/status-line';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
 const summaryOf = (...scenarios: string[][]) =>
@@ -28,7 +29,8 @@ test('progress has an estimate: on a terminal in one line, in a log now and then
   const shown = (isTTY: boolean, isQuiet = false) => {
     const lines: string[] = [];
     const write = (text: string) => lines.push(text);
-    const progress = shownProgress({ stderr: { isTTY, write }, env: {}, note: write } as never, raceNarration(), isQuiet);
+    const statusLine = openStatusLine({ isTTY, write } as never, {});
+    const progress = shownProgress({ statusLine, note: write } as never, raceNarration(), isQuiet);
     for (const [finished, remainingMs] of [300_000, 20_000].entries()) {
       now += 10_000;
       progress.event({ type: 'progress', finished, total: 9, schedules: 4, remainingMs });

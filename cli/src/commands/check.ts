@@ -6,22 +6,23 @@ import { rules } from '../../../core/rules/index';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
 import { decode, slashed } from '../../../server/src/disk.node';
 import { applySuggestion, readChoice } from '../apply-suggestion';
-import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed, parseArguments } from '../arguments';
+import type { Parsed } from '../arguments';
 import { readBaseline } from '../baseline';
 import { openCache } from '../cache';
+import { flags, help, isRepeatable, type Options, readOptions } from '../check/options';
 import { createDisk, type RunDisk } from '../disk';
 import { explainProject } from '../evidence';
 import { Failure } from '../failure';
 import { type Found, findTargets, type PlainTarget, type Target, targetOf } from '../files';
 import { writeFixed } from '../fix';
-import { type FormatName, formatNames, formats } from '../format/formats';
+import { formats } from '../format/formats';
 import type { ExitStatus, Host } from '../host';
-import { byPath, type Findings, type FixedFile, type Fixing, type LintRun, lintTargets } from '../lint';
+import { byPath, type Findings, type FixedFile, type LintRun, lintTargets } from '../lint';
 import { remembering } from '../memory';
 import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
 import { count, describeNote, describeSummary, type Note, type Report } from '../report';
-import { compare, type Reporting, readReporting, reportOf, statusOf, writeOutputs } from '../reporting';
+import { compare, reportOf, statusOf, writeOutputs } from '../reporting';
 import { parseLevels } from '../settings';
 import { createSummaries } from '../summaries';
 import { coloursFor, oneLine, plain, printableLines } from '../terminal';
@@ -31,106 +32,22 @@ import { explainLine, readLine } from '../why';
 import { createWitness, type Witness } from '../witness';
 import { openWorkspace, type RunWorkspace } from '../workspace';
 import { removeLeftovers } from '../write';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
-const flags: Flags = {
-  format: { value: 'FORMAT', help: `${formatNames.join(', ')}\n(default: pretty on a terminal, else concise)` },
-  'output-file': { value: 'FORMAT:PATH', repeatable: true, help: 'also write the report to a file; may be repeated' },
-  'sarif-suppressed': {
-    value: 'MODE',
-    help: 'include or omit suppressed findings in SARIF; GitHub shows them as open alerts\n(default: omit in GitHub Actions, else include)',
-  },
-  fix: { help: 'apply safe fixes, and report what remains' },
-  'unsafe-fixes': { help: 'with --fix or --diff: include fixes that need review' },
-  diff: { help: 'show what --fix would change, without writing it' },
-  'apply-suggestion': { value: 'PATH:LINE', help: 'apply a suggestion of the finding on this line, and show the change' },
-  choice: { value: 'N', help: 'with --apply-suggestion: which suggestion, in the order of the report (default: 1)' },
-  strict: { help: 'also report findings that are correct but rarely worth a change' },
-  rule: { value: 'ID=LEVEL', repeatable: true, help: 'set the level of a rule: off, hint, info, warning, error; may be repeated' },
-  config: { value: 'PATH', help: 'use this configuration for all files\n(default: the nearest .netsplit.json above each file)' },
-  'changed-since': {
-    value: 'REF',
-    help: 'report only findings that are new since the merge base with REF, in any file;\n--fix then edits only the changed files',
-  },
-  baseline: { value: 'PATH', help: 'report only findings that are not in this file; --fix still applies to all findings' },
-  'write-baseline': { value: 'PATH', help: 'write all findings to this file instead of reporting them' },
-  'explain-project': { help: 'print to stderr which signs of a cluster were found, and where' },
-  why: { value: 'PATH:LINE', help: 'explain what each rule reports on this line, or why it reports nothing' },
-  'stdin-filename': { value: 'PATH', help: 'lint standard input (-) as if it were this file' },
-  'fail-on': {
-    value: 'SEVERITY',
-    help: 'lowest severity that makes the exit status 1:\nerror, warning, info, hint, never (default: warning)',
-  },
-  jobs: {
-    value: 'N',
-    help: 'number of threads (default: 2; 1 for small projects and with --timings)',
-  },
-  timings: { help: 'print a timing breakdown to stderr' },
-  'no-cache': { help: 'neither read nor write the cache' },
-  'no-progress': { help: 'accepted, but has no effect: progress is never shown' },
-  ...helpFlag,
-};
+export const check = defineCommand({ summary: 'lint Elixir files (default: the working directory)', help, flags, run });
 
-const help = `Lint Elixir files.
-
-Usage: netsplit check [FLAG…] [PATH…]
-
-PATH is a file or a directory (default: the working directory). In directories, Netsplit lints .ex, .exs and .livemd files,
-and files that configure how a project runs: vm.args, env.sh, Dockerfiles, fly.toml and YAML. It skips deps, _build,
-node_modules, .elixir_ls and whatever .gitignore excludes. Files named on the command line are always linted.
-
-Flags:
-${describeFlags(flags)}
-
-Exit status: 0 no findings at or above --fail-on; 1 findings; 2 error.
-
-Examples:
-  netsplit check
-  netsplit check lib --fix
-  netsplit check --diff --unsafe-fixes lib/my_app/lock.ex
-  netsplit check --apply-suggestion lib/my_app/leader.ex:54
-  netsplit check --format sarif > netsplit.sarif
-  netsplit check --rule rpc-infinite-timeout=error --fail-on error
-  netsplit check --changed-since origin/main
-  netsplit check --write-baseline netsplit-baseline.json
-  netsplit check --baseline netsplit-baseline.json
-  netsplit check --why lib/my_app/cache.ex:12
-  git show HEAD:lib/a.ex | netsplit check --stdin-filename lib/a.ex -
-`;
-
-export const check: Command = { summary: 'lint Elixir files (default: the working directory)', help, run };
-
-interface Options extends Reporting {
-  readonly format: FormatName;
-  readonly fixing: Fixing;
-  readonly diff: boolean;
-  /** Undefined: as many as are worth it. */
-  readonly jobs: number | undefined;
-  readonly changedSince: string | undefined;
-}
-
-/** The flags that only say what is reported, and how: only such a run can be remembered. */
-const reporting = ['format', 'sarif-suppressed', 'strict', 'rule', 'config', 'baseline', 'fail-on', 'jobs', 'no-progress'];
-
-function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  const isRepeatable =
-    !parsed.positionals.includes('-') && Object.keys(flags).every((flag) => reporting.includes(flag) || !parsed.has(flag));
+function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const checked = (own: Host, witness = createWitness()) => runParsed(parsed, own, witness);
-  return isRepeatable ? remembering(args, host, checked) : checked(host);
+  return isRepeatable(parsed) ? remembering(parsed.args, host, checked) : checked(host);
 }
 
 async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<ExitStatus> {
   const start = performance.now();
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
   const options = readOptions(parsed, host);
   const baseline = options.baseline === undefined ? undefined : readBaseline(options.baseline, host.cwd, witness);
   const asked = { levels: parseLevels(parsed.values('rule'), rules), ...(parsed.has('strict') && { profile: 'strict' as const }) };
   const timings = parsed.has('timings') ? createTimings() : noTimings;
-  const paths = parsed.positionals;
+  const { paths } = options;
   const configuration = parsed.value('config');
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
@@ -171,7 +88,8 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   if (changed) host.note(`${changed.length} of ${count(targets.length, 'file')} changed since \`${since}\`.`);
 
   if (parsed.has('explain-project')) await explainProjects(targets, run, host);
-  const linted = await lintTargets({ ...request, targets, ...(changed && { fixable: new Set(changed.map(({ file }) => file)) }) });
+  const fixable = changed && { fixable: new Set(changed.map(({ file }) => file)) };
+  const linted = await lintTargets({ ...request, targets, progress: options.progress, ...fixable });
   notes.push(...linted.notes);
   if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeLeftovers(directory);
   const unwritten = options.diff ? [] : writeFixes(linted.fixes, host);
@@ -192,37 +110,6 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   if (parsed.has('timings')) host.note(`timings:\n${timings.describe()}`);
   if (linted.skipped === targets.length) throw new Failure('no file could be linted.');
   return statusOf(report, options.failOn);
-}
-
-function readOptions(parsed: Parsed, host: Host): Options {
-  const diff = parsed.has('diff');
-  if (parsed.has('unsafe-fixes') && !parsed.has('fix') && !diff) throw new Failure('`--unsafe-fixes` requires `--fix` or `--diff`.');
-  if (diff && parsed.has('format'))
-    throw new Failure('`--diff` prints changes instead of a report. Remove `--format`, or use `--output-file`.');
-  if (parsed.has('changed-since') && parsed.positionals.includes('-'))
-    throw new Failure('`--changed-since` cannot be used with standard input.');
-  if (parsed.has('changed-since') && parsed.has('write-baseline'))
-    throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
-  if (parsed.has('choice') && !parsed.has('apply-suggestion')) throw new Failure('`--choice` requires `--apply-suggestion`.');
-  const rival = parsed.has('apply-suggestion') && ['fix', 'diff', 'why', 'changed-since', 'format'].find((flag) => parsed.has(flag));
-  if (rival) throw new Failure(`\`--apply-suggestion\` cannot be used with \`--${rival}\`.`);
-  const unsafe = parsed.has('unsafe-fixes');
-  return {
-    ...readReporting(parsed, host),
-    format: choiceOf(parsed, 'format', formatNames, host.stdout.isTTY ? 'pretty' : 'concise'),
-    fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
-    diff,
-    jobs: jobsOf(parsed),
-    changedSince: parsed.value('changed-since'),
-  };
-}
-
-function jobsOf(parsed: Parsed): number | undefined {
-  const value = parsed.value('jobs');
-  if (value === undefined) return undefined;
-  const jobs = /^\d{1,4}$/.test(value) ? Number(value) : 0;
-  if (jobs < 1) throw new Failure(`\`--jobs\` must be a whole number from 1 to 9999; got \`${value}\`.`);
-  return jobs;
 }
 
 /** Standard input in the place of a file; undefined where it is not asked for. */

@@ -14,7 +14,7 @@ import { format1Json } from '../../../design/show/format1-json';
 import { type Report, reportJson, reportOf, titleOf } from '../../../design/show/report';
 import { sectionWith } from '../../../design/show/saved';
 import { answersIn, type GivenAnswers } from '../answers';
-import { choiceOf, describeFlags, describeRows, type Flags, helpFlag, type Parsed, parseArguments } from '../arguments';
+import { choiceOf, describeFlags, describeRows, type Flags, helpFlag, type Parsed } from '../arguments';
 import { askDecision } from '../ask';
 import { writeCode } from '../code';
 import { Failure } from '../failure';
@@ -22,7 +22,7 @@ import type { ExitStatus, Host } from '../host';
 import { knowledgeBaseOf, writeFlag } from '../knowledge';
 import { mixProjectAt } from '../mix-project';
 import { type Colours, coloursFor, highlighted, printableLines } from '../terminal';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const formatNames = ['text', 'markdown', 'madr', 'json'] as const;
 
@@ -62,14 +62,9 @@ ${furtherQuestions.map(({ id, text, choices }) => `  ${`${id}: …`.padEnd(22)}#
 Exit status: 0 success; 2 error.
 `;
 
-export const decide: Command = { summary: 'choose between consistency and availability for a component', help, run };
+export const decide = defineCommand({ summary: 'choose between consistency and availability for a component', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit decide\` takes no arguments, got \`${extra}\`. To select a use case, use \`--kind ${extra}\`.`);

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { createDoctor, diagnoseProject } from '../../../design/investigate/doctor';
 import { probeScript } from '../../../design/investigate/probe/script';
 import { slashed } from '../../../server/src/disk.node';
-import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed, parseArguments } from '../arguments';
+import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
 import { readProject, summariesOf } from '../doctor/project';
 import { diagnosisText, type Report } from '../doctor/text';
@@ -12,7 +12,7 @@ import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
 import { coloursFor, printableLines } from '../terminal';
 import { openWorkspace } from '../workspace';
-import type { Command } from './command';
+import { defineCommand } from './command';
 import { projectAt } from './review';
 
 const formatNames = ['text', 'json'] as const;
@@ -42,16 +42,16 @@ ${describeFlags(flags)}
 Exit status: 0 no cause was found; 1 there are causes; 2 the input could not be read.
 `;
 
-export const doctor: Command = { summary: 'diagnose a cluster that does not form, from the project, logs or the running nodes', help, run };
+export const doctor = defineCommand({
+  summary: 'diagnose a cluster that does not form, from the project, logs or the running nodes',
+  help,
+  flags,
+  run,
+});
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   if (parsed.has('probe')) {
-    if (args.length > 1)
+    if (parsed.args.length > 1)
       throw new Failure('`--probe` only prints the script, and takes no other argument. Pass its output to `netsplit doctor -`.');
     host.stdout.write(probeScript);
     return 0;

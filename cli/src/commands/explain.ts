@@ -4,12 +4,12 @@ import { explain as pageOf } from '../../../core/lint/explain';
 import { labRule } from '../../../core/lint/lab-rules';
 import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules/index';
-import { describeFlags, helpFlag, parseArguments } from '../arguments';
+import { describeFlags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
 import { unknownRule } from '../settings';
 import { coloursFor, highlighted } from '../terminal';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const help = `Explain a rule: what is wrong, why it matters, examples, and how to turn it off.
 
@@ -19,14 +19,9 @@ Flags:
 ${describeFlags(helpFlag)}
 `;
 
-export const explain: Command = { summary: 'explain a rule', help, run };
+export const explain = defineCommand({ summary: 'explain a rule', help, flags: helpFlag, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, helpFlag);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [id, extra] = parsed.positionals;
   if (id === undefined || extra !== undefined)
     throw new Failure('expected one rule: `netsplit explain RULE`. `netsplit rules` lists all rules.');

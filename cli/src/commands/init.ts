@@ -6,12 +6,12 @@ import { rules } from '../../../core/rules/index';
 import { configurationName } from '../../../core/workspace/configurations';
 import type { Section } from '../../../design/investigate/learnings';
 import { reasonOf } from '../../../server/src/disk.node';
-import { describeFlags, type Flags, helpFlag, parseArguments } from '../arguments';
+import { describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
 import { saveSection } from '../knowledge';
 import { writeFile } from '../write';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const flags: Flags = {
   assistant: {
@@ -28,18 +28,14 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const init: Command = {
+export const init = defineCommand({
   summary: `create a ${configurationName} with comments; --assistant: instructions for assistants`,
   help,
+  flags,
   run,
-};
+});
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit init\` takes no arguments, got \`${extra}\`. It writes to the working directory.`);
   if (parsed.has('assistant')) instructAssistants(host);

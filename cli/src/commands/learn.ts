@@ -10,7 +10,7 @@ import { remedyFor } from '../../../design/investigate/remedies';
 import { symptoms } from '../../../design/investigate/symptoms';
 import { slashed } from '../../../server/src/disk.node';
 import { ownNamesOf } from '../../../server/src/own-names';
-import { describeFlags, describeRows, didYouMean, type Flags, helpFlag, parseArguments } from '../arguments';
+import { describeFlags, describeRows, didYouMean, type Flags, helpFlag, type Parsed } from '../arguments';
 import { writeCode } from '../code';
 import { Failure } from '../failure';
 import { findingFacts } from '../findings';
@@ -20,7 +20,7 @@ import { mixProjectAt } from '../mix-project';
 import { unknownRule } from '../settings';
 import { printableLines } from '../terminal';
 import { openWorkspace } from '../workspace';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const flags: Flags = {
   gotcha: { value: 'RULE', help: 'document a rule, or its first finding in PATH' },
@@ -51,14 +51,9 @@ Symptoms:
 ${symptomRows()}
 `;
 
-export const learn: Command = { summary: 'document a rule or a bug for your team', help, run };
+export const learn = defineCommand({ summary: 'document a rule or a bug for your team', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   if (parsed.has('gotcha') === parsed.has('investigation')) throw new Failure('use either `--gotcha RULE` or `--investigation SYMPTOM`.');
   const directory = parsed.value('code');
   if (directory !== undefined && parsed.has('gotcha')) throw new Failure('`--code` needs `--investigation`.');

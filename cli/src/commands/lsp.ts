@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { describeFlags, type Flags, helpFlag, parseArguments } from '../arguments';
+import { describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const flags: Flags = {
   stdio: { help: 'communicate over standard input and output' },
@@ -23,14 +23,9 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const lsp: Command = { summary: 'run the language server (--stdio)', help, run };
+export const lsp = defineCommand({ summary: 'run the language server (--stdio)', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit lsp\` takes no arguments, got \`${extra}\`.`);
   const ways = ['stdio', 'node-ipc', 'socket'].filter((flag) => parsed.has(flag));

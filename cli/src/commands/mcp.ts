@@ -1,11 +1,11 @@
 /** `netsplit mcp`: the tools for assistants, which are a part of the bundle of the servers. */
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { describeFlags, parseArguments } from '../arguments';
+import { describeFlags, type Parsed } from '../arguments';
 import { flags } from '../assistant/flags';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
-import type { Command } from './command';
+import { defineCommand } from './command';
 import { loadServer } from './lsp';
 
 const help = `Run a Model Context Protocol (MCP) server for coding assistants. Its tools are check, explain_rule, review_cluster,
@@ -22,14 +22,9 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const mcp: Command = { summary: 'run the Model Context Protocol (MCP) server for coding assistants', help, run };
+export const mcp = defineCommand({ summary: 'run the Model Context Protocol (MCP) server for coding assistants', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [given = '.', extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit mcp\` takes one directory, got the extra argument \`${extra}\`.`);
   const directory = path.resolve(host.cwd, given);

@@ -8,7 +8,7 @@ import { type Review, reviewProject } from '../../../core/review/review';
 import { placeIn } from '../../../core/workspace/places';
 import { reviewContextOf } from '../../../core/workspace/review-context';
 import { reasonOf, slashed } from '../../../server/src/disk.node';
-import { choiceOf, describeFlags, type Flags, helpFlag, parseArguments } from '../arguments';
+import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import type { Target } from '../files';
 import { lintPaths } from '../findings';
@@ -17,7 +17,7 @@ import { relativePath } from '../paths';
 import { findingsOf } from '../report';
 import { printableLines } from '../terminal';
 import { openWorkspace, type RunWorkspace } from '../workspace';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const formatNames = ['markdown', 'json', 'mermaid'] as const;
 
@@ -41,14 +41,14 @@ ${describeFlags(flags)}
 Exit status: 0 the project was reviewed, whatever the result; 2 it could not be reviewed.
 `;
 
-export const review: Command = { summary: 'review the cluster of a project: consistency, failure modes, split-brain risk', help, run };
+export const review = defineCommand({
+  summary: 'review the cluster of a project: consistency, failure modes, split-brain risk',
+  help,
+  flags,
+  run,
+});
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [given = '.', extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit review\` takes one path, got the extra argument \`${extra}\`. Review one project at a time.`);

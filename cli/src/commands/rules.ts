@@ -1,14 +1,14 @@
 /** `netsplit rules`: what there is. */
 import { editsOf } from '../../../core/lint/explain';
 import { rules as all } from '../../../core/rules/index';
-import { choiceOf, describeFlags, type Flags, helpFlag, parseArguments } from '../arguments';
+import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import { severityColour } from '../format/severityColour';
 import type { ExitStatus, Host } from '../host';
 import type { Tool } from '../report';
 import { type Colours, coloursFor } from '../terminal';
 import { readTool } from '../tool';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const flags: Flags = { format: { value: 'FORMAT', help: 'text or json (default: text)' }, ...helpFlag };
 
@@ -20,14 +20,9 @@ Flags:
 ${describeFlags(flags)}
 `;
 
-export const rules: Command = { summary: 'list the rules', help, run };
+export const rules = defineCommand({ summary: 'list the rules', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit rules\` takes no arguments, got \`${extra}\`. For one rule: \`netsplit explain ${extra}\`.`);

@@ -11,12 +11,12 @@ import { renderText } from '../../../design/simulate/text';
 import type { Scenario } from '../../../design/simulate/types';
 import { judge, simulate as runScenario } from '../../../design/simulate/verdict';
 import { ways } from '../../../design/simulate/ways';
-import { asChoice, choiceOf, describeFlags, didYouMean, type Flags, helpFlag, type Parsed, parseArguments } from '../arguments';
+import { asChoice, choiceOf, describeFlags, didYouMean, type Flags, helpFlag, type Parsed } from '../arguments';
 import { readData } from '../data';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
 import { type Colours, coloursFor, printableLines } from '../terminal';
-import type { Command } from './command';
+import { defineCommand } from './command';
 
 const flags: Flags = {
   nodes: { value: 'N', help: 'number of nodes, 2 to 9' },
@@ -54,14 +54,9 @@ A scenario file, in YAML:
 Exit status: 0 the simulation ran, whatever the outcome; 2 error.
 `;
 
-export const simulate: Command = { summary: 'simulate a partition in a small cluster', help, run };
+export const simulate = defineCommand({ summary: 'simulate a partition in a small cluster', help, flags, run });
 
-async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
-  const parsed = parseArguments(args, flags);
-  if (parsed.has('help')) {
-    host.stdout.write(help);
-    return 0;
-  }
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [way, kind, extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit simulate\` takes WAY and KIND, got the extra argument \`${extra}\`.`);
   const sources = [...(way === undefined ? [] : [way]), ...['scenario', 'preset', 'presets'].filter(parsed.has).map((flag) => `--${flag}`)];

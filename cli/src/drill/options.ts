@@ -5,9 +5,9 @@ import type { ScenarioName } from '../../../lab/drill/history';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type * as Lab from '../../../lab/index';
 import type { FileArgument } from '../../../lab/written';
-import { asChoice, type Flags, type Parsed } from '../arguments';
+import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
-import { bootFlags, budgetFlags, duration, namedFiles, reportFlags, wholeNumber } from '../lab/flags';
+import { bootFlags, budgetFlags, labReportFlags, namedFiles } from '../lab/flags';
 
 const runFlags: Flags = {
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
@@ -34,7 +34,7 @@ export const flags: Flags = {
   ...runFlags,
   html: { value: 'PATH', help: 'write the picture, a lane per node, as one self-contained HTML file' },
   render: { value: 'HISTORY', help: 'report a saved history; runs nothing and needs no Elixir' },
-  ...reportFlags,
+  ...labReportFlags,
 };
 
 export function checkRenderFlags(parsed: Parsed): void {

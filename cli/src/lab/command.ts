@@ -2,9 +2,9 @@
 import path from 'node:path';
 import { labRules } from '../../../core/lint/lab-rules';
 import type { Place } from '../../../lab/race/scenario';
-import { choiceOf, type Flags, type Parsed, parseArguments } from '../arguments';
+import { choiceOf, type Parsed } from '../arguments';
 import { readBaseline } from '../baseline';
-import type { Command } from '../commands/command';
+import { type Command, type Definition, defineCommand } from '../commands/command';
 import { Failure } from '../failure';
 import { targetOf } from '../files';
 import { type FormatName, formats } from '../format/formats';
@@ -41,21 +41,14 @@ export interface Outcome extends Occurrences {
 /** Writes the report of a run to stdout and to the files that the flags name. */
 export type Reporter = (outcome: Outcome) => Promise<{ readonly report: Report; readonly status: ExitStatus }>;
 
-interface LabCommand extends Pick<Command, 'summary' | 'help'> {
-  readonly flags: Flags;
+interface LabCommand extends Omit<Definition, 'run'> {
   run(parsed: Parsed, host: Host, reporter: Reporter): Promise<ExitStatus>;
 }
 
-export function labCommand({ summary, help, flags, run }: LabCommand): Command {
-  return {
-    summary,
-    help,
-    async run(args, host) {
-      const parsed = parseArguments(args, flags);
-      if (parsed.has('help')) {
-        host.stdout.write(help);
-        return 0;
-      }
+export function labCommand({ run, ...definition }: LabCommand): Command {
+  return defineCommand({
+    ...definition,
+    async run(parsed, host) {
       const format = choiceOf(parsed, 'format', labFormats, 'pretty');
       try {
         return await run(parsed, host, await openReporter(parsed, format, host));
@@ -64,7 +57,7 @@ export function labCommand({ summary, help, flags, run }: LabCommand): Command {
         throw error;
       }
     },
-  };
+  });
 }
 
 async function openReporter(parsed: Parsed, format: LabFormat, host: Host): Promise<Reporter> {

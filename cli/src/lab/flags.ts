@@ -3,8 +3,9 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { Shard } from '../../../lab/shard';
 import type { FileArgument } from '../../../lab/written';
-import { type Flags, helpFlag, type Parsed } from '../arguments';
+import { duration, type Flags, type Parsed } from '../arguments';
 import { Failure } from '../failure';
+import { reportFlags } from '../flags';
 import { formatNames } from '../format/formats';
 
 export const labFormats = [...formatNames, 'events'] as const;
@@ -22,21 +23,7 @@ export const bootFlags: Flags = {
   'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
 };
 
-export const reportFlags: Flags = {
-  format: { value: 'FORMAT', help: `${labFormats.join(', ')}\n(default: pretty)` },
-  'output-file': { value: 'FORMAT:PATH', repeatable: true, help: 'also write the report to a file; may be repeated' },
-  'sarif-suppressed': { value: 'MODE', help: 'include or omit suppressed findings in SARIF, as for check' },
-  rule: { value: 'ID=LEVEL', repeatable: true, help: 'set the level of a rule: off, hint, info, warning, error; may be repeated' },
-  config: { value: 'PATH', help: 'use this configuration (default: the nearest .netsplit.json above each file)' },
-  baseline: { value: 'PATH', help: 'report only findings that are not in this file' },
-  'write-baseline': { value: 'PATH', help: 'write all findings to this file instead of reporting them' },
-  'fail-on': {
-    value: 'SEVERITY',
-    help: 'lowest severity that makes the exit status 1:\nerror, warning, info, hint, never (default: warning)',
-  },
-  'no-progress': { help: 'do not show progress' },
-  ...helpFlag,
-};
+export const labReportFlags = reportFlags(labFormats, 'pretty');
 
 /** What `budgetFlags` and `bootFlags` ask of the lab. */
 export function readRunOptions(parsed: Parsed) {
@@ -46,26 +33,6 @@ export function readRunOptions(parsed: Parsed) {
     databaseHosts: parsed.values('database-host'),
     nodeNames: parsed.values('node-name'),
   };
-}
-
-export function wholeNumber(parsed: Parsed, flag: string, most = 1_000_000, least = 1): number | undefined {
-  const value = parsed.value(flag);
-  if (value === undefined) return undefined;
-  if (!/^[1-9]\d*$/.test(value) || Number(value) > most || Number(value) < least)
-    throw new Failure(`\`--${flag}\` must be a whole number from ${least} to ${most}; got \`${value}\`.`);
-  return Number(value);
-}
-
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-export function duration(parsed: Parsed, flag: string): number | undefined {
-  const value = parsed.value(flag);
-  if (value === undefined) return undefined;
-  const [, amount, unit = 's'] = /^(\d{1,6})(ms|s|m|h)?$/.exec(value) ?? [];
-  const ms = Number(amount) * (unitMs[unit] ?? 0);
-  if (!(ms > 0 && ms <= 86_400_000))
-    throw new Failure(`\`--${flag}\` must be a duration of up to 24h, such as 90s or 10m; got \`${value}\`.`);
-  return ms;
 }
 
 function shardOf(value: string | undefined): Shard | undefined {

@@ -56,23 +56,18 @@ export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequen
 
 /** The first message, which says what will run, is shown even if `isQuiet`. */
 export function shownProgress<Event extends LabEvent>(host: Host, narration: Narration<Event>, isQuiet: boolean): Progress<Event> {
-  const { stderr, env, note } = host;
-  const isTerminal = stderr.isTTY && env.TERM !== 'dumb';
-  const isDue = throttle(isTerminal ? (narration.isFrequent ? 100 : 0) : 15_000);
-  let [messages, hasLine] = [0, false];
-  const clear = () => {
-    if (hasLine) stderr.write('\r\x1b[K');
-    hasLine = false;
-  };
+  const { statusLine, note } = host;
+  // CI systems stop a job that is silent for long.
+  const isDue = throttle(15_000);
+  let messages = 0;
   return {
-    clear,
+    clear: () => statusLine?.erase(),
     message(text) {
-      clear();
       if (messages++ === 0 || !isQuiet) note(text);
     },
     event(event) {
       const middle = narration.status(event);
-      if (event.type !== 'progress' || isQuiet || !isDue()) return;
+      if (event.type !== 'progress' || isQuiet) return;
       const { finished, total, remainingMs } = event;
       const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
       const parts = [
@@ -80,10 +75,8 @@ export function shownProgress<Event extends LabEvent>(host: Host, narration: Nar
         ...middle,
         ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
       ];
-      const line = oneLine(parts.join(', '));
-      if (!isTerminal) return note(line);
-      stderr.write(`\r\x1b[K${line.slice(0, (stderr.columns || 80) - 1)}`);
-      hasLine = true;
+      if (statusLine) statusLine.show(parts.join(', '));
+      else if (isDue()) note(oneLine(parts.join(', ')));
     },
   };
 }

@@ -1,9 +1,9 @@
 /** The flags of `netsplit race`, and what they ask of the lab. */
 import type * as Lab from '../../../lab/index';
 import type { Planner, RaceOptions } from '../../../lab/race/race';
-import { asChoice, type Flags, type Parsed } from '../arguments';
+import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
-import { bootFlags, budgetFlags, duration, namedFiles, readRunOptions, reportFlags, wholeNumber } from '../lab/flags';
+import { bootFlags, budgetFlags, labReportFlags, namedFiles, readRunOptions } from '../lab/flags';
 
 export const flags: Flags = {
   'from-tests': { help: 'record the calls that the tests make, and race those; FILE is then a test file' },
@@ -26,7 +26,7 @@ export const flags: Flags = {
   'max-schedules': { value: 'N', help: 'schedules in one scenario (default: 1000)' },
   'max-rows': { value: 'N', help: 'rows in the scratch database (default: 10000)' },
   ...bootFlags,
-  ...reportFlags,
+  ...labReportFlags,
 };
 
 export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {

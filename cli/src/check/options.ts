@@ -1,0 +1,103 @@
+/** The flags of `netsplit check`, and what they ask for. */
+import { choiceOf, describeFlags, type Flags, type Parsed, wholeNumber } from '../arguments';
+import { Failure } from '../failure';
+import { reportFlags, statusLineOf } from '../flags';
+import { type FormatName, formatNames } from '../format/formats';
+import type { Host } from '../host';
+import type { Fixing } from '../lint';
+import { type Reporting, readReporting } from '../reporting';
+
+export const flags: Flags = {
+  fix: { help: 'apply safe fixes, also to findings in the baseline, and report what remains' },
+  'unsafe-fixes': { help: 'with --fix or --diff: include fixes that need review' },
+  diff: { help: 'show what --fix would change, without writing it' },
+  'apply-suggestion': { value: 'PATH:LINE', help: 'apply a suggestion of the finding on this line, and show the change' },
+  choice: { value: 'N', help: 'with --apply-suggestion: which suggestion, in the order of the report (default: 1)' },
+  strict: { help: 'also report findings that are correct but rarely worth a change' },
+  'changed-since': {
+    value: 'REF',
+    help: 'report only findings that are new since the merge base with REF, in any file;\n--fix then edits only the changed files',
+  },
+  'explain-project': { help: 'print to stderr which signs of a cluster were found, and where' },
+  why: { value: 'PATH:LINE', help: 'explain what each rule reports on this line, or why it reports nothing' },
+  'stdin-filename': { value: 'PATH', help: 'lint standard input (-) as if it were this file' },
+  jobs: {
+    value: 'N',
+    help: 'number of threads (default: 2; 1 for small projects and with --timings)',
+  },
+  timings: { help: 'print a timing breakdown to stderr' },
+  'no-cache': { help: 'neither read nor write the cache' },
+  ...reportFlags(formatNames, 'pretty on a terminal, else concise'),
+};
+
+export const help = `Lint Elixir files.
+
+Usage: netsplit check [FLAG…] [PATH…]
+
+PATH is a file or a directory (default: the working directory). In directories, Netsplit lints .ex, .exs and .livemd files,
+and files that configure how a project runs: vm.args, env.sh, Dockerfiles, fly.toml and YAML. It skips deps, _build,
+node_modules, .elixir_ls and whatever .gitignore excludes. Files named on the command line are always linted.
+
+Flags:
+${describeFlags(flags)}
+
+Exit status: 0 no findings at or above --fail-on; 1 findings; 2 error.
+
+Examples:
+  netsplit check
+  netsplit check lib --fix
+  netsplit check --diff --unsafe-fixes lib/my_app/lock.ex
+  netsplit check --apply-suggestion lib/my_app/leader.ex:54
+  netsplit check --format sarif > netsplit.sarif
+  netsplit check --rule rpc-infinite-timeout=error --fail-on error
+  netsplit check --changed-since origin/main
+  netsplit check --write-baseline netsplit-baseline.json
+  netsplit check --baseline netsplit-baseline.json
+  netsplit check --why lib/my_app/cache.ex:12
+  git show HEAD:lib/a.ex | netsplit check --stdin-filename lib/a.ex -
+`;
+
+export interface Options extends Reporting {
+  readonly paths: readonly string[];
+  readonly format: FormatName;
+  readonly fixing: Fixing;
+  readonly diff: boolean;
+  /** Undefined: as many as are worth it. */
+  readonly jobs: number | undefined;
+  readonly changedSince: string | undefined;
+  progress(done: number, total: number): void;
+}
+
+/** The flags that only say what is reported, and how. */
+const reporting = ['format', 'sarif-suppressed', 'strict', 'rule', 'config', 'baseline', 'fail-on', 'jobs', 'no-progress'];
+
+/** Whether the run reads only files and writes only its report: only such a run can be remembered. */
+export function isRepeatable(parsed: Parsed): boolean {
+  return !parsed.positionals.includes('-') && Object.keys(flags).every((flag) => reporting.includes(flag) || !parsed.has(flag));
+}
+
+export function readOptions(parsed: Parsed, host: Host): Options {
+  const diff = parsed.has('diff');
+  if (parsed.has('unsafe-fixes') && !parsed.has('fix') && !diff) throw new Failure('`--unsafe-fixes` requires `--fix` or `--diff`.');
+  if (diff && parsed.has('format'))
+    throw new Failure('`--diff` prints changes instead of a report. Remove `--format`, or use `--output-file`.');
+  if (parsed.has('changed-since') && parsed.positionals.includes('-'))
+    throw new Failure('`--changed-since` cannot be used with standard input.');
+  if (parsed.has('changed-since') && parsed.has('write-baseline'))
+    throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
+  if (parsed.has('choice') && !parsed.has('apply-suggestion')) throw new Failure('`--choice` requires `--apply-suggestion`.');
+  const rival = parsed.has('apply-suggestion') && ['fix', 'diff', 'why', 'changed-since', 'format'].find((flag) => parsed.has(flag));
+  if (rival) throw new Failure(`\`--apply-suggestion\` cannot be used with \`--${rival}\`.`);
+  const unsafe = parsed.has('unsafe-fixes');
+  const statusLine = statusLineOf(parsed, host);
+  return {
+    ...readReporting(parsed, host),
+    paths: parsed.positionals,
+    format: choiceOf(parsed, 'format', formatNames, host.stdout.isTTY ? 'pretty' : 'concise'),
+    fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
+    diff,
+    jobs: wholeNumber(parsed, 'jobs', 9999),
+    changedSince: parsed.value('changed-since'),
+    progress: (done, total) => statusLine.show(done === 0 ? 'Reading the project' : `File ${done} of ${total}`),
+  };
+}
