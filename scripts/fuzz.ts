@@ -11,6 +11,7 @@ import { lint } from '../core/lint/linter';
 import { reviewProject } from '../core/review/review';
 import { rules } from '../core/rules/index';
 import { dedent } from '../core/text/positions';
+import { randomFrom } from '../design/simulate/random';
 import { withoutCarets } from '../test/support/carets';
 import { parsedProject } from '../test/support/project';
 import { inManyFunctions, inOneFunction } from '../test/support/repeat';
@@ -87,17 +88,6 @@ async function run({ paths, first, count = Number.POSITIVE_INFINITY }: Work): Pr
     const text = changed(texts, seed, extract);
     for (const defect of defectsOf(text, extract)) parentPort?.postMessage({ seed, defect, text } satisfies Report);
   }
-}
-
-/** Numbers from 0 up to, without, 1, the same for the same seed. */
-function randomFrom(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  };
 }
 
 /** What a person leaves behind while typing, and what grows where values are followed. */

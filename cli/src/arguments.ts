@@ -1,6 +1,6 @@
 /** Command lines: one table of flags says what is parsed and what the help shows. */
 import { parseArgs } from 'node:util';
-import { nearest } from '../../core/text/nearest';
+import { didYouMean } from '../../core/text/nearest';
 import { Failure } from './failure';
 
 export interface Flag {
@@ -112,12 +112,6 @@ export function duration(parsed: Parsed, flag: string): number | undefined {
   if (!(ms > 0 && ms <= 86_400_000))
     throw new Failure(`\`--${flag}\` must be a duration of up to 24h, such as 90s or 10m; got \`${value}\`.`);
   return ms;
-}
-
-/** ` Did you mean …?` for the end of an error; nothing when no known word is near. */
-export function didYouMean(word: string, known: readonly string[]): string {
-  const meant = nearest(word, known);
-  return meant === undefined ? '' : ` Did you mean \`${meant}\`?`;
 }
 
 /** The flags as lines of a help text, two columns. */

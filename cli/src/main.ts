@@ -1,6 +1,6 @@
 /** The commands of the command line: which one runs, and what it leaves as exit status. */
 import { setFlagsFromString } from 'node:v8';
-import { didYouMean } from './arguments';
+import { didYouMean } from '../../core/text/nearest';
 import type { Command } from './commands/command';
 import { commands, help } from './commands/index';
 import { Failure } from './failure';

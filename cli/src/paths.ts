@@ -13,11 +13,6 @@ export function isWithin(directory: string, candidate: string): boolean {
   return relative === '' || (relative !== '..' && !relative.startsWith(`..${path.sep}`) && !path.isAbsolute(relative));
 }
 
-/** The working directory and the paths that are named. */
-export function foldersOf(cwd: string, named: readonly string[]): readonly string[] {
-  return [cwd, ...named.map((name) => path.resolve(cwd, name))];
-}
-
 /** The directory and those above it, innermost first. */
 export function* upwards(directory: string): Generator<string> {
   let at = directory;

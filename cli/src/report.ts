@@ -4,6 +4,7 @@ import type { LintFinding } from '../../core/lint/linter';
 import type { Rule, Severity } from '../../core/lint/rule';
 import type { Offer } from '../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../core/text/positions';
+import { counted as count } from '../../core/text/words';
 import { safetyOf } from '../../core/workspace/fixing';
 import type { Coverage } from './coverage';
 import { relativePath } from './paths';
@@ -115,11 +116,6 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
 
 export const suggestionsOf = ({ offers = [] }: ReportedFinding): readonly Offer[] => offers;
 
-/** `3 files`, `1 file`. */
-export function count(amount: number, noun: string): string {
-  return `${amount} ${noun}${amount === 1 ? '' : 's'}`;
-}
-
 /** The summary as a sentence: `2 errors, 1 warning in 10 files`. */
 export function describeSummary(report: Report): string {
   const { summary, conclusion } = report;
@@ -172,3 +168,5 @@ export function describeFixes(report: Report): string | undefined {
   ];
   return sentences.length > 0 ? sentences.join(' ') : undefined;
 }
+
+export { count };

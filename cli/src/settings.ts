@@ -4,7 +4,7 @@ import { levels } from '../../core/lint/configuration';
 import type { Level } from '../../core/lint/linter';
 import { retiredRule } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
-import { didYouMean } from './arguments';
+import { didYouMean } from '../../core/text/nearest';
 import { Failure } from './failure';
 
 /** Reads `ID=level` of `--rule`. */

@@ -1,4 +1,6 @@
 /** What the language status says about the file in the active editor: plain data, row by row. */
+
+import { counted } from '../../core/text/words';
 import type { FileStatus } from '../../core/workspace/protocol';
 
 export interface Row {
@@ -40,12 +42,12 @@ export function findingsRow(state: ServerState, status: FileStatus | undefined, 
   const total = here.error + here.warning + here.info + here.hint;
   const parts = (['error', 'warning', 'info', 'hint'] as const).flatMap((severity) => {
     const count = here[severity];
-    return count === 0 ? [] : [severity === 'info' ? `${count} info` : amount(count, severity)];
+    return count === 0 ? [] : [severity === 'info' ? `${count} info` : counted(count, severity)];
   });
   const others = elsewhere === 0 ? [] : [`${elsewhere} in other files`];
   const detail = [...parts, ...others].join(', ');
   return {
-    text: `Netsplit: ${total === 0 ? (status?.problem ? 'not fully checked' : 'no findings') : amount(total, 'finding')}`,
+    text: `Netsplit: ${total === 0 ? (status?.problem ? 'not fully checked' : 'no findings') : counted(total, 'finding')}`,
     ...(detail && { detail }),
     command: { title: 'Problems', command: 'workbench.actions.view.problems' },
   };
@@ -59,7 +61,7 @@ export function configurationRow({ configuration, configurationErrors = 0 }: Fil
   const isWrong = configurationErrors > 0;
   return {
     text: name(configuration),
-    detail: isWrong ? `${amount(configurationErrors, 'error')}; the last valid version applies` : 'applies to this file',
+    detail: isWrong ? `${counted(configurationErrors, 'error')}; the last valid version applies` : 'applies to this file',
     ...(isWrong && { severity: 'error' as const }),
     command: { title: 'Open', command: 'netsplit.openConfig', arguments: [configuration] },
   };
@@ -104,8 +106,4 @@ function settingsOf(reason: NonNullable<FileStatus['notLinted']>): Row['command'
 
 function settingCommand(id: string): NonNullable<Row['command']> {
   return { title: 'Settings', command: 'workbench.action.openSettings', arguments: [id] };
-}
-
-function amount(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

@@ -1,7 +1,8 @@
 /** The partition simulator: a drawing in which links are cut with a click, tables that say and do the same, and what the run shows. */
 import { html, nothing, render, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { describeAnswer, describeRequest, seconds } from '../../design/simulate/describe';
+import { seconds } from '../../core/text/words';
+import { describeAnswer, describeRequest } from '../../design/simulate/describe';
 import { clusterSvg, timelineSvg } from '../../design/simulate/draw';
 import { toFile } from '../../design/simulate/file/format';
 import { fileKind } from '../../design/simulate/file/protocols';

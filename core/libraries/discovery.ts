@@ -46,6 +46,3 @@ export const finders: ReadonlyMap<string, Finder> = new Map<string, Finder>([
 export const ownDnsCluster: Finder = { library: 'a module of the project', mechanism: 'other', query: 'query' };
 
 export const otherStrategy: Finder = { ...libcluster, mechanism: 'other' };
-
-/** Words of which a file with one of them has at least one. */
-export const finderWords: readonly string[] = ['Strategy', 'strategy', dnsCluster, 'FlyBackend'];

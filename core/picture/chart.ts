@@ -3,7 +3,8 @@
  * without scaling its text. It has no inline style, which the editor's content security policy forbids.
  */
 import { escaped, group, round, text, widthOf } from '../text/svg';
-import { type Scale, scaleOf, seconds, spread } from './scale';
+import { seconds } from '../text/words';
+import { type Scale, scaleOf, spread } from './scale';
 import { bar, markKinds, pinned, spanKinds } from './shapes';
 import type { Cut, Lane, Mark, Row, Scene, Span, Step } from './types';
 

@@ -1,9 +1,9 @@
 /** The picture of a drill as HTML, for the editor's page and for the file. All text from the drill is escaped. */
 import { escaped } from '../text/svg';
+import { counted, seconds } from '../text/words';
 import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
 import style from './picture.css';
-import { seconds } from './scale';
 import type { Failure, Picture, Place, Scenario, Status, Step } from './types';
 
 /** It expects the colours `--ink`, `--paper`, `--quiet`, `--line`, `--good`, `--bad`, `--caution` and `--cp`. */
@@ -155,8 +155,4 @@ function bullets(items: readonly string[]): string {
 function prose(sentence: string): string {
   const parts = escaped(sentence).split('`');
   return parts.length % 2 === 0 ? parts.join('`') : parts.map((part, index) => (index % 2 === 1 ? `<code>${part}</code>` : part)).join('');
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }

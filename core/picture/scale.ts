@@ -55,7 +55,3 @@ export function spread(wanted: readonly number[], distance: number): readonly nu
   }
   return runs.flatMap(({ count, start }) => Array.from({ length: count }, (_, index) => start + index * gap));
 }
-
-export function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
-}

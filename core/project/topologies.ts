@@ -1,7 +1,7 @@
 /** libcluster's topologies in one file, wherever they stand: configuration, a variable, an attribute, a child of a supervisor. */
 
 import { evaluate } from '../analysis/evaluation/evaluate';
-import { type Entry, entriesOf, type ListValue, optionsOf, type Value } from '../analysis/evaluation/value';
+import { entriesOf, type ListValue, optionsOf, type Value } from '../analysis/evaluation/value';
 import { roleOf } from '../analysis/role';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
@@ -91,12 +91,6 @@ const isVariable = (file: FileFacts, e: Expr): boolean => {
   const value = e.kind === 'variable' || e.kind === 'call' ? evaluate(file, e) : undefined;
   return value?.kind === 'unknown' && value.source?.kind === 'variable';
 };
-
-/** The option that says how the nodes are called which a strategy looks for by their address. */
-export function baseNameOf(file: FileFacts, { config, strategyName = '' }: TopologyExpr): Entry | undefined {
-  if (!config || !libcluster.byAddress.test(strategyName)) return undefined;
-  return entriesOf(evaluate(file, config.value))?.find(({ name }) => libcluster.baseNames.includes(name));
-}
 
 interface Collector {
   readonly file: FileFacts;

@@ -7,7 +7,7 @@ import { isOwnDnsCluster } from '../project/formation/discovery-sites';
 import { formationOf } from '../project/formation/formation';
 import { isBefore } from '../project/project';
 import { code } from '../text/markdown';
-import { continued } from './prose';
+import { continued } from '../text/words';
 import { type Reading, runningDependencies, runsInProduction } from './reading';
 import type { Spot } from './review';
 import { unusedCode, unusedTexts } from './unused';

@@ -2,9 +2,10 @@
 
 import { signsThatCount } from '../project/evidence';
 import { code } from '../text/markdown';
+import { capital, continued, counted, enumerated } from '../text/words';
 import type { ReviewedDeployment } from './formation';
 import { type Answer, countedFindings, type Point, placeOf, pointOf } from './points';
-import { continued, counted, enumerated, signText } from './prose';
+import { signText } from './prose';
 import type { Review, ReviewedCluster, ReviewedPart, ReviewFinding } from './review';
 import { scopeAnswer } from './scope';
 import { unusedTexts } from './unused';
@@ -67,7 +68,7 @@ export function checksAnswer({ checks }: Pick<Review, 'checks'>): ReviewDocument
 /** The files that the review could not read in full; nothing where there are none. */
 export function uncheckedAnswer(files: Review['unchecked']): ReviewDocument['answers'] {
   if (!files) return [];
-  const points = files.map(({ cause, ...at }) => ({ text: cause.charAt(0).toUpperCase() + cause.slice(1), at: [at] }));
+  const points = files.map(({ cause, ...at }) => ({ text: capital(cause), at: [at] }));
   return [{ id: 'unchecked', title: 'Files not fully checked', summary: 'This review may miss what these files contain.', points }];
 }
 

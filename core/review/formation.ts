@@ -6,8 +6,8 @@ import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
 import { code } from '../text/markdown';
 import { contains } from '../text/positions';
+import { enumerated } from '../text/words';
 import type { FoundDiscovery } from './discovery';
-import { enumerated } from './prose';
 import type { Reading } from './reading';
 import type { ReviewedCluster, Spot } from './review';
 

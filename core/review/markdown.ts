@@ -1,9 +1,9 @@
 /** A review as Markdown. Names from the project are never Markdown themselves. */
 import { bullets, codeSpan, joinLines, proseMarkdown, table } from '../text/markdown';
+import { enumerated } from '../text/words';
 import type { ReviewDocument, Section } from './document';
 import type { ReviewedDeployment } from './formation';
 import type { Answer, Point } from './points';
-import { enumerated } from './prose';
 import type { Spot } from './review';
 
 type ShowPlace = (spot: Spot) => string;

@@ -1,5 +1,6 @@
 /** A review as a Mermaid flowchart: both sides of a partition, and how each part is on either. */
-import { continued } from './prose';
+
+import { continued } from '../text/words';
 import type { Review, ReviewedPart } from './review';
 
 /** A drawing that says as much as it can without sentences; the Markdown has those. */

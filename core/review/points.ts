@@ -1,7 +1,7 @@
 /** The statements of a review, and findings as such statements. */
 
 import type { Severity } from '../lint/rule';
-import { counted } from './prose';
+import { counted } from '../text/words';
 import type { ReviewedPart, ReviewFinding, Spot } from './review';
 
 export interface Answer {

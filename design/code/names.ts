@@ -1,4 +1,5 @@
 /** What generated code is called: the templates say `MyApp`, `my_app`, `Thing` and `thing`. */
+import { capital } from '../../core/text/words';
 
 /** Longer names would need other line breaks than the templates have. */
 const longest = 24;
@@ -39,7 +40,7 @@ export function named(template: string, app: string, module: string, thing: stri
 /** `seat_reservations` and `SeatReservations`. */
 export function camelCase(name: string): string {
   const words = name.split('_').filter((word) => word !== '');
-  return words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('');
+  return words.map(capital).join('');
 }
 
 /** As a module and a file may be called; `undefined` when no letter of the alphabet is left. */

@@ -1,4 +1,6 @@
 /** What to do with one thing that a cluster keeps or runs, and what to ask next. */
+
+import { capital } from '../../core/text/words';
 import type { Use } from './assessment';
 import { partitionOf } from './in-cluster';
 import { type KindId, kinds } from './kinds/index';
@@ -152,8 +154,4 @@ function whatWouldFit(kind: Kind, { option, score }: Ranked, answers: Answers): 
   const [change] = changes.filter(({ best }) => fits(best) && best.score > score);
   const better = change && ` If ${clauseOf(change.id, change.value)}: ${change.best.name}, ${change.best.score} of 10.`;
   return `Nothing fits well here.${better ?? ''}${change?.best.option === option ? '' : ' The best of what is left:'}`;
-}
-
-export function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

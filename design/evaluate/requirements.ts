@@ -1,8 +1,8 @@
 /** What the project has today, and what the answers ask of a design. */
 import { packageOf } from '../../core/libraries/functions';
+import { capital } from '../../core/text/words';
 import type { ProjectFacts } from '../code/code';
 import type { Use } from '../decide/assessment';
-import { capital } from '../decide/decide';
 import { kinds } from '../decide/kinds/index';
 import type { Need } from '../decide/option';
 import { amountOf, answersOf, clauseOf, type NumberId, type QuestionId } from '../decide/questions';

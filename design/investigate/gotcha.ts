@@ -2,6 +2,7 @@
 
 import type { FindingFacts, RuleFacts } from '../../core/lint/evidence';
 import { fenced, joinLines, languageOf, links, plain } from '../../core/text/markdown';
+import { continued } from '../../core/text/words';
 import { type Section, slug } from './learnings';
 import { symptomsOfRule } from './symptoms';
 
@@ -44,7 +45,7 @@ export function withoutCarets(code: string): string {
 
 function entry(rule: RuleFacts, problem: readonly string[], wrong: string, right: string | undefined, path: string | undefined): Section {
   const language = languageOf(path);
-  const symptoms = symptomsOfRule(rule.id).map((symptom) => symptom.title.charAt(0).toLowerCase() + symptom.title.slice(1));
+  const symptoms = symptomsOfRule(rule.id).map((symptom) => continued(symptom.title));
   return {
     id: `gotcha/${slug(rule.id)}`,
     heading: `### ${plain(rule.summary.replace(/\.$/, ''))}`,

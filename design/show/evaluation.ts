@@ -1,6 +1,6 @@
 /** The parts of a full evaluation as Markdown. Each kind of document puts them in its own order. */
 import { bullets, fenced, languageOf, links, numbered, proseMarkdown, table } from '../../core/text/markdown';
-import { capital } from '../decide/decide';
+import { capital } from '../../core/text/words';
 import { capLabel } from '../evaluate/guarantee';
 import type { ComparedOption, Evaluation, Labelled, Listing } from '../evaluate/types';
 import { answerMarkdown } from './answer';

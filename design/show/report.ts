@@ -1,4 +1,6 @@
 /** All that is shown and saved about one decision. */
+
+import { capital } from '../../core/text/words';
 import { type Code, codeFor, type ProjectFacts } from '../code/code';
 import { kindQuestion, selectedIn } from '../decide/decide';
 import type { Decision, Recommendation, Situation } from '../decide/types';
@@ -24,7 +26,7 @@ export function reportOf(decision: Decision, project: ProjectFacts): Report {
 /** What a document is about, as a heading says it. */
 export function titleOf({ name, kind }: Situation): string {
   const title = name ?? kindQuestion.choices?.find(({ id }) => id === kind)?.text ?? 'Undecided';
-  return title.charAt(0).toUpperCase() + title.slice(1);
+  return capital(title);
 }
 
 /** A report as `--format json` prints it. */

@@ -1,5 +1,7 @@
 /** Checks of a run's history. Each says what went wrong or what held, with the nodes, keys and times of that run. */
-import { describeOffset, listOf, seconds } from './describe';
+
+import { seconds } from '../../core/text/words';
+import { describeOffset, listOf } from './describe';
 import { describeCuts, frameAt } from './links';
 import type { Ask, Hold, NodeName, Operation, Trace } from './types';
 

@@ -1,4 +1,6 @@
 /** What happens in a run, in words. */
+
+import { seconds } from '../../core/text/words';
 import type { Fault, NodeView, Operation, Request } from './types';
 
 /** What a client was told. */
@@ -61,8 +63,4 @@ const conjunction = new Intl.ListFormat('en');
 /** `n1, n2, and n3`. */
 export function listOf(items: Iterable<string>): string {
   return conjunction.format(items);
-}
-
-export function seconds(milliseconds: number): string {
-  return `${(milliseconds / 1000).toFixed(1)} s`;
 }

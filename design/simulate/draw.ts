@@ -1,6 +1,7 @@
 /** A run as SVG: the cluster at one instant, and the whole run as a timeline. What a colour says, a shape or a word says too. */
 import { clockFace, escaped, group, round, text, widthOf } from '../../core/text/svg';
-import { describeAnswer, describeClock, describeRequest, seconds } from './describe';
+import { seconds } from '../../core/text/words';
+import { describeAnswer, describeClock, describeRequest } from './describe';
 import { describeCuts, isBlocked, isCut } from './links';
 import { titleOf } from './text';
 import type { Frame, NodeName, NodeView, Operation, Scenario, Trace } from './types';

@@ -1,5 +1,6 @@
 /** A run as text, for a terminal. */
-import { seconds } from './describe';
+
+import { seconds } from '../../core/text/words';
 import { fileKind } from './file/protocols';
 import { kindTitle } from './kinds';
 import { wayFor } from './scenario-for';

@@ -1,11 +1,13 @@
 /** What a drill watched, and what it did not. */
+
+import { counted } from '../../core/text/words';
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
 import type { Examination } from '../oracles/drill/index';
 import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
 import { stateOf } from '../oracles/drill/state';
-import { counted, listOf, shortened } from '../oracles/drill/text';
+import { listOf, shortened } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillHistory, Look } from './history';
 import type { DrillResult, ScenarioOutcome } from './result';

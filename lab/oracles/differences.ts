@@ -1,4 +1,6 @@
 /** How an outcome differs from an expected one, in words. */
+
+import { counted } from '../../core/text/words';
 import { type Outcome, sides } from './outcome';
 
 const longestValue = 100;
@@ -10,7 +12,7 @@ export function differences(actual: Outcome, expected: Outcome, where: string): 
   const names = [...new Set([...Object.keys(actual.tables), ...Object.keys(expected.tables)])].sort();
   const tables = names.flatMap((name) => {
     const [got = [], wanted = []] = [actual.tables[name], expected.tables[name]];
-    if (got.length !== wanted.length) return line(`${name}:`, `${got.length} ${got.length === 1 ? 'row' : 'rows'}`, `${wanted.length}`);
+    if (got.length !== wanted.length) return line(`${name}:`, counted(got.length, 'row'), `${wanted.length}`);
     const columns = Object.keys(got[0] ?? {}).flatMap((column) => {
       const [mine, theirs] = [got, wanted].map((rows) => rows.map((row) => row[column] ?? '')) as [string[], string[]];
       return line(`${name}.${column}:`, surplus(mine, theirs), surplus(theirs, mine));

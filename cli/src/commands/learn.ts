@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { factsOfRetired, retiredRule } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules/index';
+import { didYouMean } from '../../../core/text/nearest';
 import { gotchaOfFinding, gotchaOfRule } from '../../../design/investigate/gotcha';
 import { investigationOf } from '../../../design/investigate/investigation';
 import type { Section } from '../../../design/investigate/learnings';
@@ -10,7 +11,7 @@ import { remedyFor } from '../../../design/investigate/remedies';
 import { symptoms } from '../../../design/investigate/symptoms';
 import { slashed } from '../../../server/src/disk.node';
 import { ownNamesOf } from '../../../server/src/own-names';
-import { describeFlags, describeRows, didYouMean, type Flags, helpFlag, type Parsed } from '../arguments';
+import { describeFlags, describeRows, type Flags, helpFlag, type Parsed } from '../arguments';
 import { writeCode } from '../code';
 import { Failure } from '../failure';
 import { findingFacts } from '../findings';

@@ -1,4 +1,6 @@
 /** `netsplit simulate`: what a partition does to something that a cluster keeps or runs. */
+
+import { didYouMean } from '../../../core/text/nearest';
 import { timelineFile } from '../../../design/simulate/draw';
 import { fromFile } from '../../../design/simulate/file/format';
 import { presetNamed, presets } from '../../../design/simulate/file/presets';
@@ -11,7 +13,7 @@ import { renderText } from '../../../design/simulate/text';
 import type { Scenario } from '../../../design/simulate/types';
 import { judge, simulate as runScenario } from '../../../design/simulate/verdict';
 import { ways } from '../../../design/simulate/ways';
-import { asChoice, choiceOf, describeFlags, didYouMean, type Flags, helpFlag, type Parsed } from '../arguments';
+import { asChoice, choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { readData } from '../data';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';

@@ -1,6 +1,7 @@
 /** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { seconds } from '../../../core/text/words';
 import type { DrillHistory } from '../../../lab/drill/history';
 import type { Picture } from '../../../lab/drill/picture/picture';
 import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/drill/result';
@@ -61,8 +62,6 @@ function lineAt({ path: file, line }: Place, root: string): string | undefined {
 export type DrillFinding = LabFinding<DrillFailure, DrillResult>;
 
 export const drillFindingsOf = labFindingsOf<DrillFailure, DrillResult>;
-
-export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 /** The most severe first, and of those the one with the fewest steps. */
 export function occurrencesOf(drills: readonly Judged[]): readonly Occurrence<DrillFailure, DrillResult>[] {

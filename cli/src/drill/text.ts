@@ -1,10 +1,12 @@
 /** A run of `netsplit drill` for people: each failure with what led to it, then each drill's scenarios and what was watched. */
+
+import { seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
 import type { Shown } from '../lab/findings';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
 import { count, type Report, severities } from '../report';
 import { type Colours, oneLine } from '../terminal';
-import { type DrillFinding, drillFindingsOf, seconds } from './findings';
+import { type DrillFinding, drillFindingsOf } from './findings';
 
 export const statuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];
 

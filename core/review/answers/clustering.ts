@@ -5,8 +5,9 @@ import { packageOf } from '../../libraries/functions';
 import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
 import { code } from '../../text/markdown';
+import { enumerated } from '../../text/words';
 import { type Answer, type Point, placeOf } from '../points';
-import { enumerated, signText } from '../prose';
+import { signText } from '../prose';
 import type { ReviewedCluster, ReviewFacts } from '../review';
 
 export function clustering({ cluster, scope }: ReviewFacts): Answer {

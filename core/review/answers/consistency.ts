@@ -2,8 +2,8 @@
 
 import type { Consistency } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
+import { continued, enumerated } from '../../text/words';
 import { type Answer, headingsOf, type Point, placesOf } from '../points';
-import { continued, enumerated } from '../prose';
 import type { ReviewFacts } from '../review';
 import { gapOf } from '../scope';
 import { mayHoldState } from '../wrapped';
@@ -40,7 +40,7 @@ export function consistency(facts: ReviewFacts, isAnyUnused: boolean): Answer {
   const names = [...new Set(ids.map((id) => models[id].name)), ...unawaited.map(() => 'Writes that do not wait for their commit')];
   const found =
     names.length > 1
-      ? `Mixed, for the components found: ${enumerated(names.map((name) => name.charAt(0).toLowerCase() + name.slice(1)))}.`
+      ? `Mixed, for the components found: ${enumerated(names.map(continued))}.`
       : names[0] && `${names[0]}, for the components found.`;
   const none = `${isAnyUnused ? 'a use of ' : ''}replicated state or a shared database in a known library or pattern.`;
   const gap = gapOf(facts);

@@ -1,8 +1,8 @@
 /** What the loss of nodes, a partition, lost packets and a clock jump do. */
 
 import { nodeDownSeconds } from '../../libraries/erlang';
+import { counted } from '../../text/words';
 import { type Answer, countedFindings, headingsOf, type Point, placeOf, pointOf } from '../points';
-import { counted } from '../prose';
 import type { ReviewedCluster, ReviewFacts, ReviewFinding } from '../review';
 import { gapOf } from '../scope';
 import { scaleText, transportOf } from './clustering';

@@ -1,8 +1,8 @@
 /** What to do first. That the rules report nothing is stated as just that. */
 
 import { fullMeshLimit } from '../../libraries/erlang';
+import { counted } from '../../text/words';
 import { type Answer, briefly, countedFindings, type Point, placeOf, pointOf } from '../points';
-import { counted } from '../prose';
 import type { ReviewFacts, ReviewFinding } from '../review';
 import { outgrowsMesh } from './clustering';
 import { hazardsIn, isTold } from './split-brain';

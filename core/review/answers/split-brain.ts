@@ -1,10 +1,10 @@
 /** Whether both sides of a partition can act as the only one. "Low" needs components that prevent it, and no gap. */
 
 import { groupBy } from '../../elixir/facts';
+import { continued } from '../../text/words';
 import type { GuardKind } from '../custom/guards';
 import { reviewKinds } from '../parts';
 import { type Answer, briefly, headingsOf, type Point, placeOf, placesOf } from '../points';
-import { continued } from '../prose';
 import type { ReviewedPart, ReviewFacts, ReviewFinding, Spot } from '../review';
 import { gapOf, wrapperPoints } from '../scope';
 import { type Unused, unusedTexts } from '../unused';

@@ -1,5 +1,5 @@
 /** Why two nodes are not connected, as far as their settings and their discovery tell. */
-import { baseOf, hostOf, isAddress, isIpv6, isShell } from '../log/node-names';
+import { baseOf, hostOf, isAddress, isIpv6, isLoopback, isShell } from '../log/node-names';
 import { type Cluster, listensElsewhere, type Member, reaches, reachOf, runSameApplication, usesIpv6 } from './cluster';
 import { differingSettings, wrongPort } from './differences';
 import { describeReach } from './reach';
@@ -144,8 +144,6 @@ function misnamed(member: Member, name: string, { members }: Cluster): readonly 
     return [possible('host-part-differs', text, name), ...(isOneAddress ? [possible('service-not-headless', text, name)] : [])];
   });
 }
-
-const isLoopback = (host = ''): boolean => host === 'localhost' || host === '::1' || host.startsWith('127.');
 
 /** What `member` found at the host of the absent `name`; undefined if it did not try. */
 function byDialling(member: Member, name: string, cluster: Cluster): readonly Sign[] | undefined {

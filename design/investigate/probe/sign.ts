@@ -1,4 +1,6 @@
 /** A sign: one thing in the probe's output that points to a cause of the catalogue. */
+
+import { enumerated } from '../../../core/text/words';
 import type { Likelihood, Observation } from '../diagnosis';
 
 export interface Sign {
@@ -31,7 +33,7 @@ const mostListed = 6;
 export function listOf(items: Iterable<string>): string {
   const all = [...items];
   const shown = all.length > mostListed ? [...all.slice(0, mostListed - 1), `${all.length - mostListed + 1} more`] : all;
-  return shown.length < 2 ? shown.join('') : `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`;
+  return enumerated(shown);
 }
 
 export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key | undefined): ReadonlyMap<Key, readonly Item[]> {

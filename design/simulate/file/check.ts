@@ -1,6 +1,8 @@
 /** The verdict of a scenario file: its clients promise nothing in particular, so every anomaly counts. */
+
+import { seconds } from '../../../core/text/words';
 import { copies, describeFaults, describeValues, type Finding, place, sentences } from '../checks';
-import { listOf, seconds } from '../describe';
+import { listOf } from '../describe';
 import type { Frame, NodeName, Operation, Scenario, Trace } from '../types';
 import { type Fate, historyOf } from './history';
 

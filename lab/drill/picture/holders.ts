@@ -1,8 +1,10 @@
 /** Who held each name or role over the life of a cluster. The names of one module share a track. */
+
+import { counted } from '../../../core/text/words';
 import type { Baseline } from '../../oracles/drill/baseline';
 import { belongsToNode, subjectOf } from '../../oracles/drill/names';
 import { type ClusterState, isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
-import { counted, shortened } from '../../oracles/drill/text';
+import { shortened } from '../../oracles/drill/text';
 import type { Label, Look, Pid, Process, Timeline } from '../history';
 import { record, recordOnNodes, type Track, type Value } from './spans';
 

@@ -1,7 +1,9 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
+
+import { enumerated } from '../../../core/text/words';
 import type { Label } from '../history';
 import type { Stage } from '../stage';
-import { listOf, type Scenario, silenceMs } from './scenario';
+import { type Scenario, silenceMs } from './scenario';
 
 /** Cuts the holder off on the smallest side, and waits for the others to take over. Returns the largest side. */
 export async function partition(stage: Stage): Promise<readonly Label[]> {
@@ -12,8 +14,8 @@ export async function partition(stage: Stage): Promise<readonly Label[]> {
   // A leader that the database elects is not affected.
   const held = smallest.flatMap((label) => watch.heldBy(label)).filter(({ registry }) => registry !== 'oban');
 
-  const apart = others.map(listOf).join(', and from ');
-  stage.step(`${listOf(smallest)} ${smallest.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);
+  const apart = others.map(enumerated).join(', and from ');
+  stage.step(`${enumerated(smallest)} ${smallest.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);
   cluster.setLinks('silent', sides);
   await stage.hold(silenceMs);
   stage.step('the nodes notice the cut: the links close');

@@ -1,4 +1,4 @@
-/** The scenarios of a drill. These files import only types from the rest of the lab. */
+/** The scenarios of a drill. */
 import type { ScenarioName } from '../history';
 import { boot } from './boot';
 import { bootTogether } from './boot-together';

@@ -16,8 +16,3 @@ export interface Scenario {
 
 /** Outlasts the 5 s default of a call that begins within its first two seconds. The end of `net_ticktime` is then played by closing the links. */
 export const silenceMs = 7000;
-
-/** `a`, `a and b`, `a, b and c`. */
-export function listOf(labels: readonly Label[]): string {
-  return labels.length > 1 ? `${labels.slice(0, -1).join(', ')} and ${labels.at(-1)}` : labels.join('');
-}

@@ -1,18 +1,16 @@
 /** Small pieces of the oracles' sentences. */
+
+import { enumerated } from '../../../core/text/words';
 import type { Label } from '../../drill/history';
 
 /** `a, b and c`; beyond `most` items, `a, b and 7 more`. */
 export function listOf(items: readonly (string | number)[], most = 10): string {
   const shown = items.length > most ? [...items.slice(0, most), `${items.length - most} more`] : items;
-  return shown.length > 1 ? `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}` : shown.join('');
+  return enumerated(shown);
 }
 
 export function nodesText(nodes: readonly Label[]): string {
   return `${nodes.length === 1 ? 'node' : 'nodes'} ${listOf(nodes, 5)}`;
-}
-
-export function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 export function shortened(text: string, most: number): string {

@@ -1,5 +1,6 @@
 /** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
 import path from 'node:path';
+import { counted } from '../../../core/text/words';
 import type { Place, Plan, RecordedCall, RecordedState, Scenario } from '../scenario';
 import { maxStatements, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent, PublicFunction, SkipReason } from './recording';
@@ -75,10 +76,9 @@ function sourceOf({ module, function: name, argumentsText, check }: CallEvent): 
 }
 
 function notesOf({ tests, failedTests, writingCalls, skipped }: Selection, unrecorded: readonly string[]): readonly string[] {
-  const count = (amount: number, noun: string) => `${amount} ${noun}${amount === 1 ? '' : 's'}`;
   const listed = (names: readonly string[]) => `${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}`;
   return [
-    `Recorded ${count(writingCalls, 'writing call')} in ${count(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
+    `Recorded ${counted(writingCalls, 'writing call')} in ${counted(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
     ...[...skipped].map(([reason, names]) => `Not raced (${names.length}), because ${skipReasons[reason]}: ${listed(names)}.`),
     ...(unrecorded.length > 0 ? [`Not recorded, because they cannot be compiled again from their debug info: ${listed(unrecorded)}.`] : []),
   ];
