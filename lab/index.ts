@@ -8,7 +8,7 @@ export { htmlOf } from './drill/picture/document';
 export { pictureOf } from './drill/picture/picture';
 export { drillFilesIn, findDrillFiles, planDrillFiles, planExpressions } from './drill/written';
 export { LabError } from './error';
-export { openLab } from './nodes/lab';
+export { openLab } from './lab';
 export { findProjectRoot } from './nodes/project';
 export { planFromTests } from './race/from-tests/plan';
 export { race } from './race/race';

@@ -74,8 +74,8 @@ function libraryIndex() {
     .map((file) => path.basename(file, '.ts'))
     .sort();
   const variable = (name) => name.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
-  const imported = (name) => (name === 'library' ? 'type { LibraryFile }' : `* as ${variable(name)}`);
-  const imports = [...names, 'library']
+  const imported = (name) => (name === 'library-file' ? 'type { LibraryFile }' : `* as ${variable(name)}`);
+  const imports = [...names, 'library-file']
     .sort()
     .map((name) => `import ${imported(name)} from './${name}';\n`)
     .join('');

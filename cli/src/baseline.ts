@@ -6,9 +6,8 @@ import { decodeText } from '../../core/text/encoding';
 import { reasonOf } from '../../server/src/disk.node';
 import { Failure } from './failure';
 import { createFingerprints } from './format/fingerprint';
-import type { Findings } from './lint';
 import { relativePath } from './paths';
-import { findingsOf, severities } from './report';
+import { type Findings, findingsOf, severities } from './report';
 import type { Witness } from './witness';
 import { writeFile } from './write';
 

@@ -3,16 +3,7 @@ import { lineStarts, positionAt } from '../../core/text/positions';
 import type { ReadProblem } from '../../core/text/problem';
 import type { Linter } from '../../core/workspace/linting';
 import type { Target } from './files';
-import type { Note } from './report';
-
-export interface Coverage {
-  /** Files with a syntax error or past a limit. What is found in the rest of such a file is reported. */
-  readonly incomplete: number;
-  /** Templates that only become valid once they are rendered. */
-  readonly templates: number;
-  /** Files that were not parsed: no rule has anything to look for in them, and their delimiters match. */
-  readonly nothingToCheck: number;
-}
+import type { Coverage, Note } from './report';
 
 /** Characters that a run parses only to find syntax errors. Parsing everything would make a large project much slower. */
 const parseBudget = 200_000;

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { SourceText } from '../../core/workspace/files';
-import { knowledgeBases, type Section, type Upsert, upsert } from '../../design/investigate/learnings';
+import { knowledgeBases, type Section, type Upsert, upsert } from '../../design/shared/learnings';
 import { bytesOf, disk, reasonOf } from '../../server/src/disk.node';
 import type { Flag, Parsed } from './arguments';
 import { Failure } from './failure';

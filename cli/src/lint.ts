@@ -16,11 +16,21 @@ import { placeIn } from '../../core/workspace/places';
 import { offersOf } from '../../core/workspace/suggestions';
 import type { Workspace } from '../../core/workspace/workspace';
 import { type Old, oldFindings } from './baseline';
-import { type Coverage, createCoverage, problemNote } from './coverage';
+import { createCoverage, problemNote } from './coverage';
 import type { RunDisk } from './disk';
 import type { Target } from './files';
 import { comparePaths, relativePath } from './paths';
-import { type Document, documentOf, type FileResult, findingsOf, type Note, type ReportedFinding, type Suppressed } from './report';
+import {
+  type Coverage,
+  type Document,
+  documentOf,
+  type FileResult,
+  type Findings,
+  findingsOf,
+  type Note,
+  type ReportedFinding,
+  type Suppressed,
+} from './report';
 import type { Summaries } from './summaries';
 import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
@@ -33,12 +43,6 @@ export type Fixing = 'none' | 'safe' | 'unsafe';
 export interface FixedFile extends Fixed {
   readonly target: Target;
   readonly encoding: Encoding | undefined;
-}
-
-/** What there is to say about texts as they are at one moment. */
-export interface Findings {
-  readonly results: readonly FileResult[];
-  readonly documents: ReadonlyMap<string, Document>;
 }
 
 export interface LintRun extends Coverage {

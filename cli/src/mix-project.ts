@@ -2,8 +2,8 @@
 
 import path from 'node:path';
 import { decodeLossy } from '../../core/text/encoding';
-import type { ProjectFacts } from '../../design/code/code';
 import { projectFacts } from '../../design/code/project';
+import type { ProjectFacts } from '../../design/code/types';
 import { disk, readRegularFile } from '../../server/src/disk.node';
 
 export function mixProjectAt(root: string): Promise<ProjectFacts> {

@@ -6,7 +6,6 @@ import type { Offer } from '../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../core/text/positions';
 import { counted as count } from '../../core/text/words';
 import { safetyOf } from '../../core/workspace/fixing';
-import type { Coverage } from './coverage';
 import { relativePath } from './paths';
 
 export interface ReportedFinding extends LintFinding {
@@ -170,3 +169,18 @@ export function describeFixes(report: Report): string | undefined {
 }
 
 export { count };
+
+/** What there is to say about texts as they are at one moment. */
+export interface Findings {
+  readonly results: readonly FileResult[];
+  readonly documents: ReadonlyMap<string, Document>;
+}
+
+export interface Coverage {
+  /** Files with a syntax error or past a limit. What is found in the rest of such a file is reported. */
+  readonly incomplete: number;
+  /** Templates that only become valid once they are rendered. */
+  readonly templates: number;
+  /** Files that were not parsed: no rule has anything to look for in them, and their delimiters match. */
+  readonly nothingToCheck: number;
+}

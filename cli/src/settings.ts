@@ -1,7 +1,6 @@
 /** What the command line says of rules. */
 
-import { levels } from '../../core/lint/configuration';
-import type { Level } from '../../core/lint/linter';
+import { type Level, levels } from '../../core/lint/configuration';
 import { retiredRule } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { didYouMean } from '../../core/text/nearest';

@@ -2,7 +2,7 @@
 
 import { commands, Range, TextEdit, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import { decodeLossy, decodeText, type Encoding, encodeText } from '../../core/text/encoding';
-import { knowledgeBases, type Section, type Upsert, upsert } from '../../design/investigate/learnings';
+import { knowledgeBases, type Section, type Upsert, upsert } from '../../design/shared/learnings';
 import { readRegularFile } from './files';
 import { chooseFolder, exists } from './folders';
 

@@ -1,5 +1,5 @@
 /** What the pages and the extension say to each other: plain data, which either side checks before it uses it. */
-import type { ProjectFacts } from '../../design/code/code';
+import type { ProjectFacts } from '../../design/code/types';
 
 /** What a page asks of the extension. Answers are read like those of a file. */
 export type ToExtension =

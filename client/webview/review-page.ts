@@ -1,9 +1,9 @@
 /** The review of a cluster as a page without scripts: the answers first, the evidence folded below. Places and rules are links that run commands. */
 
 import type { ReviewDocument, Section } from '../../core/review/document';
-import type { ReviewedDeployment } from '../../core/review/formation';
+import type { ReviewedDeployment } from '../../core/review/facts';
 import type { Answer, Point } from '../../core/review/points';
-import type { Spot } from '../../core/review/review';
+import type { Spot } from '../../core/review/reading';
 import { escaped } from './html';
 import style from './style.css';
 

@@ -3,7 +3,7 @@
 import { type FileFacts, moduleOf, parentOf, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { doesAny } from '../libraries/functions';
-import type { QuorumComparison } from './quorum';
+import type { QuorumComparison } from './quorum-comparison';
 import { definitionOf, ingredientsOf, sameValue } from './values';
 import { shrinkingSourceOf } from './visible-nodes';
 import { functionWords, wordsIn, wordsOf } from './words';

@@ -1,6 +1,7 @@
 /** The functions of all libraries, by their name and by what they do. */
 import { libraries } from './index';
-import type { Doing, LibraryFile, LibraryFunction } from './library';
+import type { Doing, LibraryFunction } from './library';
+import type { LibraryFile } from './library-file';
 import * as others from './others';
 
 /** A function, with its arity or the arguments of a call where these are known. */

@@ -20,7 +20,7 @@ import * as httpClients from './http-clients';
 import * as jason from './jason';
 import * as khepri from './khepri';
 import * as libcluster from './libcluster';
-import type { LibraryFile } from './library';
+import type { LibraryFile } from './library-file';
 import * as mailers from './mailers';
 import * as mentat from './mentat';
 import * as mnesia from './mnesia';

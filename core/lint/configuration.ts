@@ -5,9 +5,8 @@ import { compileGlob } from '../text/glob-pattern';
 import { didYouMean } from '../text/nearest';
 import type { Range } from '../text/positions';
 import { labRule } from './lab-rules';
-import type { Level } from './linter';
 import { retiredRule } from './retired';
-import type { Rule } from './rule';
+import type { Rule, Severity } from './rule';
 
 /** `default` is what a team on call acts on; `strict` adds what is true and rarely matters. */
 export const profiles = ['default', 'strict'] as const;
@@ -282,3 +281,5 @@ function syntaxError(error: ParseError, text: string): ConfigurationError {
   if (text.trim() === '') return { message: 'The configuration is empty. Write `{}` for the defaults.', range };
   return { message: `Not valid JSON: ${syntaxMessages[printParseErrorCode(error.error)] ?? 'syntax error'}.`, range };
 }
+
+export type Level = Severity | 'off';

@@ -7,14 +7,13 @@ import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
+import type { Level } from './configuration';
 import { makesLineTooLong } from './fix';
 import { labRule } from './lab-rules';
 import { formerRulesOf, retiredRule } from './retired';
-import type { Context, Finding, Rule, Severity, SuppressedRule, Suppression } from './rule';
+import type { Context, Finding, Rule, SuppressedRule, Suppression } from './rule';
 import { type Weighed, weigh } from './severity';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
-
-export type Level = Severity | 'off';
 
 /** A finding with the rule that made it and the severity that it has here. */
 export interface LintFinding extends Weighed {

@@ -20,8 +20,7 @@ import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';
 import { evidenceOf, runsAlone } from '../project/evidence';
 import type { ProjectFacts } from '../project/project';
-import { type Configuration, overrideOf } from './configuration';
-import type { Level } from './linter';
+import { type Configuration, type Level, overrideOf } from './configuration';
 import type { Finding, Rule, Severity } from './rule';
 
 /** The severity of a rule for a file; `path` is relative to the configuration file's directory, with `/`. */

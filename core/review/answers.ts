@@ -5,8 +5,8 @@ import { consistency } from './answers/consistency';
 import { failureModes } from './answers/failure-modes';
 import { recommendations } from './answers/recommendations';
 import { isSplitBrainCause, splitBrain } from './answers/split-brain';
+import type { ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { type Answer, bySeverity } from './points';
-import type { ReviewedPart, ReviewFacts, ReviewFinding } from './review';
 
 /** The part without what is unused; nothing where that is all of it. */
 function inUse(part: ReviewedPart): readonly ReviewedPart[] {

@@ -13,9 +13,9 @@ import { isForTrial, isManifest } from '../project/manifests';
 import { readMix } from '../project/mix';
 import type { ProjectFacts } from '../project/project';
 import { discoveryOf } from './discovery';
+import type { ReviewedCluster } from './facts';
 import { replicasOf, topologiesOf } from './formation';
-import { type Reading, runningDependencies } from './reading';
-import type { ReviewedCluster, Spot } from './review';
+import { type Reading, runningDependencies, type Spot } from './reading';
 import { isModelled } from './scope';
 
 /** `inferred` are the signs that the components give. They are listed where no call or dependency shows the cluster. */

@@ -8,8 +8,7 @@ import { formationOf } from '../project/formation/formation';
 import { isBefore } from '../project/project';
 import { code } from '../text/markdown';
 import { continued } from '../text/words';
-import { type Reading, runningDependencies, runsInProduction } from './reading';
-import type { Spot } from './review';
+import { type Reading, runningDependencies, runsInProduction, type Spot } from './reading';
 import { unusedCode, unusedTexts } from './unused';
 
 export interface FoundDiscovery extends Spot {

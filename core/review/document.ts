@@ -3,10 +3,10 @@
 import { signsThatCount } from '../project/evidence';
 import { code } from '../text/markdown';
 import { capital, continued, counted, enumerated } from '../text/words';
-import type { ReviewedDeployment } from './formation';
+import type { ReviewedCluster, ReviewedDeployment, ReviewedPart, ReviewFinding } from './facts';
 import { type Answer, countedFindings, type Point, placeOf, pointOf } from './points';
 import { signText } from './prose';
-import type { Review, ReviewedCluster, ReviewedPart, ReviewFinding } from './review';
+import type { Review } from './review';
 import { scopeAnswer } from './scope';
 import { unusedTexts } from './unused';
 

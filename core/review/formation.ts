@@ -1,22 +1,15 @@
 /** The model of how the nodes meet, as a review shows it: rows, things to check, and the number of nodes. */
 
 import { formationOf } from '../project/formation/formation';
-import type { Check, Location, Row } from '../project/formation/model';
+import type { Location } from '../project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
 import { code } from '../text/markdown';
 import { contains } from '../text/positions';
 import { enumerated } from '../text/words';
 import type { FoundDiscovery } from './discovery';
-import type { Reading } from './reading';
-import type { ReviewedCluster, Spot } from './review';
-
-export interface ReviewedDeployment {
-  readonly title: string;
-  readonly rows: readonly (Omit<Row, 'place'> & { readonly at?: Spot })[];
-}
-
-export type ReviewedCheck = Spot & Pick<Check, 'id' | 'message' | 'confirm'>;
+import type { ReviewedCheck, ReviewedCluster, ReviewedDeployment } from './facts';
+import type { Reading, Spot } from './reading';
 
 const spotOf = ({ path, line }: Location): Spot => ({ path, line });
 

@@ -2,9 +2,9 @@
 import { bullets, codeSpan, joinLines, proseMarkdown, table } from '../text/markdown';
 import { enumerated } from '../text/words';
 import type { ReviewDocument, Section } from './document';
-import type { ReviewedDeployment } from './formation';
+import type { ReviewedDeployment } from './facts';
 import type { Answer, Point } from './points';
-import type { Spot } from './review';
+import type { Spot } from './reading';
 
 type ShowPlace = (spot: Spot) => string;
 

@@ -1,7 +1,8 @@
 /** A review as a Mermaid flowchart: both sides of a partition, and how each part is on either. */
 
 import { continued } from '../text/words';
-import type { Review, ReviewedPart } from './review';
+import type { ReviewedPart } from './facts';
+import type { Review } from './review';
 
 /** A drawing that says as much as it can without sentences; the Markdown has those. */
 export function reviewMermaid({ project, cluster, parts }: Review): string {

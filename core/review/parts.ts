@@ -8,9 +8,9 @@ import { contains, type Place } from '../text/positions';
 import { continued } from '../text/words';
 import { syncedCopy } from './custom/copies';
 import { customKinds, sightingsOf } from './custom/index';
+import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { bySeverity } from './points';
-import type { Reading } from './reading';
-import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding, Spot } from './review';
+import type { Reading, Spot } from './reading';
 import { sidesOf } from './sides';
 import { isOnlyStarted, type Unused, unusedCode, unusedTexts } from './unused';
 

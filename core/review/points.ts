@@ -2,7 +2,8 @@
 
 import type { Severity } from '../lint/rule';
 import { counted } from '../text/words';
-import type { ReviewedPart, ReviewFinding, Spot } from './review';
+import type { ReviewedPart, ReviewFinding } from './facts';
+import type { Spot } from './reading';
 
 export interface Answer {
   readonly id:

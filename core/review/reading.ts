@@ -2,7 +2,6 @@
 
 import type { ProjectFacts } from '../project/project';
 import { lineStarts, type Place, positionAt } from '../text/positions';
-import type { Spot } from './review';
 
 export interface Reading {
   readonly project: ProjectFacts;
@@ -34,3 +33,9 @@ export function runningDependencies(readings: readonly Reading[]) {
 
 export const runsInProduction = (only: readonly string[] | undefined): boolean =>
   only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
+
+/** A place as people see it; the line counts from 1. `path` is relative to the project's root. */
+export interface Spot {
+  readonly path: string;
+  readonly line: number;
+}

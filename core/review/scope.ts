@@ -7,26 +7,10 @@ import { redisModules } from '../libraries/redis';
 import { code } from '../text/markdown';
 import { enumerated } from '../text/words';
 import { hasRedisClient, onlyParsesRedis } from './custom/redis-use';
+import type { Named, ReviewFacts, Scope } from './facts';
 import { type Answer, type Point, placeOf } from './points';
 import { type Reading, runningDependencies } from './reading';
-import type { ReviewFacts, Spot } from './review';
 import { mayHoldState, type Wrapper } from './wrapped';
-
-type Named = Spot & { readonly name: string };
-
-export interface Scope {
-  /** Dependencies that may coordinate the nodes, and whose behaviour is not described. */
-  readonly uncovered: readonly Named[];
-  /** Libraries that are described, but whose use the code does not show in a known way. */
-  readonly unrecognised: readonly Named[];
-  /** Dependencies that bring a distributed library with them. */
-  readonly wrappers: readonly Wrapper[];
-  /** Clients of services that may hold shared state. */
-  readonly services: readonly Named[];
-  readonly pathDependencies: readonly (Named & { readonly isRead: boolean })[];
-  /** Searches that ran out of steps. */
-  readonly stopped: readonly string[];
-}
 
 /** `present` are the kinds of components that were found. */
 export function scopeOf(

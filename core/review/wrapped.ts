@@ -2,8 +2,7 @@
 
 import { packageOf } from '../libraries/functions';
 import { readRequirements } from '../libraries/versions';
-import { type Reading, runningDependencies } from './reading';
-import type { Spot } from './review';
+import { type Reading, runningDependencies, type Spot } from './reading';
 
 /** The place is that of the dependency in `mix.exs`. */
 export interface Wrapper extends Spot {

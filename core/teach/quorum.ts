@@ -2,7 +2,8 @@
 
 import { countsAbsent, decidesForNodes } from '../analysis/counted-nodes';
 import { numberOf } from '../analysis/evaluation/evaluate';
-import { actualTotal, type HalfBased, type Need, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/quorum';
+import { actualTotal, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/quorum';
+import type { HalfBased, Need } from '../analysis/quorum-comparison';
 import { visibleNodesOf } from '../analysis/visible-nodes';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';

@@ -1,5 +1,4 @@
-import { type Configuration, emptyConfiguration, isExcluded } from '../lint/configuration';
-import type { Level } from '../lint/linter';
+import { type Configuration, emptyConfiguration, isExcluded, type Level } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import { isConfigured, levelOf } from '../lint/severity';
 import { isElixir, kindOf, type Subject, subjectOf } from '../project/manifests';

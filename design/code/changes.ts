@@ -1,5 +1,5 @@
 /** The code of a decision compared with the files that are there: what a host has to create, and what it has to change. */
-import type { Code, CodeFile } from './code';
+import type { Code, CodeFile } from './types';
 
 export interface Change extends CodeFile {
   /** The text that the file has now. */

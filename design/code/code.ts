@@ -2,9 +2,10 @@
 import { packageOf } from '../../core/libraries/functions';
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { assume, optionFor } from '../decide/decide';
-import { type KindId, kinds } from '../decide/kinds/index';
+import type { KindId, OptionId } from '../decide/ids';
+import { kinds } from '../decide/kinds/index';
 import { absentFor, type Kind } from '../decide/option';
-import { type OptionId, options } from '../decide/options/index';
+import { options } from '../decide/options/index';
 import { type Answers, answersOf } from '../decide/questions';
 import type { Decision } from '../decide/types';
 import { withSafeAliases } from './aliases';
@@ -13,45 +14,9 @@ import { collisionOf } from './defined';
 import { install } from './install';
 import { limitOf } from './limits';
 import { camelCase, losesLetters, named, snakeCase } from './names';
-import type { ProjectFacts } from './project';
 import { recipes } from './recipes';
-import { type Tested, tested } from './tested';
-
-export type { ProjectFacts };
-
-export interface Code {
-  /** The module of the thing, as the code names it: `Shop.SeatReservations`. Also where there are no files. */
-  readonly module: string;
-  /** The Ecto repo that the code uses, or would use: `Shop.Repo`. */
-  readonly repo: string;
-  /** The one piece that is shown comes first. */
-  readonly files: readonly CodeFile[];
-  /** What the supervision tree has to start, in this order. */
-  readonly children?: readonly string[];
-  /** Where there are no files: why none are needed, in one sentence. */
-  readonly none?: string;
-  /** The packages that the files need and that the project does not list. */
-  readonly dependencies: readonly { readonly name: string; readonly requirement: string }[];
-  /** Only the settings that the recipe adds, by the file that they go into. */
-  readonly configuration: readonly { readonly path: string; readonly text: string }[];
-  /** What the user must do by hand, and what could not be done: sentences with code in backticks. */
-  readonly notes: readonly string[];
-  /** Why the files must not be written: the project has one of their modules or tables elsewhere. It is among the notes too. */
-  readonly refused?: string;
-  /** Whether the recipe was run or only compiled; absent where there is no code. */
-  readonly tested?: Tested;
-}
-
-export interface CodeFile {
-  /** Relative to the project. */
-  readonly path: string;
-  /** The whole file. */
-  readonly text: string;
-  /** One sentence: what it is for. */
-  readonly what: string;
-  /** The file exists: this is an edit to look at. */
-  readonly edit?: true;
-}
+import { tested } from './tested';
+import type { Code, ProjectFacts } from './types';
 
 /** The files for the option that the user chose, or else for the recommended one. */
 export function codeFor({ situation, recommended, chosen = recommended }: Decision, project: ProjectFacts): Code {

@@ -1,7 +1,7 @@
 /** The `config` calls of a project, and how the settings of a recipe are added to them. */
 import { indentationAt, type Range } from '../../core/text/positions';
 import type { Draft } from './draft';
-import { drillVariable } from './drill/recipes';
+import { drillVariable } from './names';
 import { asList, listAt, masked, slice, split, statementFrom, withoutAliases } from './source';
 
 /** The files of a `config` folder that are read, in the order in which they apply. */

@@ -1,15 +1,6 @@
 /** The modules and tables that a project has already, and whether generated code would define one of them again. */
-import type { CodeFile } from './code';
-import type { Reading } from './project';
 import { closing, masked } from './source';
-
-/** The file that defines something, and a checksum of its text. */
-type Origin = readonly [path: string, checksum: number];
-
-export interface Defined {
-  readonly modules: Readonly<Record<string, Origin>>;
-  readonly tables: Readonly<Record<string, Origin>>;
-}
+import type { CodeFile, Defined, Origin, Reading } from './types';
 
 /** The most folders, source files and migrations that are read, of each. */
 const most = 3000;

@@ -1,6 +1,6 @@
 /** The files of a project while a recipe is written into it, and the notes for what cannot be written. */
 import { lineEnding } from '../../core/text/positions';
-import type { CodeFile } from './code';
+import type { CodeFile } from './types';
 
 export class Draft {
   readonly notes: string[] = [];

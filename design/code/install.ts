@@ -1,15 +1,14 @@
 /** Writes a recipe into a project: its files and settings, and the packages, the repo, the PubSub and the children that it needs. */
 import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
-import type { Code } from './code';
 import { Configuration } from './config-file';
 import { Draft } from './draft';
 import { drillPath } from './drill/recipes';
 import { migrationPath } from './migrations';
 import { callbackModuleOf, withCallbackModule, withExtraApplication } from './mix-file';
 import { addPackages } from './packages';
-import type { ProjectFacts } from './project';
 import type { Piece, Recipe, Target } from './recipe';
 import { applicationModule, isStarted, withChildren } from './supervision';
+import type { Code, ProjectFacts } from './types';
 
 const pubsubChild = '{Phoenix.PubSub, name: MyApp.PubSub}';
 

@@ -1,7 +1,9 @@
 /** Pairs of a kind and an option whose general recipe is only a starting point, or would do harm. */
-import { type KindId, kinds } from '../decide/kinds/index';
+
+import type { KindId, OptionId } from '../decide/ids';
+import { kinds } from '../decide/kinds/index';
 import type { Kind } from '../decide/option';
-import { type OptionId, options } from '../decide/options/index';
+import { options } from '../decide/options/index';
 
 /** `note` says what the code leaves to the user. `none` says why there is no code, and what to use instead. */
 export type Limit = { readonly note: string } | { readonly none: string };

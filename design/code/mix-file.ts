@@ -1,7 +1,7 @@
 /** A mix.exs: what it says of the application and its packages, and the edits that generated code needs in it. */
 import { applyEdits, difference, indentationAt, lineEnding, type Range, type TextEdit } from '../../core/text/positions';
-import type { Code } from './code';
 import { closing, keywordIn, type List, listAt, masked, slice, withItems } from './source';
+import type { Code } from './types';
 
 /** What has to be done to a mix.exs. */
 export interface DependenciesEdit {

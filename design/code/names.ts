@@ -65,3 +65,6 @@ export function underscored(module: string): string {
     .replaceAll('.', '/')
     .toLowerCase();
 }
+
+/** Set in the nodes of a drill: the names of the cluster's nodes, separated by commas. */
+export const drillVariable = 'NETSPLIT_NODES';

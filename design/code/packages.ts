@@ -3,10 +3,9 @@
 import { packageOf } from '../../core/libraries/functions';
 import { compareVersions } from '../../core/libraries/versions';
 import { applyEdits } from '../../core/text/positions';
-import type { Code } from './code';
 import type { Draft } from './draft';
 import { dependenciesEdit, dependencyText, listedIn } from './mix-file';
-import type { ProjectFacts } from './project';
+import type { Code, ProjectFacts } from './types';
 
 /** Packages that another one always brings. */
 const broughtBy: Readonly<Record<string, string>> = { phoenix_pubsub: 'phoenix', ecto: 'ecto_sql' };

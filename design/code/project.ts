@@ -1,58 +1,15 @@
 /** What a project says by itself. */
 import { readLock } from '../../core/libraries/versions';
+import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
-import { type Defined, definedIn } from './defined';
+import { definedIn } from './defined';
 import { namesLibrary } from './in-use';
 import { applicationOf, callbackModuleOf, listedIn } from './mix-file';
 import { underscored } from './names';
 import { obanFiles } from './oban/instance';
 import { masked, slice, withoutAliases } from './source';
 import { pubsubIn } from './supervision';
-
-export type Database = 'PostgreSQL' | 'MySQL' | 'SQLite' | 'SQL Server';
-
-/** What the code builds on, read from the project; nothing of it is needed. Apart from `files` it is JSON. */
-export interface ProjectFacts {
-  /** The OTP application: `my_app`. */
-  readonly app?: string;
-  /** The namespace of its modules: `MyApp`. */
-  readonly module?: string;
-  /** The module of its Ecto repo: `MyApp.Repo`. */
-  readonly repo?: string;
-  /** What the repo's adapter says, or else the driver in mix.exs or mix.lock. */
-  readonly database?: Database;
-  /** The name of its `Phoenix.PubSub`. */
-  readonly pubsub?: string;
-  readonly phoenix?: boolean;
-  /** The root of an umbrella has no code of its own: this is the folder of its applications. */
-  readonly appsPath?: string;
-  /** Names of the packages that mix.exs lists. */
-  readonly dependencies: readonly string[];
-  /** Every package of mix.lock with its version, also those that other packages bring. Empty for one from Git without a version. */
-  readonly locked?: Readonly<Record<string, string>>;
-  /** `config`, unless this is an application of an umbrella. */
-  readonly configFolder?: string;
-  readonly migrationsFolder?: string;
-  /** Paths of the application module and, after it, of the supervisors that it starts. */
-  readonly supervisors?: readonly string[];
-  /** The modules and tables that it has. */
-  readonly defined?: Defined;
-  /** When the project was read, in milliseconds since 1970: new migrations are dated by it. */
-  readonly now?: number;
-  /** Files that exist and that the code may want to extend, by path: `config/*.exs`, `lib/my_app/application.ex`. */
-  readonly files: ReadonlyMap<string, string>;
-}
-
-/** How a project is read, by paths within it. */
-export interface Reading {
-  /** The text of a file; undefined where there is none. */
-  read(path: string): Promise<string | undefined>;
-  /** As `read`, for the many files that are only searched, where the host has a cheaper way. */
-  peek?(path: string): Promise<string | undefined>;
-  /** The names of the files and folders in a folder; none where there is no such folder. */
-  list(path: string): Promise<readonly string[]>;
-  readonly now: number;
-}
+import type { ProjectFacts, Reading } from './types';
 
 const databases: readonly (readonly [Database, driver: string, adapter: string])[] = [
   ['PostgreSQL', 'postgrex', 'Postgres'],

@@ -1,8 +1,9 @@
 /** What a recipe is, and the builders that the recipes of several options share. */
 
+import type { Database } from '../decide/project';
 import type { Configuration } from './config-file';
 import type { Draft } from './draft';
-import type { Database, ProjectFacts } from './project';
+import type { ProjectFacts } from './types';
 
 /**
  * A file: its path with the names of the templates, its text, and what it is for in one sentence. One below `config/` holds settings, which are

@@ -1,5 +1,6 @@
 /** The recipes of every option. Each stands beside its templates; an option without templates says here why it has none. */
-import type { OptionId } from '../decide/options/index';
+
+import type { OptionId } from '../decide/ids';
 import { recipes as batches } from './batches/recipes';
 import { recipes as claim } from './claim/recipes';
 import { recipes as countersPerNode } from './counters-per-node/recipes';

@@ -1,5 +1,5 @@
 /** How far each recipe was tested: the page, the saved evaluation and docs/recipes.md say it. */
-import type { OptionId } from '../decide/options/index';
+import type { OptionId } from '../decide/ids';
 
 export interface Tested {
   /** CI runs it on real Erlang nodes; it was run against its real library or server; CI runs it against PostgreSQL; or it was not run. */

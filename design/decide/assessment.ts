@@ -1,5 +1,6 @@
 /** What an option guarantees and what it takes to run it. Types only: each file in `options` fills them for its own option. */
-import type { KindId } from './kinds/index';
+
+import type { KindId } from './ids';
 import type { Answers } from './questions';
 
 /** What an option is used for. */
@@ -17,36 +18,6 @@ export interface NamedUse extends Use {
   readonly module: string;
   /** `Shop.Repo` */
   readonly repo: string;
-}
-
-/** From the strongest to the weakest. */
-export const consistencyLevels = ['linearizable', 'sequential', 'causal', 'eventual'] as const;
-export type ConsistencyLevel = (typeof consistencyLevels)[number];
-
-/** What clients get on one side of a partition. */
-export interface Access {
-  /** `current`: every acknowledged write is seen. `stale`: an answer that may lack what the other side wrote. */
-  readonly reads: 'current' | 'stale' | 'fail';
-  /** `buffered`: accepted, and delivered after the partition heals. */
-  readonly writes: 'accepted' | 'buffered' | 'fail';
-}
-
-/** The CAP position of an option. It is on the first screen, so each text is one sentence of at most 25 words. */
-export interface Guarantee {
-  /** `neither`: nothing is replicated, or it is only a transport, or it is neither consistent nor available in a partition. */
-  readonly cap: 'CP' | 'AP' | 'neither';
-  /** `none`: no level applies, because there is no shared state or the copies never converge. */
-  readonly consistency: ConsistencyLevel | 'none';
-  /** What the two labels cover and where they stop; for `neither` and `none`, why no label fits. */
-  readonly scope: string;
-  /** What it costs in a partition. */
-  readonly partitionCost: string;
-  /** What it costs in latency without one. */
-  readonly latency: string;
-  /** The service outside of the nodes that holds the data: `Postgres`. Then `majority` is the side that still reaches it, whatever its size. */
-  readonly service?: string;
-  /** Absent where nodes neither read nor write through the option, as with a transport. */
-  readonly sides?: { readonly majority: Access; readonly minority: Access };
 }
 
 /** The full evaluation of an option for one use. Texts are plain sentences with code in backticks. A list may be empty; it is never filler. */

@@ -2,8 +2,9 @@
 
 import { capital } from '../../core/text/words';
 import type { Use } from './assessment';
+import type { KindId } from './ids';
 import { partitionOf } from './in-cluster';
-import { type KindId, kinds } from './kinds/index';
+import { kinds } from './kinds/index';
 import type { Kind } from './option';
 import { type Answers, answersOf, clauseOf, type QuestionId, questionOf, questions } from './questions';
 import { fitsWell, optionFor, type Ranked, rank } from './rank';

@@ -1,7 +1,8 @@
 /** Facts that the options built on distributed Erlang have in common. */
-import type { Assessment, Guarantee } from './assessment';
+import type { Assessment } from './assessment';
 import type { Option } from './option';
 import type { Answers } from './questions';
+import type { Guarantee } from './types';
 
 type Sides = NonNullable<Guarantee['sides']>;
 

@@ -1,7 +1,8 @@
 /** What an option and a kind say of themselves; each is a file in `options` or `kinds`, and `rank.ts` compares them. */
-import type { Assessment, Guarantee, NamedUse, Use } from './assessment';
-import type { OptionId } from './options/index';
+import type { Assessment, NamedUse, Use } from './assessment';
+import type { OptionId } from './ids';
 import type { Answers, Held, lateness, NumberId, Service } from './questions';
+import type { Guarantee } from './types';
 
 /** What texts and code may not build on: connections between the nodes, a SQL database, a second node. */
 export type Absent = 'no-cluster' | 'no-database' | 'one-node';

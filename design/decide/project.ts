@@ -1,6 +1,5 @@
 /** What the files of a project answer, so that nobody is asked. */
 import { packageOf } from '../../core/libraries/functions';
-import type { Database } from '../code/project';
 import type { Service } from './questions';
 import type { Situation } from './types';
 
@@ -27,3 +26,5 @@ export function situationOf(project: {
     ...(packages.some(({ discovery }) => discovery) && { network: 'private' }),
   };
 }
+
+export type Database = 'PostgreSQL' | 'MySQL' | 'SQLite' | 'SQL Server';

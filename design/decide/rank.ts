@@ -1,6 +1,8 @@
 /** Scores the options of a kind for a set of answers, and says why. */
+
+import type { OptionId } from './ids';
 import { absentFor, type Kind, type Option } from './option';
-import { type OptionId, options } from './options/index';
+import { options } from './options/index';
 import { type Answers, amountOf, grouped, lateness, type NumberId } from './questions';
 
 /** An option with its score. */

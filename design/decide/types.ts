@@ -1,6 +1,4 @@
-/** What a decision is about, and what it says. Types only: the kinds, the options and the engine fill them; terminal, page, document and assistants show them. */
-
-import type { Guarantee } from './assessment';
+/** What a decision is about, and what it says. The kinds, the options and the engine fill these types; terminal, page, document and assistants show them. */
 
 /** What is known about one thing that a cluster keeps or runs. Each answer may be missing; the ids are the format of answers files. */
 export interface Situation {
@@ -82,3 +80,34 @@ export interface Recommendation extends Considered {
   readonly watch: readonly string[];
   readonly references: readonly string[];
 }
+
+/** The CAP position of an option. It is on the first screen, so each text is one sentence of at most 25 words. */
+export interface Guarantee {
+  /** `neither`: nothing is replicated, or it is only a transport, or it is neither consistent nor available in a partition. */
+  readonly cap: 'CP' | 'AP' | 'neither';
+  /** `none`: no level applies, because there is no shared state or the copies never converge. */
+  readonly consistency: ConsistencyLevel | 'none';
+  /** What the two labels cover and where they stop; for `neither` and `none`, why no label fits. */
+  readonly scope: string;
+  /** What it costs in a partition. */
+  readonly partitionCost: string;
+  /** What it costs in latency without one. */
+  readonly latency: string;
+  /** The service outside of the nodes that holds the data: `Postgres`. Then `majority` is the side that still reaches it, whatever its size. */
+  readonly service?: string;
+  /** Absent where nodes neither read nor write through the option, as with a transport. */
+  readonly sides?: { readonly majority: Access; readonly minority: Access };
+}
+
+export type ConsistencyLevel = (typeof consistencyLevels)[number];
+
+/** What clients get on one side of a partition. */
+export interface Access {
+  /** `current`: every acknowledged write is seen. `stale`: an answer that may lack what the other side wrote. */
+  readonly reads: 'current' | 'stale' | 'fail';
+  /** `buffered`: accepted, and delivered after the partition heals. */
+  readonly writes: 'accepted' | 'buffered' | 'fail';
+}
+
+/** From the strongest to the weakest. */
+export const consistencyLevels = ['linearizable', 'sequential', 'causal', 'eventual'] as const;

@@ -1,13 +1,13 @@
 /** How the nodes of a design connect: the answer of the kind `cluster` for the same size and network. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
 import { packageOf } from '../../core/libraries/functions';
-import type { ProjectFacts } from '../code/code';
+import type { ProjectFacts } from '../code/types';
 import type { Use } from '../decide/assessment';
 import { decide } from '../decide/decide';
 import type { Option } from '../decide/option';
 import { amountOf } from '../decide/questions';
+import type { Labelled } from '../shared/labelled';
 import { assumedNodes } from './requirements';
-import type { Labelled } from './types';
 
 export function clusterOf({ kind, answers }: Use, id: string, option: Option, project: ProjectFacts): readonly Labelled[] {
   const { nodes = assumedNodes, network = 'private', regions = false } = answers;

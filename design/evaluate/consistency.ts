@@ -1,5 +1,5 @@
 /** The four consistency levels, for comparison with the one that an option gives. */
-import { type ConsistencyLevel, consistencyLevels, type Guarantee } from '../decide/assessment';
+import { type ConsistencyLevel, consistencyLevels, type Guarantee } from '../decide/types';
 import type { ConsistencyModel } from './types';
 
 const models: Readonly<Record<ConsistencyLevel, Omit<ConsistencyModel, 'level' | 'given'>>> = {

@@ -1,14 +1,15 @@
 /** The full evaluation of a decision: what the options' files say, put together with the answers, the project and the code. */
 import { fullMeshLimit } from '../../core/libraries/erlang';
-import type { Code, ProjectFacts } from '../code/code';
+import type { Code, ProjectFacts } from '../code/types';
 import type { Assessment, NamedUse } from '../decide/assessment';
 import { selectedIn, useOf } from '../decide/decide';
+import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Option } from '../decide/option';
-import type { OptionId } from '../decide/options/index';
 import { amountOf, grouped, type NumberId } from '../decide/questions';
 import { optionFor, rank } from '../decide/rank';
 import type { Decision, Recommendation } from '../decide/types';
+import type { Labelled } from '../shared/labelled';
 import { algorithmsFor } from './algorithms';
 import { clusterOf } from './cluster';
 import { consistencyModels } from './consistency';
@@ -17,7 +18,7 @@ import { configurationOf, operationsOf } from './listings';
 import { commonMistakes, debuggingOf, stagingTests } from './operating';
 import { quorumOf, voterFailures } from './quorum';
 import { currentStateOf, needOf, requirementsOf } from './requirements';
-import type { Evaluation, Labelled } from './types';
+import type { Evaluation } from './types';
 
 /** Evaluates the selected option, whose code is `code`. Throws while the decision has no kind. */
 export function evaluate(decision: Decision, code: Code, project: ProjectFacts): Evaluation {

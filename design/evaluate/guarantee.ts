@@ -1,6 +1,5 @@
 /** The CAP position of an option in words and as a place on an axis: the same in the terminal, on the page and in documents. */
-import { type Access, consistencyLevels, type Guarantee } from '../decide/assessment';
-import type { Recommendation } from '../decide/types';
+import { type Access, consistencyLevels, type Guarantee, type Recommendation } from '../decide/types';
 
 /** `CP, linearizable`, `Neither CP nor AP`. */
 export function capLabel({ cap, consistency }: Guarantee): string {

@@ -1,5 +1,6 @@
 /** What an evaluation quotes of the generated code: its setup, and the calls that it offers. */
-import type { Code } from '../code/code';
+
+import type { Code } from '../code/types';
 import type { Listing } from './types';
 
 /** Dependencies, settings and children. */

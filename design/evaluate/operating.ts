@@ -1,8 +1,10 @@
 /** What a design has in common with others of its sort: staging tests, debugging tools, known mistakes. Each only where it applies. */
-import type { Assessment, Guarantee } from '../decide/assessment';
+import type { Assessment } from '../decide/assessment';
 import type { Option } from '../decide/option';
-import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../investigate/tools';
-import type { Labelled, Quorum } from './types';
+import type { Guarantee } from '../decide/types';
+import type { Labelled } from '../shared/labelled';
+import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../shared/tools';
+import type { Quorum } from './types';
 
 /** How to make the partition that the plan's tests need. */
 export function stagingTests({ connected }: Option, { service }: Guarantee, nodes: number | undefined): readonly string[] {

@@ -1,13 +1,13 @@
 /** What the project has today, and what the answers ask of a design. */
 import { packageOf } from '../../core/libraries/functions';
 import { capital } from '../../core/text/words';
-import type { ProjectFacts } from '../code/code';
+import type { ProjectFacts } from '../code/types';
 import type { Use } from '../decide/assessment';
 import { kinds } from '../decide/kinds/index';
 import type { Need } from '../decide/option';
 import { amountOf, answersOf, clauseOf, type NumberId, type QuestionId } from '../decide/questions';
 import type { Situation } from '../decide/types';
-import type { Labelled } from './types';
+import type { Labelled } from '../shared/labelled';
 
 /** The cluster size that texts and code use until somebody names one. */
 export const assumedNodes = 3;

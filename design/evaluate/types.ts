@@ -1,6 +1,7 @@
 /** The full evaluation behind a decision. Types only: `evaluate.ts` fills them; the page, the documents and JSON show them. */
-import type { Assessment, ConsistencyLevel } from '../decide/assessment';
-import type { Considered } from '../decide/types';
+import type { Assessment } from '../decide/assessment';
+import type { Considered, ConsistencyLevel } from '../decide/types';
+import type { Labelled } from '../shared/labelled';
 
 /** Texts are plain sentences with code in backticks. */
 export interface Evaluation {
@@ -33,11 +34,6 @@ export interface Evaluation {
   /** Calls of the generated module; absent where there is none. */
   readonly operations?: Listing;
   readonly references: readonly string[];
-}
-
-export interface Labelled {
-  readonly label: string;
-  readonly text: string;
 }
 
 export interface Listing {

@@ -1,26 +1,9 @@
 /** The causes of the catalogue by id, as a diagnosis shows them. */
 import type { Cause, Likelihood, Observation } from './diagnosis';
 import { mask } from './log/mask';
+import { type Placeholders, placeholderNames } from './placeholders';
 import type { Hypothesis, Symptom } from './symptom';
 import { symptoms } from './symptoms';
-
-/** Words in a confirming command that stand for a value: `PEER` is a whole node name. */
-export const placeholderNames = [
-  'PEER',
-  'OTHER_PEER',
-  'SETTING',
-  'HOST',
-  'PORT',
-  'SERVICE',
-  'NAMESPACE',
-  'ACCOUNT',
-  'RESOURCE',
-  'MODULE',
-  'RA_NAME',
-  'PROCESS',
-] as const;
-
-export type Placeholders = { readonly [name in (typeof placeholderNames)[number]]?: string | undefined };
 
 const placeholder = new RegExp(String.raw`\b(?:${placeholderNames.join('|')})\b`, 'g');
 

@@ -83,10 +83,3 @@ export function createDoctor(): Doctor {
     },
   };
 }
-
-/** For text that is already in memory. */
-export function diagnoseText(text: string, project?: KnownProject): Diagnosis {
-  const doctor = createDoctor();
-  doctor.push(text);
-  return doctor.finish(project);
-}

@@ -3,7 +3,7 @@
 import type { FindingFacts, RuleFacts } from '../../core/lint/evidence';
 import { fenced, joinLines, languageOf, links, plain } from '../../core/text/markdown';
 import { continued } from '../../core/text/words';
-import { type Section, slug } from './learnings';
+import { type Section, slug } from '../shared/learnings';
 import { symptomsOfRule } from './symptoms';
 
 export type { FindingFacts, RuleFacts };

@@ -1,9 +1,12 @@
 /** An investigation as a section of the knowledge base. What only people know is left as lines to complete. */
 import { bullets, codeSpan, fenced, joinLines, numbered, plain, proseMarkdown, table } from '../../core/text/markdown';
+import type { Section } from '../shared/learnings';
 import { connectionsOf, describeView } from './connections';
 import type { Cause, Diagnosis, NodeView, Observation } from './diagnosis';
-import type { Change, DeploymentRows, Investigation } from './investigation';
-import type { Section } from './learnings';
+import type { FindingFacts } from './gotcha';
+import { type Change, type DeploymentRows, type Investigation, investigateSymptom } from './investigation';
+import type { OwnNames } from './placeholders';
+import type { Symptom } from './symptom';
 
 const toComplete = '_to be completed_';
 
@@ -146,4 +149,9 @@ function changeLines({ rule, language, before, after, example }: Change): readon
   if (after !== undefined) return [...beforeLines, 'After:', '', ...fenced(language, after)];
   const exampleLines = example === undefined ? [] : [`An example of correct code, from \`${rule}\`:`, '', ...fenced(language, example)];
   return [...beforeLines, `After: ${toComplete}`, '', ...exampleLines];
+}
+
+/** The investigation of a symptom, as a section of the knowledge base. */
+export function investigationOf(symptom: Symptom, findings: readonly FindingFacts[] = [], names: OwnNames = {}): Section {
+  return investigationSection(investigateSymptom(symptom, { findings, names }));
 }

@@ -1,12 +1,10 @@
 /** An investigation: a diagnosis with what the catalogue and the project add to it. Plain data, shown by the page and saved as Markdown. */
 import type { Row } from '../../core/project/formation/model';
 import { languageOf } from '../../core/text/markdown';
-import type { Labelled } from '../evaluate/types';
+import type { Labelled } from '../shared/labelled';
 import { causeOf } from './causes';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import { type FindingFacts, goodExample, withoutCarets } from './gotcha';
-import { investigationSection } from './investigation-markdown';
-import type { Section } from './learnings';
 import { mask } from './log/mask';
 import { type OwnNames, withOwnNames } from './placeholders';
 import type { Steps, Symptom } from './symptom';
@@ -71,11 +69,6 @@ const stepTitles: readonly (readonly [keyof Steps, string])[] = [
   ['observe', 'Observe a node'],
   ['partition', 'Test a partition'],
 ];
-
-/** The investigation of a symptom, as a section of the knowledge base. */
-export function investigationOf(symptom: Symptom, findings: readonly FindingFacts[] = [], names: OwnNames = {}): Section {
-  return investigationSection(investigateSymptom(symptom, { findings, names }));
-}
 
 /** The causes of a symptom in order, those that the rules found in this project first. */
 export function investigateSymptom(symptom: Symptom, background: Background): Investigation {

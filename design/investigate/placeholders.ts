@@ -14,3 +14,21 @@ export function splitAtPlaceholders(code: string): readonly string[] {
     /(?<!\$|\$\{)\b(YOUR_[A-Z_]+|PEER|OTHER_PEER|SETTING|HOST|PORT|APP|SERVICE|NAMESPACE|ACCOUNT|RESOURCE|MODULE|RA_NAME|PROCESS|ADDRESS|POD|CONTAINER|PEER_IP|OS_PID|COOKIE)\b(?!=)/,
   );
 }
+
+/** Words in a confirming command that stand for a value: `PEER` is a whole node name. */
+export const placeholderNames = [
+  'PEER',
+  'OTHER_PEER',
+  'SETTING',
+  'HOST',
+  'PORT',
+  'SERVICE',
+  'NAMESPACE',
+  'ACCOUNT',
+  'RESOURCE',
+  'MODULE',
+  'RA_NAME',
+  'PROCESS',
+] as const;
+
+export type Placeholders = { readonly [name in (typeof placeholderNames)[number]]?: string | undefined };

@@ -1,9 +1,10 @@
 /** What a project's files say about the causes of the catalogue. */
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../../core/project/formation/model';
-import { causeOf, hypotheses, type Placeholders } from './causes';
+import { causeOf, hypotheses } from './causes';
 import type { Diagnosis, Observation } from './diagnosis';
 import { mask } from './log/mask';
 import type { Suspect } from './log/suspects';
+import type { Placeholders } from './placeholders';
 
 /** What a host knows of the project. Paths are relative to it, with `/`; lines count from 1. */
 export interface KnownProject {

@@ -1,11 +1,12 @@
 /** The code for an investigation: the recipe that removes the most common cause of each symptom. */
-import { type Code, codeOf, type ProjectFacts } from '../code/code';
+import { codeOf } from '../code/code';
 import { install } from '../code/install';
 import { named } from '../code/names';
 import guardConfig from '../code/quorum/config.exs';
 import guard from '../code/quorum/guard.ex';
 import { main, type Recipe } from '../code/recipe';
-import type { OptionId } from '../decide/options/index';
+import type { Code, ProjectFacts } from '../code/types';
+import type { OptionId } from '../decide/ids';
 
 const remedies: Readonly<Record<string, readonly [option: OptionId, recipe: string, name: string]>> = {
   'duplicate-leaders': ['ra', 'leader', 'leader'],

@@ -1,6 +1,6 @@
 /** The first screen of a decision as Markdown: what the terminal shows, and what every document begins with. */
 import { bullets, codeSpan, fenced, joinLines, languageOf, numbered, proseMarkdown } from '../../core/text/markdown';
-import type { Code } from '../code/code';
+import type { Code } from '../code/types';
 import { mostAsked } from '../decide/decide';
 import type { Considered } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';

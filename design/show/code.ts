@@ -1,5 +1,6 @@
 /** The piece of the generated code that stands beside a decision. */
-import { type Code, startText } from '../code/code';
+import { startText } from '../code/code';
+import type { Code } from '../code/types';
 
 /** The one piece of code that is shown, or why there is none. */
 export type ShownCode = { readonly path: string; readonly text: string; readonly start: string | undefined } | { readonly none: string };

@@ -1,7 +1,7 @@
 /** A decision as a document: the first screen and the full evaluation, for a file, the knowledge base or a decision record. */
 import { joinLines, plain, proseMarkdown } from '../../core/text/markdown';
 import type { Situation } from '../decide/types';
-import { embedAnswers, type Section, slug } from '../investigate/learnings';
+import { embedAnswers, type Section, slug } from '../shared/learnings';
 import { answerMarkdown } from './answer';
 import { analysis, comparison, facts, operation, prosAndCons, recommendation, section } from './evaluation';
 import { type Report, titleOf } from './report';

@@ -2,7 +2,8 @@
 import { bullets, fenced, languageOf, links, numbered, proseMarkdown, table } from '../../core/text/markdown';
 import { capital } from '../../core/text/words';
 import { capLabel } from '../evaluate/guarantee';
-import type { ComparedOption, Evaluation, Labelled, Listing } from '../evaluate/types';
+import type { ComparedOption, Evaluation, Listing } from '../evaluate/types';
+import type { Labelled } from '../shared/labelled';
 import { answerMarkdown } from './answer';
 import type { Report } from './report';
 

@@ -1,7 +1,8 @@
 /** All that is shown and saved about one decision. */
 
 import { capital } from '../../core/text/words';
-import { type Code, codeFor, type ProjectFacts } from '../code/code';
+import { codeFor } from '../code/code';
+import type { Code, ProjectFacts } from '../code/types';
 import { kindQuestion, selectedIn } from '../decide/decide';
 import type { Decision, Recommendation, Situation } from '../decide/types';
 import { evaluate } from '../evaluate/evaluate';

@@ -1,10 +1,11 @@
 /** The decisions in a knowledge base: reading them back, and saving one that shares its section with others. */
-import type { ProjectFacts } from '../code/code';
+
+import type { ProjectFacts } from '../code/types';
 import { type ReadAnswers, readAnswers } from '../decide/answers';
 import { decide } from '../decide/decide';
 import { restore } from '../decide/format1/migrate';
 import { situationOf } from '../decide/project';
-import { embeddedAnswers, type Section, sectionsOf } from '../investigate/learnings';
+import { embeddedAnswers, type Section, sectionsOf } from '../shared/learnings';
 import { decisionSection, sectionIdOf } from './document';
 import { type Report, reportOf, titleOf } from './report';
 

@@ -1,6 +1,6 @@
 /** Which scenario shows what a rule warns of, by the id of the rule. Rules without one have nothing that a partition would show. */
 
-const presets: Readonly<Record<string, string>> = {
+export const presets: Readonly<Record<string, string>> = {
   'clock-wall-conflict-winner': 'wall-clock-timestamps',
   'clock-wall-lease': 'lease-by-wall-clock',
   'crdt-one-way-neighbours': 'one-way-neighbours',
@@ -19,9 +19,6 @@ const presets: Readonly<Record<string, string>> = {
   'ra-timeout-as-failure': 'retry-after-timeout',
   'swarm-static-quorum-misconfigured': 'half-is-a-quorum',
 };
-
-/** The ids of the rules that have a scenario. */
-export const simulatedRules: readonly string[] = Object.keys(presets);
 
 /** The id of the scenario for a rule. */
 export function presetOf(rule: string): string | undefined {

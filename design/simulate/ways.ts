@@ -1,7 +1,9 @@
 /** The ways to keep or to run something that can be simulated: those that one decides for, and the mistakes that rules find. */
+
+import type { OptionId } from '../decide/ids';
 import { kinds as decisionKinds } from '../decide/kinds/index';
 import type { Kind } from '../decide/option';
-import { options as designOptions, type OptionId } from '../decide/options/index';
+import { options as designOptions } from '../decide/options/index';
 import { type Plan, run } from './engine';
 import { kinds } from './kinds';
 import type { Options, Protocol } from './protocol';

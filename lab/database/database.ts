@@ -24,9 +24,6 @@ export interface Scratch {
   readonly snapshotQuery: string;
 }
 
-/** After the migrations, the sequence of each serial or identity column gets its own range in here, so that ids can be recognised anywhere. */
-export const idRange = { first: 700_000_000, size: 1_000_000, end: 2_000_000_000 } as const;
-
 export interface Database {
   readonly scratches: readonly Scratch[];
   /** Without the table of migration versions. */

@@ -1,6 +1,6 @@
 /** The statements that read and replace the contents of a scratch database. The owner of the tables can run them all. */
 import { randomBytes } from 'node:crypto';
-import { idRange } from './database';
+import { idRange } from '../history/ids';
 
 export interface CatalogTable {
   /** Quoted and qualified. */

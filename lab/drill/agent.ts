@@ -1,7 +1,8 @@
 /** What a drill asks of the agent in a node. */
+
+import type { DrillHistory, Invariant, Label, Look, Report } from '../history/drill';
+import type { Place } from '../history/place';
 import { event, type NoArgument, request } from '../nodes/protocol';
-import type { Place } from '../race/scenario';
-import type { DrillHistory, Invariant, Label, Look, Observation, Report } from './history';
 import type { DrillSpec } from './spec';
 
 export type Program = Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'>;
@@ -20,7 +21,6 @@ export const look = request<{ observe: boolean }, Look>('Netsplit.Drill', 'look'
 /** Runs in a process that lives on. Returns its variables, encoded for `bind` on every node. */
 export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
-export const observe = request<NoArgument, Observation>('Netsplit.Drill', 'observe');
 export const write = request<{ i: number; timeoutMs: number }, { acknowledged: boolean; answer?: string }>('Netsplit.Drill', 'write');
 /** Before the application starts: rewrites the reads of the wall clock. Returns notes on what it could not rewrite. */
 export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');

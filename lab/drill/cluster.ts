@@ -1,13 +1,13 @@
 /** One cluster of a drill: starts, stops and cuts its nodes, and records all of that in its timeline. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeGroup } from '../group';
+import { consoleLabel, type DrillEvent, type Label, type NodeState, type Report } from '../history/drill';
 import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
-import type { NodeGroup } from '../nodes/group';
 import { type LabNode, start, startTimeoutMs, strangers } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { LinkState } from '../nodes/relay';
 import { AgentError, TimeoutError } from '../nodes/vm';
 import { look, reported, shiftClock } from './agent';
-import type { DrillEvent, Label, NodeState, Report } from './history';
 
 const advertise = request<{ members: readonly string[] }, null>('Netsplit.Cluster', 'advertise');
 const join = request<NoArgument, null>('Netsplit.Cluster', 'join');
@@ -16,8 +16,6 @@ const discovers = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?')
 const discoveryStarted = event<null>('discovery_started');
 const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
 const permanent = request<NoArgument, readonly string[]>('Netsplit.Node', 'permanent');
-
-export const consoleLabel = 'console';
 
 /** Kubernetes' default grace period. */
 const stopTimeoutMs = 30_000;

@@ -1,6 +1,6 @@
 /** The control run: one node alone, without faults. What goes wrong there too is not the cluster's doing. */
 import { excerpt, LabError } from '../error';
-import type { DrillHistory, Timeline } from './history';
+import type { DrillHistory, Timeline } from '../history/drill';
 import type { Stage } from './stage';
 
 type History = Pick<DrillHistory, 'clusters'> & { control: Timeline };

@@ -1,6 +1,7 @@
 /** What a drill watched, and what it did not. */
 
 import { counted } from '../../core/text/words';
+import type { DrillHistory, Look } from '../history/drill';
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
 import type { Examination } from '../oracles/drill/index';
 import { isAbout } from '../oracles/drill/invariants';
@@ -9,7 +10,6 @@ import { mustSurvive } from '../oracles/drill/observed';
 import { stateOf } from '../oracles/drill/state';
 import { listOf, shortened } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
-import type { DrillHistory, Look } from './history';
 import type { DrillResult, ScenarioOutcome } from './result';
 
 export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage'> {

@@ -1,8 +1,8 @@
 /** `netsplit drill`: plans the drills, and runs one after the other. Start here. */
 import { LabError } from '../error';
-import { type Lab, type LabOptions, openLab } from '../nodes/lab';
+import type { DrillHistory } from '../history/drill';
+import { type Lab, type LabOptions, openLab } from '../lab';
 import { isInShard, type Shard } from '../shard';
-import type { DrillHistory } from './history';
 import { chainsOf, outlineOf, sizeOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';

@@ -1,7 +1,18 @@
 /** Reads a saved history. Every field is checked, so that the oracles and the picture can trust the types. */
 import { LabError } from '../error';
-import type { Place } from '../race/scenario';
-import type { DrillEvent, DrillHistory, HistoryFile, Invariant, Look, Observation, Outline, Process, Report, Timeline } from './history';
+import type {
+  DrillEvent,
+  DrillHistory,
+  HistoryFile,
+  Invariant,
+  Look,
+  Observation,
+  Outline,
+  Process,
+  Report,
+  Timeline,
+} from '../history/drill';
+import type { Place } from '../history/place';
 import { array, boolean, type Check, either, Mismatch, number, object, oneOf, optional, record, string, tagged, where } from './shape';
 
 const version = 1;

@@ -1,10 +1,11 @@
 /** From a drill's history to its result. A pure function, so that a saved history gives the same result again. */
+
+import type { DrillHistory, ScenarioName, Timeline } from '../history/drill';
 import { baselineOf } from '../oracles/drill/baseline';
 import { causesOf } from '../oracles/drill/causes';
 import { type Examination, examine } from '../oracles/drill/index';
 import { adviceOn, type Coverage, coverageOf } from './coverage';
 import { describeFailure } from './failure';
-import type { DrillHistory, ScenarioName, Timeline } from './history';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
 
 /** One scenario on one cluster. */

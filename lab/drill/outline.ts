@@ -1,9 +1,9 @@
 /** Gives a drill its defaults, checks it, and divides its scenarios into chains. */
 import path from 'node:path';
 import { LabError } from '../error';
-import { maxNodes } from '../nodes/lab';
-import type { Place } from '../race/scenario';
-import type { Outline, ScenarioName } from './history';
+import type { Outline, ScenarioName } from '../history/drill';
+import type { Place } from '../history/place';
+import { maxNodes } from '../lab';
 import { defaultChains, defaultScenarios } from './scenarios/index';
 import type { DrillSpec } from './spec';
 

@@ -1,7 +1,7 @@
 /** What `netsplit drill` found: plain data for the reports, the picture and the editor. Types only. */
 import type { Severity } from '../../core/lint/rule';
-import type { Place } from '../race/scenario';
-import type { DrillHistory, Label, Outline, ScenarioName } from './history';
+import type { DrillHistory, Label, Outline, ScenarioName } from '../history/drill';
+import type { Place } from '../history/place';
 
 /** `survived`: nothing failed, but there was no name, view, invariant, observation or workload to check. */
 export type DrillStatus = 'failed' | 'passed' | 'survived' | 'inconclusive' | 'not-run';

@@ -1,13 +1,12 @@
 /** Runs one drill: its control run, and its chains of scenarios on as many clusters as they need. */
 import { setMaxListeners } from 'node:events';
-import { type Lab, labelOf } from '../nodes/lab';
+import { consoleLabel, type DrillHistory, type Label, type Outline, type ScenarioName, type Timeline } from '../history/drill';
+import { type Lab, labelOf } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
 import { prepare, prepareClock } from './agent';
 import { type Capacity, capacityOf } from './capacity';
-import { consoleLabel } from './cluster';
 import { Control } from './control';
-import type { DrillHistory, Label, Outline, ScenarioName, Timeline } from './history';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
 import type { DrillSpec } from './spec';

@@ -1,6 +1,6 @@
 /** A drill as the flags or a drill file give it. Types only. */
-import type { Place } from '../race/scenario';
-import type { Invariant, ScenarioName } from './history';
+import type { Invariant, ScenarioName } from '../history/drill';
+import type { Place } from '../history/place';
 
 /** Elixir source. `quoted` is its syntax tree as the agent encoded it, where it comes from a file. */
 export interface Expression {

@@ -1,12 +1,12 @@
 /** What a scenario acts on: a cluster with its workload, the choice of a node to hit, and the waits. */
 import { excerpt, LabError } from '../error';
-import type { NodeGroup } from '../nodes/group';
+import type { NodeGroup } from '../group';
+import type { DrillHistory, Holder, Label, Observation, Timeline } from '../history/drill';
 import type { LabNode } from '../nodes/node';
 import { AgentError, TimeoutError } from '../nodes/vm';
 import { isDamaged, problemsNow } from '../oracles/drill/index';
 import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
-import type { DrillHistory, Holder, Label, Observation, Timeline } from './history';
 import { defaultSettleMs, type Traits } from './traits';
 import { Watch } from './watch';
 import { Workload } from './workload';

@@ -2,10 +2,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { packageOf } from '../../core/libraries/functions';
+import type { DrillHistory } from '../history/drill';
+import { type Lab, labelOf, maxNodes } from '../lab';
 import type { Environment } from '../nodes/child';
-import { type Lab, labelOf, maxNodes } from '../nodes/lab';
 import type { Project } from '../nodes/project';
-import type { DrillHistory } from './history';
 
 export interface Traits {
   readonly settle: DrillHistory['settle'];

@@ -1,8 +1,9 @@
 /** Looks at the nodes of a cluster throughout its life, and records what has changed. */
+
+import type { Holder, Label, Look } from '../history/drill';
 import { AgentError } from '../nodes/vm';
 import { look } from './agent';
 import type { Cluster } from './cluster';
-import type { Holder, Label, Look } from './history';
 
 const lookTimeoutMs = 20_000;
 

@@ -1,7 +1,8 @@
 /** Calls `write` on every node that is up, one write after the other on each, with a counter that never repeats. */
+
+import type { Label } from '../history/drill';
 import { write } from './agent';
 import type { Cluster, Member } from './cluster';
-import type { Label } from './history';
 
 /** Longer than the 5 s default of a call, so that the application's own timeouts fire first. */
 const writeTimeoutMs = 6000;

@@ -1,9 +1,10 @@
 /** Drills that the user wrote: on the command line, or in drill files. */
-import { type Lab, maxNodes } from '../nodes/lab';
+
+import type { Invariant, ScenarioName } from '../history/drill';
+import { type Lab, maxNodes } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
 import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
-import type { Invariant, ScenarioName } from './history';
 import { scenarioNames } from './scenarios/index';
 import type { DrillSpec, Expression } from './spec';
 

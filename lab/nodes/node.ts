@@ -119,11 +119,6 @@ export class LabNode {
     return new LabNode(label, name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
   }
 
-  /** Its working directory, a temporary copy of the project. */
-  get directory(): string {
-    return this.copy.directory;
-  }
-
   /** Whether the application is started. */
   get isRunning(): boolean {
     return this.#isRunning;

@@ -1,6 +1,6 @@
 /** Which failures are counted but not reported. */
-import type { Run } from '../history';
-import type { Failed, FailureKind } from '../oracles/verdict';
+import type { Run } from '../history/race';
+import type { Failed, FailureKind } from '../oracles/race/verdict';
 import type { Scenario } from './scenario';
 
 /** Nobody chose the recorded pairs, and most such failures of theirs are a double delete or a unique index at work. */

@@ -1,9 +1,9 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and replays what fails. */
-import type { History, NodeCount, Run, Step, Store } from '../history';
-import { nodesAgree } from '../oracles/nodes-agree';
-import { outcomesOf, sides } from '../oracles/outcome';
-import { serializable } from '../oracles/serializable';
-import type { Failed, FailureKind, Verdict } from '../oracles/verdict';
+import type { History, NodeCount, Run, Step, Store } from '../history/race';
+import { nodesAgree } from '../oracles/race/nodes-agree';
+import { outcomesOf, sides } from '../oracles/race/outcome';
+import { serializable } from '../oracles/race/serializable';
+import type { Failed, FailureKind, Verdict } from '../oracles/race/verdict';
 import { isAccepted } from './accepted';
 import { describeFailure } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';

@@ -1,11 +1,13 @@
 /** A confirmed failure as it is reported: its rule, its message, the line of the write and its steps. */
-import type { Frame, Run, Side, Step, Store } from '../history';
-import { sides } from '../oracles/outcome';
-import type { Failed } from '../oracles/verdict';
+
+import type { Place } from '../history/place';
+import type { Frame, Run, Side, Step, Store } from '../history/race';
+import { sides } from '../oracles/race/outcome';
+import type { Failed } from '../oracles/race/verdict';
 import { acceptedKinds } from './accepted';
 import { raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './result';
-import type { Place, Scenario } from './scenario';
+import type { Scenario } from './scenario';
 import { isOperation } from './search';
 
 type Names = Readonly<Record<Side, string>>;

@@ -1,5 +1,5 @@
 /** Writes a scenario as a `.race.exs` file. */
-import type { Side } from '../history';
+import type { Side } from '../history/race';
 import { clause, elixirString, fileStemOf } from '../source';
 import type { Scenario } from './scenario';
 

@@ -1,7 +1,7 @@
 /** `netsplit race`: plans the scenarios, and examines one after the other. Start here. */
 import path from 'node:path';
 import { LabError } from '../error';
-import { type Lab, type LabOptions, openLab } from '../nodes/lab';
+import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { isInShard, type Shard } from '../shard';
 import { defaultLimits, Examination, NothingShared } from './examine';

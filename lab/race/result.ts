@@ -1,7 +1,8 @@
 /** What `netsplit race` found: plain data for the reports and the editor. Types only. */
 import type { Severity } from '../../core/lint/rule';
-import type { NodeCount, Side } from '../history';
-import type { FailureKind, Place, Plan, Scenario } from './scenario';
+import type { Place } from '../history/place';
+import type { NodeCount, Side } from '../history/race';
+import type { FailureKind, Plan, Scenario } from './scenario';
 
 export type Status = 'passed' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
 

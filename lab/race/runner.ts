@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Snapshot } from '../database/database';
 import { LabError } from '../error';
-import type { Answer, Frame, History, NodeCount, Rows, Run, Side, Step } from '../history';
-import type { Lab } from '../nodes/lab';
+import type { Answer, Frame, History, NodeCount, Rows, Run, Side, Step } from '../history/race';
+import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
-import { sides } from '../oracles/outcome';
+import { sides } from '../oracles/race/outcome';
 import type { Call, Limits, Scenario, Source } from './scenario';
 
 /** This scenario cannot be judged. Others can. */

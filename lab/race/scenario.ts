@@ -1,11 +1,7 @@
 /** What is raced: two calls, the state that they start from, and what is read afterwards. Types only. */
-import type { FailureKind } from '../oracles/verdict';
 
-/** A line of a file. The path is relative to the root of the Mix project, with `/`. */
-export interface Place {
-  readonly path: string;
-  readonly line: number;
-}
+import type { Place } from '../history/place';
+import type { FailureKind } from '../oracles/race/verdict';
 
 /** Elixir source. It sees the variables of the setup. */
 export interface Source {

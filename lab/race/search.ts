@@ -1,5 +1,5 @@
 /** The search over schedules: breadth first by the number of forced switches, so that the first failure is a simplest one. */
-import type { Run, Step } from '../history';
+import type { Run, Step } from '../history/race';
 
 export interface Schedule {
   /** The processes to release, in order. After these the agent lets the same process go on. */

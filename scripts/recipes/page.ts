@@ -2,7 +2,8 @@
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
 import { tested, versions } from '../../design/code/tested';
-import { type OptionId, options } from '../../design/decide/options/index';
+import type { OptionId } from '../../design/decide/ids';
+import { options } from '../../design/decide/options/index';
 
 /** Recipes that an answer selects, whatever the kind. */
 const conditions: Readonly<Record<string, string>> = {

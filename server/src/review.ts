@@ -3,8 +3,9 @@
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
 import { URI } from 'vscode-uri';
 import { documentOf } from '../../core/review/document';
+import type { UncheckedFile } from '../../core/review/facts';
 import { reviewMarkdown } from '../../core/review/markdown';
-import { type ProjectFinding, reviewProject, type UncheckedFile } from '../../core/review/review';
+import { type ProjectFinding, reviewProject } from '../../core/review/review';
 import { codeSpan } from '../../core/text/markdown';
 import { textOf } from '../../core/workspace/files';
 import { folderOf, nameOf, pathWithin, placeIn } from '../../core/workspace/places';

@@ -1,7 +1,6 @@
 /** The editor's settings `netsplit.*`, per resource. */
 import type { Connection } from 'vscode-languageserver';
-import type { Profile } from '../../core/lint/configuration';
-import type { Level } from '../../core/lint/linter';
+import type { Level, Profile } from '../../core/lint/configuration';
 
 export interface Settings {
   readonly enable: boolean;

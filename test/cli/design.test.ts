@@ -8,9 +8,10 @@ import { writeFile } from '../../cli/src/write';
 import { rules } from '../../core/rules/index';
 import { mostAsked } from '../../design/decide/decide';
 import type { Decision } from '../../design/decide/types';
-import { sectionsOf, storedAnswers } from '../../design/investigate/learnings';
 import { symptoms } from '../../design/investigate/symptoms';
+import { sectionsOf } from '../../design/shared/learnings';
 import { ways } from '../../design/simulate/ways';
+import { storedAnswers } from '../support/stored-answers';
 import { bundle, directory, elapsed, netsplit, outcomeOf, read, start, write } from './netsplit';
 import { nobody } from './unprivileged';
 

@@ -6,7 +6,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { readSituation } from '../../design/decide/situation';
-import { storedAnswers } from '../../design/investigate/learnings';
+import { storedAnswers } from '../support/stored-answers';
 import { design, fileWith } from './design-window';
 import { folder, openWindow, step, workbench } from './window';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readSituation } from '../../design/decide/situation';
-import { storedAnswers } from '../../design/investigate/learnings';
+import { storedAnswers } from '../support/stored-answers';
 import { design, fileWith } from './design-window';
 import { folder, openWindow, step, workbench } from './window';
 

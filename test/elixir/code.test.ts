@@ -9,7 +9,7 @@ import { codeOf } from '../../design/code/code';
 import { named, snakeCase } from '../../design/code/names';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
-import type { OptionId } from '../../design/decide/options/index';
+import type { OptionId } from '../../design/decide/ids';
 import { elixirFiles, readSource } from './sources';
 
 /** Filled by scripts/install-for-tests.mjs. */

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/mix-project';
 import { codeOf } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
-import type { OptionId } from '../../design/decide/options/index';
+import type { OptionId } from '../../design/decide/ids';
 import { directory, netsplit, write } from '../cli/netsplit';
 import { fetchRa, withRa } from '../support/ra';
 

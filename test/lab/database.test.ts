@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { idRange } from '../../lab/database/database';
+import { idRange } from '../../lab/history/ids';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, psql, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';

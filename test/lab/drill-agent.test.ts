@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import * as agent from '../../lab/drill/agent';
-import type { Look, Report } from '../../lab/drill/history';
 import { findDrillFiles, planDrillFiles } from '../../lab/drill/written';
+import type { Look, Report } from '../../lab/history/drill';
 import type { LabNode } from '../../lab/nodes/node';
 import { request } from '../../lab/nodes/protocol';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
@@ -315,7 +315,8 @@ describe('the agent of a drill', { concurrency: true }, () => {
       });
 
       await t.test('with a workload, `observe` returns counters', async () => {
-        const observe = (code: string) => answer(b, 'stored', code).then(() => b.call(agent.observe, {}));
+        const observe = (code: string) =>
+          answer(b, 'stored', code).then(async () => (await b.call(agent.look, { observe: true })).observed);
         assert.deepEqual(await observe('[2, 1, 2]'), { values: [1, 2, 2] });
         for (const code of ['MapSet.new([2, 1])', '%{1 => :a, 2 => :b}', '{:ok, [2, 1]}'])
           assert.deepEqual(await observe(code), { values: [1, 2] });

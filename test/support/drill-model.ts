@@ -1,6 +1,6 @@
 /** A model of a correct application under a drill, which writes histories. `Plant` makes it misbehave in the last scenario. */
 import fc from 'fast-check';
-import type { DrillEvent, DrillHistory, Holder, Label, Look, Process, Report, ScenarioName, Timeline, View } from '../../lab/drill/history';
+import type { DrillEvent, DrillHistory, Holder, Label, Look, Process, Report, ScenarioName, Timeline, View } from '../../lab/history/drill';
 import { problemsNow } from '../../lab/oracles/drill/index';
 
 export const placeOf = (module: string) => ({ path: `lib/${module.toLowerCase()}.ex`, line: 3 });

@@ -1,6 +1,7 @@
 /** Histories and results of drills, written by hand, for the tests of the picture. */
-import type { DrillEvent, DrillHistory, Holder, Label, Look, NodeState, ScenarioName } from '../../lab/drill/history';
+
 import type { DrillFailure, DrillResult } from '../../lab/drill/result';
+import type { DrillEvent, DrillHistory, Holder, Label, Look, NodeState, ScenarioName } from '../../lab/history/drill';
 
 export interface Story {
   readonly history: DrillHistory;

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { type LabOptions, openLab } from '../../lab/nodes/lab';
+import { type LabOptions, openLab } from '../../lab/lab';
 
 export type Files = Readonly<Record<string, string>>;
 

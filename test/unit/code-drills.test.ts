@@ -8,7 +8,7 @@ import { codeOf } from '../../design/code/code';
 import { drillPath } from '../../design/code/drill/recipes';
 import { recipes } from '../../design/code/recipes';
 import { decide } from '../../design/decide/decide';
-import type { OptionId } from '../../design/decide/options/index';
+import type { OptionId } from '../../design/decide/ids';
 import { documentMarkdown } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { scenarios } from '../../lab/drill/scenarios/index';

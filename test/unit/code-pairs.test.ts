@@ -4,8 +4,8 @@ import test from 'node:test';
 import { codeFor } from '../../design/code/code';
 import { limitOf } from '../../design/code/limits';
 import { decide } from '../../design/decide/decide';
-import { type KindId, kinds } from '../../design/decide/kinds/index';
-import type { OptionId } from '../../design/decide/options/index';
+import type { KindId, OptionId } from '../../design/decide/ids';
+import { kinds } from '../../design/decide/kinds/index';
 import type { Decision } from '../../design/decide/types';
 import { elixirFiles, readSource } from '../elixir/sources';
 

@@ -1,15 +1,16 @@
 /** Generated code in projects that have some of its parts already, or lack what it needs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { type Code, codeFor, codeOf } from '../../design/code/code';
+import { codeFor, codeOf } from '../../design/code/code';
 import { camelCase, snakeCase } from '../../design/code/names';
 import { projectFacts } from '../../design/code/project';
 import { recipes } from '../../design/code/recipes';
 import { masked, withoutAliases } from '../../design/code/source';
 import { withChildren } from '../../design/code/supervision';
+import type { Code } from '../../design/code/types';
 import { decide } from '../../design/decide/decide';
+import type { OptionId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
-import type { OptionId } from '../../design/decide/options/index';
 import type { Answers } from '../../design/decide/questions';
 
 type Files = Readonly<Record<string, string>>;

@@ -7,12 +7,13 @@ import { lint } from '../../core/lint/linter';
 import { levelOf } from '../../core/lint/severity';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
-import { type CodeFile, codeFor, codeOf, type ProjectFacts } from '../../design/code/code';
+import { codeFor, codeOf } from '../../design/code/code';
 import type { Recipe } from '../../design/code/recipe';
 import { recipes } from '../../design/code/recipes';
 import { tested } from '../../design/code/tested';
+import type { CodeFile, ProjectFacts } from '../../design/code/types';
+import type { OptionId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
-import type { OptionId } from '../../design/decide/options/index';
 import type { Decision } from '../../design/decide/types';
 import { parsedProject } from '../support/project';
 

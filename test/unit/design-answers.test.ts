@@ -6,7 +6,7 @@ import { contradictionsIn } from '../../design/decide/format1/contradictions';
 import { answersOfInterview } from '../../design/decide/format1/read';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
-import { embedAnswers, upsert } from '../../design/investigate/learnings';
+import { embedAnswers, upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { savedDecisions, sectionWith } from '../../design/show/saved';

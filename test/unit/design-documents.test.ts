@@ -7,12 +7,13 @@ import { decide } from '../../design/decide/decide';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
 import { type FindingFacts, gotchaOfFinding, gotchaOfRule, gotchasHeading, type RuleFacts } from '../../design/investigate/gotcha';
-import { investigationOf } from '../../design/investigate/investigation';
-import { storedAnswers, upsert } from '../../design/investigate/learnings';
+import { investigationOf } from '../../design/investigate/investigation-markdown';
 import { symptoms } from '../../design/investigate/symptoms';
+import { upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { snippet } from '../support/snippets';
+import { storedAnswers } from '../support/stored-answers';
 
 const sectionOf = (situation: Situation) => decisionSection(reportOf(decide(situation), { dependencies: [], files: new Map() }));
 

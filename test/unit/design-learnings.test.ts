@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { applyEdits } from '../../core/text/positions';
-import { embedAnswers, type Section, sectionsOf, slug, storedAnswers, upsert } from '../../design/investigate/learnings';
+import { embedAnswers, type Section, sectionsOf, slug, upsert } from '../../design/shared/learnings';
+import { storedAnswers } from '../support/stored-answers';
 
 const section: Section = { id: 'decision/shop', heading: '## Distributed design: Shop', body: 'First version.\n\n- one\n- two\n' };
 const newer: Section = { ...section, body: 'Second version.\n' };

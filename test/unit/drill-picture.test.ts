@@ -4,9 +4,9 @@ import test from 'node:test';
 import { sourceLinks } from '../../cli/src/drill/links';
 import { scaleOf, spread } from '../../core/picture/scale';
 import type { Row, Scene } from '../../core/picture/types';
-import type { DrillEvent } from '../../lab/drill/history';
 import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
+import type { DrillEvent } from '../../lab/history/drill';
 import {
   boot,
   holding,

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import type { Diagnosis } from '../../design/investigate/diagnosis';
-import { createDoctor, diagnoseText } from '../../design/investigate/doctor';
+import { createDoctor } from '../../design/investigate/doctor';
+import { diagnoseText } from '../support/diagnose';
 
 const logs = ['shop1.log', 'shop2.log', 'shop3.log'];
 const both = [...logs, 'probe.txt'];

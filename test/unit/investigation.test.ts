@@ -4,16 +4,16 @@ import { execFileSync } from 'node:child_process';
 import test from 'node:test';
 import fc from 'fast-check';
 import { marked } from 'marked';
-import { placeholderNames } from '../../design/investigate/causes';
 import { connectionsOf, describeView } from '../../design/investigate/connections';
-import { investigateDiagnosis, investigationOf } from '../../design/investigate/investigation';
-import { investigationSection } from '../../design/investigate/investigation-markdown';
-import { sectionsOf, storedAnswers, upsert } from '../../design/investigate/learnings';
-import { splitAtPlaceholders } from '../../design/investigate/placeholders';
+import { investigateDiagnosis } from '../../design/investigate/investigation';
+import { investigationOf, investigationSection } from '../../design/investigate/investigation-markdown';
+import { placeholderNames, splitAtPlaceholders } from '../../design/investigate/placeholders';
 import { probeScript } from '../../design/investigate/probe/script';
 import { probeCommands, withProbeScript } from '../../design/investigate/probe-commands';
 import { symptoms } from '../../design/investigate/symptoms';
+import { sectionsOf, upsert } from '../../design/shared/learnings';
 import { cause, cluster, markup, withMarkup } from '../support/diagnoses';
+import { storedAnswers } from '../support/stored-answers';
 
 test('grouping loses nothing: each node’s view follows from its group', () => {
   const sides = fc.array(fc.integer({ min: 0, max: 4 }), { minLength: 1, maxLength: 14 });

@@ -1,8 +1,8 @@
 /** Where a drill points when the observed state is lost or differs. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Look } from '../../lab/drill/history';
 import { judge } from '../../lab/drill/judge';
+import type { Look } from '../../lab/history/drill';
 import { type Design, historyOf, placeOf } from '../support/drill-model';
 
 const design: Design = { nodes: 3, scenarios: ['kill'], registry: 'horde', delay: 1, data: 'state', dice: [5] };

@@ -1,10 +1,10 @@
 /** The oracles and the search of `netsplit race`, on histories. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Answer, History, Rows, Run, Side, Step, Term } from '../../lab/history';
-import { nodesAgree } from '../../lab/oracles/nodes-agree';
-import { outcomesOf } from '../../lab/oracles/outcome';
-import { serializable } from '../../lab/oracles/serializable';
+import type { Answer, History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
+import { nodesAgree } from '../../lab/oracles/race/nodes-agree';
+import { outcomesOf } from '../../lab/oracles/race/outcome';
+import { serializable } from '../../lab/oracles/race/serializable';
 import { isAccepted } from '../../lab/race/accepted';
 import { describeFailure } from '../../lab/race/failure';
 import { raceFileOf } from '../../lab/race/race-file';

@@ -4,9 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import type { Deployment } from '../../core/project/formation/model';
 import { hypotheses } from '../../design/investigate/causes';
-import { createDoctor, diagnoseText } from '../../design/investigate/doctor';
+import { createDoctor } from '../../design/investigate/doctor';
 import { ProbeOutputError } from '../../design/investigate/probe/output';
 import { probeScript } from '../../design/investigate/probe/script';
+import { diagnoseText } from '../support/diagnose';
 import { a, b, c, clock, dns, frozen, hosts, mnesia, type Parts, probeOutput, raServer } from '../support/probe-output';
 
 const three = (third: Parts = {}, others: Parts = {}) => probeOutput({ [a]: others, [b]: others, [c]: { ...others, ...third } });

@@ -7,7 +7,7 @@ import type { Kind as DecidedKind } from '../../design/decide/option';
 import { clusterSvg, timelineSvg } from '../../design/simulate/draw';
 import { kinds } from '../../design/simulate/kinds';
 import { readScenario } from '../../design/simulate/parse';
-import { presetOf, simulatedRules } from '../../design/simulate/rule-presets';
+import { presetOf, presets as rulePresets } from '../../design/simulate/rule-presets';
 import { nextRequest, scenarioFor, scenarioNamed, scenarioOfDecision, tell } from '../../design/simulate/scenario-for';
 import { headlineOf } from '../../design/simulate/text';
 import type { NodeName, Scenario, Step, Trace } from '../../design/simulate/types';
@@ -130,6 +130,7 @@ test('A decision without a simulation has no scenario', () => {
 });
 
 test('What a rule warns of breaks a guarantee, or stops everybody', () => {
+  const simulatedRules = Object.keys(rulePresets);
   assert.deepEqual(
     simulatedRules.filter((id) => !rules.some((rule) => rule.id === id)),
     [],

@@ -1,6 +1,6 @@
 /** The tool `drill`: its arguments as a command line, and its answer from the command's JSON. See docs/drill.md. */
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
-import type { Place } from '../../../lab/race/scenario';
+import type { Place } from '../../../lab/history/place';
 import { withoutMiddle } from '../lab/text';
 import { printableLines } from '../terminal';
 import { type Call, type LabRequest, runLab } from './lab';

@@ -1,5 +1,6 @@
 /** What the answers of the tools `race` and `drill` have in common. */
-import type { Place } from '../../../lab/race/scenario';
+
+import type { Place } from '../../../lab/history/place';
 import { describeAmounts } from '../lab/text';
 import { count } from '../report';
 import { oneLine } from '../terminal';

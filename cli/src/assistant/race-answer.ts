@@ -1,6 +1,7 @@
 /** What the tool `race` answers, from the JSON of `netsplit race`. */
+
+import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
-import type { Place } from '../../../lab/race/scenario';
 import { withoutMiddle } from '../lab/text';
 import { printableLines } from '../terminal';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';

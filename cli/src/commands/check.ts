@@ -17,11 +17,11 @@ import { type Found, findTargets, type PlainTarget, type Target, targetOf } from
 import { writeFixed } from '../fix';
 import { formats } from '../format/formats';
 import type { ExitStatus, Host } from '../host';
-import { byPath, type Findings, type FixedFile, type LintRun, lintTargets } from '../lint';
+import { byPath, type FixedFile, type LintRun, lintTargets } from '../lint';
 import { remembering } from '../memory';
 import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
-import { count, describeNote, describeSummary, type Note, type Report } from '../report';
+import { count, describeNote, describeSummary, type Findings, type Note, type Report } from '../report';
 import { compare, reportOf, statusOf, writeOutputs } from '../reporting';
 import { parseLevels } from '../settings';
 import { createSummaries } from '../summaries';

@@ -1,9 +1,9 @@
 /** `netsplit drill`: cut, kill and restart a real cluster of the application, and report what does not recover. */
 
 import { drillScenarios } from '../../../core/lint/drill-scenarios';
-import type { ScenarioName } from '../../../lab/drill/history';
 import type { DrillRun } from '../../../lab/drill/result';
 import type { DrillSpec } from '../../../lab/drill/spec';
+import type { ScenarioName } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
 import { describeFlags, describeRows, type Parsed } from '../arguments';
 import { cachePicture, checkPaths, historyText, readHistory, writeAsked } from '../drill/files';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { Rule } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
 import { configurationName } from '../../../core/workspace/configurations';
-import type { Section } from '../../../design/investigate/learnings';
+import type { Section } from '../../../design/shared/learnings';
 import { reasonOf } from '../../../server/src/disk.node';
 import { describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';

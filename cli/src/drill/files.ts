@@ -2,7 +2,7 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { decodeText } from '../../../core/text/encoding';
-import type { DrillHistory, HistoryFile } from '../../../lab/drill/history';
+import type { DrillHistory, HistoryFile } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
 import { readRegularFile } from '../../../server/src/disk.node';
 import type { Parsed } from '../arguments';

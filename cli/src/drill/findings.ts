@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { seconds } from '../../../core/text/words';
-import type { DrillHistory } from '../../../lab/drill/history';
 import type { Picture } from '../../../lab/drill/picture/picture';
 import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/drill/result';
+import type { DrillHistory } from '../../../lab/history/drill';
+import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
-import type { Place } from '../../../lab/race/scenario';
 import { disk } from '../../../server/src/disk.node';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence, type Shown } from '../lab/findings';

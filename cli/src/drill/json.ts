@@ -1,6 +1,7 @@
 /** A run of `netsplit drill` for programs: the JSON of `check` with the drills added. See docs/drill.md. */
-import type { Outline } from '../../../lab/drill/history';
+
 import type { DrillFailure } from '../../../lab/drill/result';
+import type { Outline } from '../../../lab/history/drill';
 import { jsonReport } from '../format/json';
 import { jsonPlace, type Shown } from '../lab/findings';
 import { amountsOf } from '../lab/text';

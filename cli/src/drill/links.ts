@@ -1,6 +1,6 @@
 /** Links from the HTML picture to the lines of the commit that a job of GitHub Actions or GitLab CI has checked out. */
 import path from 'node:path';
-import type { Place } from '../../../lab/race/scenario';
+import type { Place } from '../../../lab/history/place';
 import type { Host } from '../host';
 import { isWithin } from '../paths';
 import { repositoryRoot } from '../repository';

@@ -1,8 +1,8 @@
 /** The flags of `netsplit drill`, and what they ask of the lab. Whatever can be wrong without Elixir is found here. */
 
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
-import type { ScenarioName } from '../../../lab/drill/history';
 import type { DrillSpec } from '../../../lab/drill/spec';
+import type { ScenarioName } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
 import type { FileArgument } from '../../../lab/written';
 import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../arguments';

@@ -1,6 +1,7 @@
 /** How the events of `netsplit drill` are shown. */
-import type { DrillHistory } from '../../../lab/drill/history';
+
 import type { DrillProgress } from '../../../lab/drill/result';
+import type { DrillHistory } from '../../../lab/history/drill';
 import type { Narration } from '../lab/progress';
 import type { Judged } from './findings';
 import { jsonDrill, jsonOutline } from './json';

@@ -1,7 +1,7 @@
 /** The frame of `race` and `drill`: checks the reporting flags before the long run, and reports its failures as `check` reports findings. */
 import path from 'node:path';
 import { labRules } from '../../../core/lint/lab-rules';
-import type { Place } from '../../../lab/race/scenario';
+import type { Place } from '../../../lab/history/place';
 import { choiceOf, type Parsed } from '../arguments';
 import { readBaseline } from '../baseline';
 import { type Command, type Definition, defineCommand } from '../commands/command';

@@ -6,11 +6,11 @@ import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
 import { parseDirectives } from '../../../core/lint/suppression';
 import type { Range } from '../../../core/text/positions';
-import type { Place } from '../../../lab/race/scenario';
+import type { Place } from '../../../lab/history/place';
 import { targetOf } from '../files';
-import { byPath, type Findings } from '../lint';
+import { byPath } from '../lint';
 import { isWithin, relativePath } from '../paths';
-import { type Document, documentOf, findingsOf, type Report, type Suppressed } from '../report';
+import { type Document, documentOf, type Findings, findingsOf, type Report, type Suppressed } from '../report';
 import type { RunWorkspace } from '../workspace';
 
 export interface LabFailure {

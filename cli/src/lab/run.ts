@@ -1,5 +1,5 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
-import type { LabOptions } from '../../../lab/nodes/lab';
+import type { LabOptions } from '../../../lab/lab';
 import type { Parsed } from '../arguments';
 import { folderOf } from '../cache';
 import { Failure } from '../failure';

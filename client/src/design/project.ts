@@ -2,8 +2,8 @@
 
 import { Uri, type WorkspaceFolder, workspace } from 'vscode';
 import { decodeLossy, decodeText } from '../../../core/text/encoding';
-import type { ProjectFacts } from '../../../design/code/code';
 import { projectFacts } from '../../../design/code/project';
+import type { ProjectFacts } from '../../../design/code/types';
 import { exists } from '../folders';
 
 /** What the first folder with a mix.exs says of itself; nothing is known without one. */

@@ -1,6 +1,7 @@
 /** The generated files of the selected option, how far they were tested, and what is left to do by hand. */
 import { html, nothing, type TemplateResult } from 'lit';
-import { type CodeFile, startText } from '../../../design/code/code';
+import { startText } from '../../../design/code/code';
+import type { CodeFile } from '../../../design/code/types';
 import { bullets, prose } from '../prose';
 import type { DecidedPage } from './model';
 import { listing, section, sign } from './parts';

@@ -1,6 +1,6 @@
 /** How the selected design is cut in two for the picture: how many nodes are on each side, and what each side can do. */
-import type { Access, Guarantee } from '../../../design/decide/assessment';
 import { amountOf } from '../../../design/decide/questions';
+import type { Access, Guarantee } from '../../../design/decide/types';
 import { sideNames } from '../../../design/evaluate/guarantee';
 
 export interface Side {

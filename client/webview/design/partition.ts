@@ -1,6 +1,6 @@
 /** The selected design as nodes cut in two, with what each side reads and writes. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
-import type { Access } from '../../../design/decide/assessment';
+import type { Access } from '../../../design/decide/types';
 import { accessText } from '../../../design/evaluate/guarantee';
 import type { DecidedPage } from './model';
 import { cutOf, type Side } from './partition-layout';

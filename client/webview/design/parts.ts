@@ -1,8 +1,8 @@
 /** Small pieces that several views of the design page share. */
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Guarantee } from '../../../design/decide/assessment';
+import type { Guarantee } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
-import type { Labelled } from '../../../design/evaluate/types';
+import type { Labelled } from '../../../design/shared/labelled';
 import { prose } from '../prose';
 
 export function section(title: string, content: unknown): TemplateResult {

@@ -1,8 +1,9 @@
 /** Whether Kubernetes gives discovery the pods that it asks for: Services, selectors, namespaces, roles and network policies. */
 import type { Place } from '../../text/positions';
 import { at, countOf, type Data, entriesAt, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
-import { kindOfResource, nameOfResource, namespaceOf, ofKind, type Pod, podTemplateOf } from '../platforms/kubernetes';
+import { kindOfResource, nameOfResource, namespaceOf, ofKind, podTemplateOf } from '../platforms/kubernetes';
 import { literalOf } from '../platforms/values';
+import type { Pod } from '../platforms/workload';
 import type { Option } from './discovery-sites';
 import { appending, prepending, remedy, replacingMapping, rewriting } from './edits';
 import type { Dialer } from './node';

@@ -4,9 +4,9 @@ import { lineAt, type Place, type Range } from '../../text/positions';
 import { isForTrial } from '../manifests';
 import { at, type Data, documentsOf, merged, parseDocuments, textLimit, withValue } from './documents';
 import { definitionsIn, type Piece, parseTemplate, render } from './go-template';
-import { type Bundle, podTemplateOf, resourcesIn } from './kubernetes';
+import { podTemplateOf, resourcesIn } from './kubernetes';
 import { unknownMark } from './values';
-import type { Files } from './workload';
+import type { Bundle, Files } from './workload';
 
 /** The directories of the charts, with a closing `/` unless empty. */
 export const chartsIn = (files: Files): readonly string[] =>

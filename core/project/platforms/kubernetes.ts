@@ -2,26 +2,7 @@
 import type { Place } from '../../text/positions';
 import { at, countOf, type Data, documentsOf, isTemplated, itemsAt, templated, textAt, textsAt } from './documents';
 import { type Hole, interpolate, secretOf, type Text, type Unread, unreadHole, type Variable } from './values';
-import { type Container, environmentIn, type Files, variablesIn } from './workload';
-
-/** Resources that are applied together. */
-export interface Bundle {
-  readonly environment: string;
-  readonly resources: readonly Data[];
-  /** Something that may change them. */
-  readonly unread?: Unread;
-  /** They are rendered from a chart, whose values can be set at install time. */
-  readonly isChart?: true;
-}
-
-export interface Pod {
-  readonly bundle: Bundle;
-  /** The Deployment, StatefulSet or Pod. */
-  readonly workload: Data;
-  readonly spec: Data;
-  readonly labels: Data | undefined;
-  readonly container: Data;
-}
+import { type Bundle, type Container, environmentIn, type Files, type Pod, variablesIn } from './workload';
 
 /** Where each kind of long-running workload has its pod. Jobs are not nodes of the cluster. */
 const templatePaths: ReadonlyMap<string, readonly string[]> = new Map([

@@ -1,9 +1,9 @@
 /** Kustomizations → the resources that `kustomize build` prints for each overlay. */
 import { directoryOf } from '../../text/paths';
 import { at, type Data, documentsOf, entriesAt, itemsAt, merged, parseDocuments, textAt, textsAt, withValue } from './documents';
-import { type Bundle, kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
+import { kindOfResource, nameOfResource, podTemplateOf, resourcesIn } from './kubernetes';
 import { literalOf, readEnvFile, type Unread, unknownMark } from './values';
-import { environmentIn, type Files, resolvePath, variablesIn } from './workload';
+import { type Bundle, environmentIn, type Files, resolvePath, variablesIn } from './workload';
 
 interface Build {
   readonly files: Files;

@@ -2,7 +2,6 @@
 import type { Place } from '../../text/positions';
 import type { Platform } from '../formation/model';
 import { at, type Data, entriesAt, entryPlace, itemsAt, textAt } from './documents';
-import type { Pod } from './kubernetes';
 import type { Hole, Unread, Variables } from './values';
 
 export interface Container {
@@ -128,4 +127,23 @@ export function ownContainers(
     (some) => new Set(some.map(imageOf)).size === 1,
   );
   return { containers: chosen ?? [], isSure: chosen?.every((each) => similar.includes(each) && runsElixir(each)) ?? false };
+}
+
+/** Resources that are applied together. */
+export interface Bundle {
+  readonly environment: string;
+  readonly resources: readonly Data[];
+  /** Something that may change them. */
+  readonly unread?: Unread;
+  /** They are rendered from a chart, whose values can be set at install time. */
+  readonly isChart?: true;
+}
+
+export interface Pod {
+  readonly bundle: Bundle;
+  /** The Deployment, StatefulSet or Pod. */
+  readonly workload: Data;
+  readonly spec: Data;
+  readonly labels: Data | undefined;
+  readonly container: Data;
 }

@@ -6,9 +6,9 @@ import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
 import { code } from '../../text/markdown';
 import { enumerated } from '../../text/words';
+import type { ReviewedCluster, ReviewFacts } from '../facts';
 import { type Answer, type Point, placeOf } from '../points';
 import { signText } from '../prose';
-import type { ReviewedCluster, ReviewFacts } from '../review';
 
 export function clustering({ cluster, scope }: ReviewFacts): Answer {
   const [summary, points] = cluster.evidence === 'signs' ? clustered(cluster) : notClustered(cluster);

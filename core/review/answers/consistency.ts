@@ -3,8 +3,8 @@
 import type { Consistency } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
 import { continued, enumerated } from '../../text/words';
+import type { ReviewFacts } from '../facts';
 import { type Answer, headingsOf, type Point, placesOf } from '../points';
-import type { ReviewFacts } from '../review';
 import { gapOf } from '../scope';
 import { mayHoldState } from '../wrapped';
 

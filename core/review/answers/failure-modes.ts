@@ -2,8 +2,8 @@
 
 import { nodeDownSeconds } from '../../libraries/erlang';
 import { counted } from '../../text/words';
+import type { ReviewedCluster, ReviewFacts, ReviewFinding } from '../facts';
 import { type Answer, countedFindings, headingsOf, type Point, placeOf, pointOf } from '../points';
-import type { ReviewedCluster, ReviewFacts, ReviewFinding } from '../review';
 import { gapOf } from '../scope';
 import { scaleText, transportOf } from './clustering';
 

@@ -2,8 +2,8 @@
 
 import { fullMeshLimit } from '../../libraries/erlang';
 import { counted } from '../../text/words';
+import type { ReviewFacts, ReviewFinding } from '../facts';
 import { type Answer, briefly, countedFindings, type Point, placeOf, pointOf } from '../points';
-import type { ReviewFacts, ReviewFinding } from '../review';
 import { outgrowsMesh } from './clustering';
 import { hazardsIn, isTold } from './split-brain';
 

@@ -3,9 +3,10 @@
 import { groupBy } from '../../elixir/facts';
 import { continued } from '../../text/words';
 import type { GuardKind } from '../custom/guards';
+import type { ReviewedPart, ReviewFacts, ReviewFinding } from '../facts';
 import { reviewKinds } from '../parts';
 import { type Answer, briefly, headingsOf, type Point, placeOf, placesOf } from '../points';
-import type { ReviewedPart, ReviewFacts, ReviewFinding, Spot } from '../review';
+import type { Spot } from '../reading';
 import { gapOf, wrapperPoints } from '../scope';
 import { type Unused, unusedTexts } from '../unused';
 import { mayHoldState } from '../wrapped';

@@ -1,5 +1,6 @@
 import { decidesForNodes } from '../../analysis/counted-nodes';
-import { actualTotal, type HalfBased, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/quorum';
+import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/quorum';
+import type { HalfBased } from '../../analysis/quorum-comparison';
 import { shrinkingCallOf, shrinkingSourceOf } from '../../analysis/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';

@@ -8,11 +8,11 @@ import {
   namedQuorumsIn,
   needsOnly,
   oppositeAtEquality,
-  type QuorumComparison,
   quorumComparisonsIn,
   quorumParts,
   shortName,
 } from '../../analysis/quorum';
+import type { QuorumComparison } from '../../analysis/quorum-comparison';
 import { callSitesOf, resultsOf } from '../../analysis/values';
 import { wordsOf } from '../../analysis/words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseOf, parentOf, textOf } from '../../elixir/facts';

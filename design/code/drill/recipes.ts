@@ -1,11 +1,9 @@
 /** What the recipes with a drill file share. */
 
+import { drillVariable } from '../names';
 import type { Piece, Recipe } from '../recipe';
 
 export const drillPath = 'test/netsplit/thing.drill.exs';
-
-/** Set in the nodes of a drill: the names of the cluster's nodes, separated by commas. */
-export const drillVariable = 'NETSPLIT_NODES';
 
 /** For `config`: the nodes of the drill, in `settings`. */
 export const drillNodes = 'Enum.map(String.split(nodes, ","), &String.to_atom/1)';

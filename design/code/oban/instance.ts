@@ -1,9 +1,9 @@
 /** The instances of Oban that a project has: what they are called, and where their options are. */
 import type { Setting } from '../config-file';
 import { underscored } from '../names';
-import type { Reading } from '../project';
 import type { Target } from '../recipe';
 import { closing, keywordIn, masked, slice, split, statementFrom, withoutAliases } from '../source';
+import type { Reading } from '../types';
 
 export interface Instance {
   /** `Oban` unless it has another; undefined where it is computed or out of sight. */

@@ -1,4 +1,6 @@
 /** Every kind by its id, which is the name of its file, in the order in which people are shown them. */
+
+import type { KindId } from '../ids';
 import type { Kind } from '../option';
 import { cache } from './cache';
 import { cart } from './cart';
@@ -52,6 +54,4 @@ export const kinds = {
   concurrency,
   ids,
   cluster,
-} as const satisfies Readonly<Record<string, Kind>>;
-
-export type KindId = keyof typeof kinds;
+} as const satisfies Readonly<Record<KindId, Kind>>;

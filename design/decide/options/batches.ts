@@ -1,7 +1,8 @@
-import type { Assessment, Guarantee, NamedUse } from '../assessment';
-import type { KindId } from '../kinds/index';
+import type { Assessment, NamedUse } from '../assessment';
+import type { KindId } from '../ids';
 import { absentFor, type Option } from '../option';
 import type { Answers } from '../questions';
+import type { Guarantee } from '../types';
 
 export const batches: Option = {
   name: 'Memory first, the database in batches',

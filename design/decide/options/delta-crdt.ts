@@ -1,8 +1,9 @@
 import { deltaCrdt as library } from '../../../core/libraries/delta-crdt';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
+import type { KindId } from '../ids';
 import { bothSidesWrite, connectedNodes, mailboxOf, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
-import type { KindId } from '../kinds/index';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const deltaCrdt: Option = {
   name: 'CRDT with delta_crdt',

@@ -1,6 +1,6 @@
 import { etcd as library } from '../../../core/libraries/etcd';
 import type { Assessment, NamedUse } from '../assessment';
-import type { KindId } from '../kinds/index';
+import type { KindId } from '../ids';
 import type { Option } from '../option';
 
 export const etcd: Option = {

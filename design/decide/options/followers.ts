@@ -1,6 +1,7 @@
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { quorumCost } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 import { machineRollback, raftMetrics } from './ra';
 
 export const followers: Option = {

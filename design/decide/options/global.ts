@@ -1,9 +1,10 @@
 import { fullMeshLimit } from '../../../core/libraries/erlang';
 import { global as library } from '../../../core/libraries/global';
 import { highlander } from '../../../core/libraries/highlander';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { bothSidesWrite, connectedNodes, mailboxOf, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const global: Option = {
   name: ':global',

@@ -1,6 +1,7 @@
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { bothSidesWrite, connectedNodes, mailboxOf, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const gossip: Option = {
   name: 'Gossip with one writer per entry',

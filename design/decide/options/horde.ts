@@ -1,8 +1,9 @@
 import { horde as library, quorumDefect } from '../../../core/libraries/horde';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
+import type { KindId } from '../ids';
 import { bothSidesWrite, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
-import type { KindId } from '../kinds/index';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const horde: Option = {
   name: 'Horde',

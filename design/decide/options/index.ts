@@ -1,4 +1,6 @@
 /** Every option by its id, which is the name of its file and what answers, documents and code call it. */
+
+import type { OptionId } from '../ids';
 import type { Option } from '../option';
 import { batches } from './batches';
 import { claim } from './claim';
@@ -92,6 +94,4 @@ export const options = {
   'stored-messages': storedMessages,
   syn,
   yjs,
-} as const satisfies Readonly<Record<string, Option>>;
-
-export type OptionId = keyof typeof options;
+} as const satisfies Readonly<Record<OptionId, Option>>;

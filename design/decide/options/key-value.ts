@@ -1,6 +1,7 @@
-import type { Assessment, Guarantee, NamedUse } from '../assessment';
-import type { KindId } from '../kinds/index';
+import type { Assessment, NamedUse } from '../assessment';
+import type { KindId } from '../ids';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const keyValue: Option = {
   name: 'Conditional writes in a key-value store',

@@ -1,8 +1,9 @@
 import { khepri as library } from '../../../core/libraries/khepri';
 import { majority, recommendedVoters } from '../../../core/libraries/quorum';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { quorumCost } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 import { raftMetrics } from './ra';
 
 export const khepri: Option = {

@@ -1,9 +1,10 @@
 import { mnesiaMajority } from '../../../core/libraries/mnesia';
 import { recommendedVoters } from '../../../core/libraries/quorum';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
+import type { KindId } from '../ids';
 import { nodedownDelay, quorumCost } from '../in-cluster';
-import type { KindId } from '../kinds/index';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const mnesia: Option = {
   name: 'Mnesia',

@@ -1,6 +1,7 @@
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { bothSidesWrite, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const mria: Option = {
   name: 'A copy on every node, with Mria',

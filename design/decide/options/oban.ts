@@ -1,6 +1,7 @@
 import { oban as library } from '../../../core/libraries/oban';
-import type { Assessment, Guarantee } from '../assessment';
+import type { Assessment } from '../assessment';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 import { primary } from './postgres';
 
 export const oban: Option = {

@@ -1,7 +1,8 @@
 import { postgres as library } from '../../../core/libraries/postgres';
-import type { Assessment, Guarantee, NamedUse } from '../assessment';
-import type { KindId } from '../kinds/index';
+import type { Assessment, NamedUse } from '../assessment';
+import type { KindId } from '../ids';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 /** What holds for every option that leaves its decisions to one Postgres primary. */
 export const primary = {

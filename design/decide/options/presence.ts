@@ -1,8 +1,9 @@
 import { fullMeshLimit } from '../../../core/libraries/erlang';
 import { tracker as library } from '../../../core/libraries/phoenix-pubsub';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { bothSidesWrite, connectedNodes, mailboxOf, onOneNode, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const presence: Option = {
   name: 'Phoenix.Presence or Tracker',

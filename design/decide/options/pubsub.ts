@@ -1,8 +1,9 @@
 import { fullMeshEnd } from '../../../core/libraries/erlang';
 import { pubsub as library } from '../../../core/libraries/phoenix-pubsub';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { bothSidesWrite, connectedNodes, mailboxOf, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const pubsub: Option = {
   name: 'Phoenix.PubSub',

@@ -1,9 +1,10 @@
 import { majority, recommendedVoters } from '../../../core/libraries/quorum';
 import { ra as library } from '../../../core/libraries/ra';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
+import type { KindId } from '../ids';
 import { majorityOnly, quorumCost } from '../in-cluster';
-import type { KindId } from '../kinds/index';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const ra: Option = {
   name: 'Raft with :ra',

@@ -1,8 +1,9 @@
 import { ra } from '../../../core/libraries/ra';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
+import type { KindId } from '../ids';
 import { majorityOnly, quorumCost } from '../in-cluster';
-import type { KindId } from '../kinds/index';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 import { machineRollback, raftMetrics } from './ra';
 
 export const raftGroups: Option = {

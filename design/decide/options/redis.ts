@@ -1,7 +1,8 @@
 import { redis as library } from '../../../core/libraries/redis';
-import type { Assessment, Guarantee, NamedUse } from '../assessment';
-import type { KindId } from '../kinds/index';
+import type { Assessment, NamedUse } from '../assessment';
+import type { KindId } from '../ids';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const redis: Option = {
   name: 'Redis',

@@ -1,6 +1,7 @@
-import type { Assessment, Guarantee, NamedUse } from '../assessment';
+import type { Assessment, NamedUse } from '../assessment';
 import { mailboxOf, nodedownDelay, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 import { busyConnections } from './pubsub';
 
 export const relay: Option = {

@@ -1,7 +1,8 @@
 import { fullMeshEnd } from '../../../core/libraries/erlang';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { bothSidesWrite, connectedNodes, mailboxOf, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const ringCopies: Option = {
   name: 'Hash ring with replicas',

@@ -1,4 +1,4 @@
-import type { KindId } from '../kinds/index';
+import type { KindId } from '../ids';
 import type { Option } from '../option';
 import { primary } from './postgres';
 

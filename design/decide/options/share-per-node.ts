@@ -1,6 +1,7 @@
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
 import { withPeers } from '../in-cluster';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const sharePerNode: Option = {
   name: 'A share of the limit per node',

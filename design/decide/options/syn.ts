@@ -1,9 +1,10 @@
 import { fullMeshLimit } from '../../../core/libraries/erlang';
 import { syn as library } from '../../../core/libraries/syn';
-import type { Assessment, Guarantee, NamedUse, Use } from '../assessment';
+import type { Assessment, NamedUse, Use } from '../assessment';
+import type { KindId } from '../ids';
 import { bothSidesWrite, nodedownDelay, onOneNode, withPeers } from '../in-cluster';
-import type { KindId } from '../kinds/index';
 import type { Option } from '../option';
+import type { Guarantee } from '../types';
 
 export const syn: Option = {
   name: 'syn',

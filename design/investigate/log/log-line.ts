@@ -1,6 +1,6 @@
 /** How the catalogue describes a log line, and what it may ask about the rest of the log. */
-import type { Placeholders } from '../causes';
 import type { Likelihood } from '../diagnosis';
+import type { Placeholders } from '../placeholders';
 
 export interface LogLine {
   /** Its wordings in different versions, as templates: see `template.ts`. The first that matches is used. */

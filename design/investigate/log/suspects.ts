@@ -1,6 +1,7 @@
 /** What the lines of a log suggest, collected for each cause. */
-import { hypotheses, type Placeholders } from '../causes';
+import { hypotheses } from '../causes';
 import type { Likelihood, Observation } from '../diagnosis';
+import type { Placeholders } from '../placeholders';
 import { peerOf } from './context';
 import type { Log, LogLine, Sighting, Suspicion } from './log-line';
 import { mask } from './mask';

@@ -1,5 +1,4 @@
 /** Nodes that are near a limit of the VM or of the OS. */
-import type { Cluster } from './cluster';
 import type { Answer } from './report';
 import { certain, likely, type Sign } from './sign';
 
@@ -30,7 +29,7 @@ function signsOf(answer: Answer): readonly Sign[] {
   });
 }
 
-export const limitSigns = ({ answers }: Cluster): readonly Sign[] => answers.flatMap(signsOf);
+export const limitSigns = ({ answers }: { readonly answers: readonly Answer[] }): readonly Sign[] => answers.flatMap(signsOf);
 
 /** Its failures to reach epmd or a peer then say nothing about them. */
 export const cannotOpenSockets = (answer: Answer): boolean =>

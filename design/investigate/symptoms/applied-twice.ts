@@ -1,7 +1,8 @@
 /** Symptom: a command or charge is applied twice. */
+
+import { toxiproxyPartition, traceCorrelation } from '../../shared/tools';
 import { nodedownLogs } from '../checks';
 import type { Symptom } from '../symptom';
-import { toxiproxyPartition, traceCorrelation } from '../tools';
 
 export const appliedTwice: Symptom = {
   id: 'applied-twice',

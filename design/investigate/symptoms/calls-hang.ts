@@ -1,8 +1,9 @@
 /** Symptom: calls hang when a node is gone. */
+
+import { iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../../shared/tools';
 import { nodedownLogs, pauseNode } from '../checks';
 import { possible } from '../log/log-line';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../tools';
 
 export const callsHang: Symptom = {
   id: 'calls-hang',

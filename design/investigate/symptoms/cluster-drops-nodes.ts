@@ -1,8 +1,9 @@
 /** Symptom: the cluster drops healthy nodes. */
+
+import { remoteObserver } from '../../shared/tools';
 import { countVisibleNodes, nodedownLogs } from '../checks';
 import { lostConnectionLines } from '../log/known/lost-connection';
 import type { Symptom } from '../symptom';
-import { remoteObserver } from '../tools';
 
 export const clusterDropsNodes: Symptom = {
   id: 'cluster-drops-nodes',

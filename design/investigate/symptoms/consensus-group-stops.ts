@@ -1,9 +1,10 @@
 /** Symptom: the :ra group does not form, or stops. */
+
+import { iptablesPartition } from '../../shared/tools';
 import { nodedownLogs } from '../checks';
 import { nodeDown } from '../log/context';
 import { certain, likely, near, possible } from '../log/log-line';
 import type { Symptom } from '../symptom';
-import { iptablesPartition } from '../tools';
 
 export const consensusGroupStops: Symptom = {
   id: 'consensus-group-stops',

@@ -1,7 +1,8 @@
 /** Symptom: a counter loses increments. */
+
+import { iptablesPartition, traceCorrelation } from '../../shared/tools';
 import { nodedownLogs } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, traceCorrelation } from '../tools';
 
 export const counterLosesIncrements: Symptom = {
   id: 'counter-loses-increments',

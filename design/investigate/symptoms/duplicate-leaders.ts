@@ -1,7 +1,8 @@
 /** Symptom: two leaders, or a singleton runs twice. */
+
+import { iptablesPartition, traceCorrelation } from '../../shared/tools';
 import { countVisibleNodes, measureClockOffset, nodedownLogs, onEachNode, pauseNode } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, traceCorrelation } from '../tools';
 
 export const duplicateLeaders: Symptom = {
   id: 'duplicate-leaders',

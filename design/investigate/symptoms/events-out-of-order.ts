@@ -1,7 +1,8 @@
 /** Symptom: events arrive out of order. */
+
+import { iptablesPartition, traceCorrelation } from '../../shared/tools';
 import { clockOffsets, measureClockOffset } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, traceCorrelation } from '../tools';
 
 export const eventsOutOfOrder: Symptom = {
   id: 'events-out-of-order',

@@ -1,7 +1,8 @@
 /** Symptom: leases, tokens or caches expire at the wrong time. */
+
+import { clockSkew } from '../../shared/tools';
 import { measureClockOffset, onEachNode } from '../checks';
 import type { Symptom } from '../symptom';
-import { clockSkew } from '../tools';
 
 export const expiresAtWrongTime: Symptom = {
   id: 'expires-at-wrong-time',

@@ -1,7 +1,8 @@
 /** Symptom: stale entries in the presence list. */
+
+import { iptablesPartition } from '../../shared/tools';
 import { nodedownLogs } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition } from '../tools';
 
 export const ghostPresences: Symptom = {
   id: 'ghost-presences',

@@ -1,7 +1,8 @@
 /** Symptom: jobs run on every node. */
+
+import { iptablesPartition } from '../../shared/tools';
 import { cookieHash, nodedownLogs, onEachNode } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition } from '../tools';
 
 export const jobsOnEveryNode: Symptom = {
   id: 'jobs-on-every-node',

@@ -1,7 +1,8 @@
 /** Symptom: a lock is held twice. */
+
+import { iptablesPartition, toxiproxyPartition, traceCorrelation } from '../../shared/tools';
 import { countVisibleNodes, measureClockOffset, nodedownLogs, onEachNode, pauseNode } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, toxiproxyPartition, traceCorrelation } from '../tools';
 
 export const lockHeldTwice: Symptom = {
   id: 'lock-held-twice',

@@ -1,8 +1,9 @@
 /** Symptom: memory grows after a deploy. */
+
+import { remoteObserver } from '../../shared/tools';
 import { nodedownLogs } from '../checks';
 import { likely } from '../log/log-line';
 import type { Symptom } from '../symptom';
-import { remoteObserver } from '../tools';
 
 export const memoryGrows: Symptom = {
   id: 'memory-grows',

@@ -1,7 +1,8 @@
 /** Symptom: messages vanish. */
+
+import { iptablesPartition, traceCorrelation } from '../../shared/tools';
 import { nodedownLogs, onEachNode } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, traceCorrelation } from '../tools';
 
 export const messagesVanish: Symptom = {
   id: 'messages-vanish',

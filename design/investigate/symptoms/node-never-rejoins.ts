@@ -1,7 +1,8 @@
 /** Symptom: a node never rejoins. */
+
+import { iptablesPartition } from '../../shared/tools';
 import { cookieHash } from '../checks';
 import type { Symptom } from '../symptom';
-import { iptablesPartition } from '../tools';
 
 export const nodeNeverRejoins: Symptom = {
   id: 'node-never-rejoins',

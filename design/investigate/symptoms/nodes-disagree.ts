@@ -1,8 +1,9 @@
 /** Symptom: nodes disagree after a partition. */
+
+import { iptablesPartition, traceCorrelation } from '../../shared/tools';
 import { clockOffsets, countVisibleNodes, measureClockOffset, nodedownLogs, onEachNode } from '../checks';
 import { certain } from '../log/log-line';
 import type { Symptom } from '../symptom';
-import { iptablesPartition, traceCorrelation } from '../tools';
 
 export const nodesDisagree: Symptom = {
   id: 'nodes-disagree',

@@ -1,11 +1,12 @@
 /** Who held each name or role over the life of a cluster. The names of one module share a track. */
 
 import { counted } from '../../../core/text/words';
+import type { Label, Look, Pid, Process, Timeline } from '../../history/drill';
 import type { Baseline } from '../../oracles/drill/baseline';
+import type { ClusterState } from '../../oracles/drill/cluster-state';
 import { belongsToNode, subjectOf } from '../../oracles/drill/names';
-import { type ClusterState, isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
+import { isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
 import { shortened } from '../../oracles/drill/text';
-import type { Label, Look, Pid, Process, Timeline } from '../history';
 import { record, recordOnNodes, type Track, type Value } from './spans';
 
 interface Group extends Pick<Track, 'summary' | 'byNode'> {

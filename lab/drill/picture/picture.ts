@@ -1,9 +1,9 @@
 /** From a drill's history and result to its picture: a scene for each failure, and for one run of each other scenario. */
 import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
+import type { DrillHistory, ScenarioName, Timeline } from '../../history/drill';
 import { baselineOf } from '../../oracles/drill/baseline';
 import { type Examination, examine } from '../../oracles/drill/index';
 import { isBroken } from '../../oracles/drill/lifecycle';
-import type { DrillHistory, ScenarioName, Timeline } from '../history';
 import type { DrillFailure, DrillResult } from '../result';
 import { checksOf } from './checks';
 import { holdersOf } from './holders';

@@ -1,7 +1,7 @@
 /** Values that change over time, as spans that can be drawn. */
 import type { Span, SpanKind, Stretch } from '../../../core/picture/types';
+import type { Label } from '../../history/drill';
 import type { Problem } from '../../oracles/drill/problem';
-import type { Label } from '../history';
 
 export type Value = Omit<Span, 'from' | 'to'>;
 

@@ -1,7 +1,7 @@
 /** The writes of a node as a few spans, however many there are. */
 import type { Span, Stretch } from '../../../core/picture/types';
+import type { Label, Timeline } from '../../history/drill';
 import type { Examination, Sighting } from '../../oracles/drill/index';
-import type { Label, Timeline } from '../history';
 import { slotOf, slots, type Track } from './spans';
 
 /** The worst first. */

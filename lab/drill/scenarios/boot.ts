@@ -1,5 +1,5 @@
 /** The nodes start one after another. */
-import type { Label } from '../history';
+import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Scenario } from './scenario';
 

@@ -1,5 +1,5 @@
 /** NTP steps the wall clock of one node. A lease fails if a rival's clock is ahead, or the holder's is behind. */
-import type { Label } from '../history';
+import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Scenario } from './scenario';
 

@@ -1,7 +1,7 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
 import { enumerated } from '../../../core/text/words';
-import type { Label } from '../history';
+import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import { type Scenario, silenceMs } from './scenario';
 

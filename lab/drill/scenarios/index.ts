@@ -1,5 +1,5 @@
 /** The scenarios of a drill. */
-import type { ScenarioName } from '../history';
+import type { ScenarioName } from '../../history/drill';
 import { boot } from './boot';
 import { bootTogether } from './boot-together';
 import { clock } from './clock';

@@ -1,5 +1,5 @@
 /** The node with the most to lose dies without warning. */
-import type { Label } from '../history';
+import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Scenario } from './scenario';
 

@@ -1,5 +1,5 @@
 /** What a scenario is, and what several of them share. */
-import type { Label } from '../history';
+import type { Label } from '../../history/drill';
 import type { Stage } from '../stage';
 import type { Traits } from '../traits';
 

@@ -1,7 +1,7 @@
 /** What the application does by design: learned from the control run, and from clusters before their first fault. */
-import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../drill/history';
-import type { NameRecord } from './name-records';
-import { allAnswered, applyEvent, type ClusterState, emptyState, incremental, isRole, liveHolders, liveProcesses, nodeOf } from './state';
+import type { DrillEvent, DrillHistory, Label, Pid, Process, Report, View } from '../../history/drill';
+import type { ClusterState, NameRecord } from './cluster-state';
+import { allAnswered, applyEvent, emptyState, incremental, isRole, liveHolders, liveProcesses, nodeOf } from './state';
 
 export type Crash = Extract<Report, { kind: 'crash' }>;
 

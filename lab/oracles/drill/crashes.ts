@@ -1,5 +1,5 @@
 /** The user's code does not crash where it does not in the control run. */
-import type { Label } from '../../drill/history';
+import type { Label } from '../../history/drill';
 import type { Crash } from './baseline';
 import type { Moment, Problem } from './problem';
 import { shortened } from './text';

@@ -1,5 +1,5 @@
 /** No processes wait for each other for ever. A call that its callee just does not answer yet, such as a long poll, is no deadlock. */
-import type { Pid, Process } from '../../drill/history';
+import type { Pid, Process } from '../../history/drill';
 import { waitKey } from './baseline';
 import type { LookOracle, Problem } from './problem';
 import { liveProcesses, nodeOf } from './state';

@@ -1,6 +1,7 @@
 /** The oracles of a drill: what is wrong with a cluster now, and what went wrong over its life. */
-import type { DrillHistory, ScenarioName, Timeline } from '../../drill/history';
+import { consoleLabel, type DrillHistory, type ScenarioName, type Timeline } from '../../history/drill';
 import { type Baseline, baselineOf } from './baseline';
+import type { ClusterState } from './cluster-state';
 import { crashProblem } from './crashes';
 import { deadlock } from './deadlock';
 import { brokenInvariants, type Claims, confirmedOverlaps, forbiddenOverlap } from './invariants';
@@ -9,7 +10,7 @@ import { names, subjectOf } from './names';
 import { observed } from './observed';
 import type { LookOracle, Moment, Problem } from './problem';
 import { singletons } from './singletons';
-import { allAnswered, type ClusterState, consoleLabel, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
+import { allAnswered, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
 import { listOf, nodesText } from './text';
 import { mesh, views } from './views';
 import { checkWrites, valuesIn, writes } from './writes';

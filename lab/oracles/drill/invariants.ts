@@ -1,5 +1,5 @@
 /** The invariants of a drill file, which must hold at every look, also during a fault. */
-import type { Holder, Invariant, Pid } from '../../drill/history';
+import type { Holder, Invariant, Pid } from '../../history/drill';
 import { placeOf, subjectOf } from './names';
 import type { Moment, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';

@@ -1,7 +1,6 @@
 /** Each node boots, keeps its applications running, and stops when it is asked to. */
-import type { DrillEvent, Label, NodeState, Report } from '../../drill/history';
+import { consoleLabel, type DrillEvent, type Label, type NodeState, type Report } from '../../history/drill';
 import type { Problem, ProblemKind } from './problem';
-import { consoleLabel } from './state';
 import { shortened } from './text';
 
 const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {

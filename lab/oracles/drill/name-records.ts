@@ -1,18 +1,6 @@
 /** Who has held each cluster-wide name in a cluster, and how those processes exited. */
-import type { Holder, Label, Pid, Process } from '../../drill/history';
-import type { ClusterState } from './state';
-
-export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
-  readonly firstSeenAt: number;
-  lastSeenAt: number;
-  /** Its holders at `lastSeenAt`. */
-  last: readonly Pid[];
-  /** All its holders. A role has no process. */
-  readonly holders: Map<Pid, Process | undefined>;
-  readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
-  /** Before any fault, it was given up by a process that lived on or finished: a lock, or a job. */
-  releasedWithoutFault: boolean;
-}
+import type { Holder, Label, Pid, Process } from '../../history/drill';
+import type { ClusterState, NameRecord } from './cluster-state';
 
 export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonly Holder[]>, processes: ReadonlyMap<Pid, Process>): void {
   for (const [key, holders] of held) {

@@ -1,10 +1,10 @@
 /** Each cluster-wide name has one live holder, which every node knows, and no former holder runs on without it. */
-import type { Holder, Pid, Process } from '../../drill/history';
-import type { Place } from '../../race/scenario';
+import type { Holder, Pid, Process } from '../../history/drill';
+import type { Place } from '../../history/place';
 import { isFromSetup, isFromWorkload, modulesOf } from './baseline';
-import type { NameRecord } from './name-records';
+import type { ClusterState, NameRecord } from './cluster-state';
 import type { LookOracle, Moment, Problem } from './problem';
-import { type ClusterState, isRole, liveHolders, liveProcesses, nameKey, nodeOf, upNodes } from './state';
+import { isRole, liveHolders, liveProcesses, nameKey, nodeOf, upNodes } from './state';
 import { nodesText } from './text';
 
 export const names: LookOracle = (moment) => {

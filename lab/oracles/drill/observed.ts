@@ -1,9 +1,10 @@
 /** What `observe` returns is the same on every node, and still what it was after the setup. */
-import type { Label, Observation } from '../../drill/history';
-import type { Place } from '../../race/scenario';
+import type { Label, Observation } from '../../history/drill';
+import type { Place } from '../../history/place';
+import type { ClusterState } from './cluster-state';
 import { belongsToNode } from './names';
 import type { LookOracle, Moment, Problem } from './problem';
-import { type ClusterState, upNodes } from './state';
+import { upNodes } from './state';
 import { byAnswer, listOf } from './text';
 
 export function observations(state: ClusterState): readonly (readonly [Label, Observation])[] {

@@ -1,8 +1,8 @@
 /** What the oracles of a drill are given, and what they return. Types only. */
-import type { DrillHistory, Label } from '../../drill/history';
-import type { Place } from '../../race/scenario';
+import type { DrillHistory, Label } from '../../history/drill';
+import type { Place } from '../../history/place';
 import type { Baseline } from './baseline';
-import type { ClusterState } from './state';
+import type { ClusterState } from './cluster-state';
 
 export type ProblemKind =
   | 'boot-fails'

@@ -1,37 +1,17 @@
 /** Folds the events of a timeline into the state of its cluster. */
-import type { DrillEvent, Holder, Label, Look, NodeState, Observation, Pid, Process, ScenarioName, Timeline } from '../../drill/history';
-import { type NameRecord, noteExit, noteNames } from './name-records';
-
-export type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;
-
-/** The node that runs no application. */
-export const consoleLabel: Label = 'console';
-
-export interface ClusterState {
-  at: number;
-  scenario: ScenarioName | undefined;
-  readonly nodes: Map<Label, NodeState>;
-  links: Pick<EventOf<'links'>, 'state' | 'sides'>;
-  /** The offsets of the clocks that are stepped. */
-  readonly clocks: Map<Label, number>;
-  /** Each node's last answer, however old. */
-  readonly lastLooks: Map<Label, Look>;
-  /** The looks of the application's nodes that answered the last look and have been up since. */
-  readonly looks: Map<Label, Look>;
-  /** When the last look was asked for. */
-  lookedSince: number;
-  /** The last fault, or its end. */
-  fault: EventOf<'node' | 'links' | 'clock'> | undefined;
-  /** The times at which the drill stopped waiting for the cluster to settle. */
-  readonly judgedAt: number[];
-  setupAt: number | undefined;
-  expected: Observation | undefined;
-  readonly writes: EventOf<'write'>[];
-  /** Every name that has had a live holder, by `nameKey`. */
-  readonly names: Map<string, NameRecord>;
-  /** When a supervisor last gave up on each node. */
-  readonly gaveUpAt: Map<Label, number>;
-}
+import {
+  consoleLabel,
+  type DrillEvent,
+  type EventOf,
+  type Holder,
+  type Label,
+  type Look,
+  type Pid,
+  type Process,
+  type Timeline,
+} from '../../history/drill';
+import type { ClusterState } from './cluster-state';
+import { noteExit, noteNames } from './name-records';
 
 export function emptyState(): ClusterState {
   return {

@@ -1,7 +1,7 @@
 /** Small pieces of the oracles' sentences. */
 
 import { enumerated } from '../../../core/text/words';
-import type { Label } from '../../drill/history';
+import type { Label } from '../../history/drill';
 
 /** `a, b and c`; beyond `most` items, `a, b and 7 more`. */
 export function listOf(items: readonly (string | number)[], most = 10): string {

@@ -1,5 +1,5 @@
 /** The nodes are all connected, and agree on each group, membership and on Mnesia's running nodes. */
-import type { Label, View } from '../../drill/history';
+import type { Label, View } from '../../history/drill';
 import { viewKey } from './baseline';
 import type { LookOracle, Moment, Problem } from './problem';
 import { liveProcesses } from './state';

@@ -2,10 +2,10 @@
  * The set checker: each node has every acknowledged write once. A write that was not acknowledged, or was still under way when the read
  * began, may be there or not, but never twice.
  */
-import type { Label } from '../../drill/history';
+import type { Label } from '../../history/drill';
+import type { ClusterState } from './cluster-state';
 import { observations, targetOf } from './observed';
 import type { LookOracle, Problem } from './problem';
-import type { ClusterState } from './state';
 import { byAnswer, listOf } from './text';
 
 export interface WriteCheck {

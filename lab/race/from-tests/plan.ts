@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
-import type { Lab } from '../../nodes/lab';
+import type { Lab } from '../../lab';
 import { type NoArgument, request } from '../../nodes/protocol';
 import type { Planner } from '../race';
 import type { RecordedState } from '../scenario';

@@ -2,7 +2,7 @@
 import { createReadStream, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import type { Place } from '../scenario';
+import type { Place } from '../../history/place';
 
 export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
 

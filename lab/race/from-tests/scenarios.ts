@@ -1,7 +1,8 @@
 /** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
 import path from 'node:path';
 import { counted } from '../../../core/text/words';
-import type { Place, Plan, RecordedCall, RecordedState, Scenario } from '../scenario';
+import type { Place } from '../../history/place';
+import type { Plan, RecordedCall, RecordedState, Scenario } from '../scenario';
 import { maxStatements, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent, PublicFunction, SkipReason } from './recording';
 

@@ -1,6 +1,7 @@
 /** Writes recorded rows as the setup of a race file. It names the columns, so that it still works after a fix adds one. */
-import { idRange, type Snapshot } from '../../database/database';
+import type { Snapshot } from '../../database/database';
 import type { Contents } from '../../database/sql';
+import { idRange } from '../../history/ids';
 
 /** The columns of each table, in order; `null` stands for a generated one. */
 export type Columns = Readonly<Record<string, readonly (string | null)[]>>;

@@ -1,6 +1,7 @@
 /** Turns the number that is half of a total into its majority. */
 
-import { type HalfBased, halfBased, namedValuesIn, needsOnly, type QuorumComparison, quorumComparisonsIn } from '../../../analysis/quorum';
+import { halfBased, namedValuesIn, needsOnly, quorumComparisonsIn } from '../../../analysis/quorum';
+import type { HalfBased, QuorumComparison } from '../../../analysis/quorum-comparison';
 import { countsNodesWithoutSelf } from '../../../analysis/visible-nodes';
 import { wordsIn, wordsOf } from '../../../analysis/words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';

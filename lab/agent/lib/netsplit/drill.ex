@@ -27,9 +27,6 @@ defmodule Netsplit.Drill do
   @spec bind(%{variables: String.t()}) :: nil
   def bind(%{variables: variables}), do: Program.bind(variables)
 
-  @spec observe(map) :: map
-  def observe(_), do: Program.observe()
-
   @spec write(%{i: integer, timeoutMs: timeout}) :: map
   def write(%{i: i, timeoutMs: timeout}), do: Program.write(i, timeout)
 end

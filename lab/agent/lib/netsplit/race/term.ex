@@ -1,5 +1,5 @@
 defmodule Netsplit.Race.Term do
-  @moduledoc "Turns a term into the JSON form that `lab/history.ts` describes as `Term`."
+  @moduledoc "Turns a term into the JSON form that `lab/history/race.ts` describes as `Term`."
 
   @times [DateTime, NaiveDateTime, Time]
   @longest_string 2_000

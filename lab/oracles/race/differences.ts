@@ -1,6 +1,6 @@
 /** How an outcome differs from an expected one, in words. */
 
-import { counted } from '../../core/text/words';
+import { counted } from '../../../core/text/words';
 import { type Outcome, sides } from './outcome';
 
 const longestValue = 100;

@@ -1,5 +1,5 @@
 /** The first oracle of `netsplit race`: the outcome of an interleaving equals that of some serial order. */
-import type { History, Run, Side } from '../history';
+import type { History, Run, Side } from '../../history/race';
 import { differences } from './differences';
 import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
 import type { FailureKind, Verdict } from './verdict';

@@ -1,19 +1,19 @@
 /** The lab: the compiled project, its scratch databases and its nodes. Start here. */
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
-import type { Database } from '../database/database';
-import { type Isolation, isolateDatabases, type Template } from '../database/isolation';
-import { LabError } from '../error';
-import type { Environment } from './child';
-import { diskError } from './explain';
+import type { Database } from './database/database';
+import { type Isolation, isolateDatabases, type Template } from './database/isolation';
+import { LabError } from './error';
 import { NodeGroup } from './group';
-import { LabNode, prepareVm } from './node';
-import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project } from './project';
-import { event, type NoArgument, request } from './protocol';
-import { Run } from './run';
-import { findToolchain } from './toolchain';
-import { patchCache } from './user-build';
-import type { Vm } from './vm';
+import type { Environment } from './nodes/child';
+import { diskError } from './nodes/explain';
+import { LabNode, prepareVm } from './nodes/node';
+import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project } from './nodes/project';
+import { event, type NoArgument, request } from './nodes/protocol';
+import { Run } from './nodes/run';
+import { findToolchain } from './nodes/toolchain';
+import { patchCache } from './nodes/user-build';
+import type { Vm } from './nodes/vm';
 
 export interface LabOptions {
   /** A directory of the Mix project. */

@@ -1,12 +1,12 @@
 /** The nodes of one cluster among several: they have their own cookie, relay and scratch databases, and can restart. */
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import type { Copy } from '../database/isolation';
-import { diskError } from './explain';
-import { type Installation, introduce, LabNode, prepareVm } from './node';
-import type { Project } from './project';
-import { Relay } from './relay';
-import type { Run } from './run';
+import type { Copy } from './database/isolation';
+import { diskError } from './nodes/explain';
+import { type Installation, introduce, LabNode, prepareVm } from './nodes/node';
+import type { Project } from './nodes/project';
+import { Relay } from './nodes/relay';
+import type { Run } from './nodes/run';
 
 export class NodeGroup {
   readonly relay = new Relay();

@@ -2,6 +2,8 @@
  * The knowledge base: sections of ours in a Markdown file of yours. A section is a heading and two marker comments; the first carries a sum of what
  * stands between them, so that a section that a person changed is recognised and left alone.
  */
+
+import { checksum } from '../../core/text/checksum';
 import { applyEdits, lineEnding, type TextEdit } from '../../core/text/positions';
 
 /** What is written: a stable id, the heading, and Markdown below it. */
@@ -93,17 +95,6 @@ export function sectionsOf(text: string): readonly FoundSection[] {
   return found;
 }
 
-/** Answers that were written into a section with its decision; whoever reads them checks them. */
-export interface StoredAnswers {
-  readonly id: string;
-  readonly answers: unknown;
-}
-
-/** The answers that are embedded in sections of ours, in the order of the text; those of damaged sections too. */
-export function storedAnswers(text: string): readonly StoredAnswers[] {
-  return sectionsOf(text).flatMap(({ id, content }) => embeddedAnswers(content).map((answers) => ({ id, answers })));
-}
-
 /** The answers in the content of one section: one entry for each of its decisions. */
 export function embeddedAnswers(content: string): readonly unknown[] {
   return [...content.matchAll(embedded)].flatMap(([, json = '']) => {
@@ -115,7 +106,7 @@ export function embeddedAnswers(content: string): readonly unknown[] {
   });
 }
 
-/** The comment that embeds answers in a section; readable by `storedAnswers`, invisible when rendered. */
+/** The comment that embeds answers in a section; readable by `embeddedAnswers`, invisible when rendered. */
 export function embedAnswers(answers: object): string {
   // Inside strings only: a comment must not contain `-->`, nor two hyphens to be safe.
   const json = JSON.stringify(answers)
@@ -149,11 +140,7 @@ function render(section: Section, eol: string): string {
 
 /** A sum over letters and digits only: a formatter that moves white space, bullets and table lines changes nothing, a person's words do. */
 function sumOf(content: string): string {
-  let hash = 0x811c9dc5;
-  for (const char of content.replace(/[^\p{L}\p{N}]+/gu, '')) {
-    hash = Math.imul(hash ^ (char.codePointAt(0) ?? 0), 0x01000193) >>> 0;
-  }
-  return hash.toString(16).padStart(8, '0');
+  return checksum(content.replace(/[^\p{L}\p{N}]+/gu, ''));
 }
 
 /** Where our heading begins, when it stands directly above the marker, blank lines aside. */

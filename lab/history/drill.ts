@@ -1,5 +1,5 @@
-/** What a drill did and saw: plain data, from which the oracles, the reports and the picture are computed. Types only. */
-import type { Place } from '../race/scenario';
+/** What a drill did and saw: plain data, from which the oracles, the reports and the picture are computed. */
+import type { Place } from './place';
 
 export type ScenarioName =
   | 'boot'
@@ -194,3 +194,8 @@ export interface HistoryFile {
   readonly version: 1;
   readonly drills: readonly DrillHistory[];
 }
+
+/** The node that runs no application. */
+export const consoleLabel: Label = 'console';
+
+export type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;

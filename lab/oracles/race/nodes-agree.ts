@@ -1,5 +1,5 @@
 /** The second oracle of `netsplit race`: in each serial order, two nodes behave as one node does. */
-import type { History } from '../history';
+import type { History } from '../../history/race';
 import { differences } from './differences';
 import { outcomesOf, sameKinds, sides } from './outcome';
 import type { Failed, Verdict } from './verdict';

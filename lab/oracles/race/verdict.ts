@@ -1,5 +1,5 @@
 /** What an oracle says of a history. Types only. */
-import type { Run } from '../history';
+import type { Run } from '../../history/race';
 
 /** What tells an outcome from every expected one, from the most to the least severe. */
 export type FailureKind = 'state' | 'hangs' | 'raises' | 'answers';

@@ -1,7 +1,8 @@
 /** The outcome of a run as text that can be compared: without ids, times and whatever else differs between two runs of one order. */
-import { createHash } from 'node:crypto';
-import { idRange } from '../database/database';
-import type { Answer, History, Rows, Run, Side, Term } from '../history';
+
+import { checksum } from '../../../core/text/checksum';
+import { idRange } from '../../history/ids';
+import type { Answer, History, Rows, Run, Side, Term } from '../../history/race';
 
 type Row = Readonly<Record<string, string>>;
 
@@ -111,11 +112,7 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
   return { answers: bySide(answerText), kinds: bySide(kindOf), observed, tables, state };
 }
 
-const digest = (row: Row): string =>
-  createHash('sha1')
-    .update(JSON.stringify(Object.entries(row).sort()))
-    .digest('hex')
-    .slice(0, 8);
+const digest = (row: Row): string => checksum(JSON.stringify(Object.entries(row).sort()));
 
 function withoutIgnored(rows: Rows, { ignore }: History): Rows {
   if (ignore.length === 0) return rows;

@@ -1,0 +1,6 @@
+/** A text with its label, as evaluations and investigations list them. Types only. */
+
+export interface Labelled {
+  readonly label: string;
+  readonly text: string;
+}

@@ -1,0 +1,7 @@
+/** Where in the project something happened. Types only. */
+
+/** A line of a file. The path is relative to the root of the Mix project, with `/`. */
+export interface Place {
+  readonly path: string;
+  readonly line: number;
+}

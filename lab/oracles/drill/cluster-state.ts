@@ -1,0 +1,40 @@
+/** What the oracles know of a cluster at one moment. Types only. */
+import type { EventOf, Holder, Label, Look, NodeState, Observation, Pid, Process, ScenarioName } from '../../history/drill';
+
+export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
+  readonly firstSeenAt: number;
+  lastSeenAt: number;
+  /** Its holders at `lastSeenAt`. */
+  last: readonly Pid[];
+  /** All its holders. A role has no process. */
+  readonly holders: Map<Pid, Process | undefined>;
+  readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
+  /** Before any fault, it was given up by a process that lived on or finished: a lock, or a job. */
+  releasedWithoutFault: boolean;
+}
+
+export interface ClusterState {
+  at: number;
+  scenario: ScenarioName | undefined;
+  readonly nodes: Map<Label, NodeState>;
+  links: Pick<EventOf<'links'>, 'state' | 'sides'>;
+  /** The offsets of the clocks that are stepped. */
+  readonly clocks: Map<Label, number>;
+  /** Each node's last answer, however old. */
+  readonly lastLooks: Map<Label, Look>;
+  /** The looks of the application's nodes that answered the last look and have been up since. */
+  readonly looks: Map<Label, Look>;
+  /** When the last look was asked for. */
+  lookedSince: number;
+  /** The last fault, or its end. */
+  fault: EventOf<'node' | 'links' | 'clock'> | undefined;
+  /** The times at which the drill stopped waiting for the cluster to settle. */
+  readonly judgedAt: number[];
+  setupAt: number | undefined;
+  expected: Observation | undefined;
+  readonly writes: EventOf<'write'>[];
+  /** Every name that has had a live holder, by `nameKey`. */
+  readonly names: Map<string, NameRecord>;
+  /** When a supervisor last gave up on each node. */
+  readonly gaveUpAt: Map<Label, number>;
+}

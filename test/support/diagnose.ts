@@ -1,0 +1,9 @@
+/** The diagnosis of a text that is already in memory. */
+import type { Diagnosis } from '../../design/investigate/diagnosis';
+import { createDoctor, type KnownProject } from '../../design/investigate/doctor';
+
+export function diagnoseText(text: string, project?: KnownProject): Diagnosis {
+  const doctor = createDoctor();
+  doctor.push(text);
+  return doctor.finish(project);
+}

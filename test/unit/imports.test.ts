@@ -1,0 +1,225 @@
+/** Who may import what: the borders that docs/architecture.md describes. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
+
+const files = readSources(['core', 'design', 'lab', 'server', 'cli', 'client', 'scripts']);
+const isLocal = (from: string): boolean => /^(?:core|design|lab|server|cli|client|scripts|test)\//.test(from);
+
+interface Border {
+  readonly name: string;
+  /** The importing files that it is about. */
+  readonly files: RegExp;
+  allows(imported: Import, file: string): boolean;
+  /** Imports that it must refuse. */
+  readonly refuses: readonly (readonly [file: string, from: string])[];
+}
+
+/** Within `root`, a folder or file imports only itself and earlier layers. The names of one layer stand beside each other. */
+function layers(root: string, order: readonly string[]): Border['allows'] {
+  const nameOf = (file: string) => file.slice(root.length + 1).split('/')[0] ?? '';
+  const levelOf = (file: string) => order.findIndex((layer) => layer.split(' ').includes(nameOf(file)));
+  return ({ from }, file) =>
+    levelOf(file) >= 0 &&
+    (!from.startsWith(`${root}/`) || nameOf(from) === nameOf(file) || (levelOf(from) >= 0 && levelOf(from) < levelOf(file)));
+}
+
+const only =
+  (allowed: RegExp): Border['allows'] =>
+  ({ from }) =>
+    allowed.test(from);
+
+const tree = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
+const forRules =
+  /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|fix|rule|suggestion)$)/;
+/** What makes a result or a picture of a saved history. */
+const judging = 'lab/drill/(?:judge|failure|coverage|result|picture/.+)$';
+
+const borders: readonly Border[] = [
+  {
+    name: 'core imports itself and a few libraries that need no host',
+    files: /^core\//,
+    allows: only(
+      /^core\/|\.wasm$|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|fflate\/browser|ignore|jsonc-parser|toml-eslint-parser|web-tree-sitter|yaml)$/,
+    ),
+    refuses: [
+      ['core/text/data', 'node:fs'],
+      ['core/review/review', 'design/decide/decide'],
+      ['core/picture/page', 'lab/history/drill'],
+    ],
+  },
+  {
+    name: 'no folder of core imports one that stands above it',
+    files: /^core\//,
+    allows: layers('core', [
+      'text',
+      'picture',
+      'libraries',
+      'elixir',
+      'analysis',
+      'project',
+      'lint',
+      'teach',
+      'review',
+      'workspace',
+      'rules',
+    ]),
+    refuses: [
+      ['core/analysis/values', 'core/project/project'],
+      ['core/unlisted/file', 'core/text/data'],
+    ],
+  },
+  {
+    name: 'only the parser, the lowering, the layout and the highlighter know the tree',
+    files: /^core\//,
+    allows: ({ from }, file) =>
+      tree.test(file) ||
+      (from !== 'web-tree-sitter' && !tree.test(from)) ||
+      from === 'core/elixir/layout/layout' ||
+      (file === 'core/elixir/extract' && /^core\/elixir\/(?:parser|read|lower)$/.test(from)),
+    refuses: [['core/analysis/values', 'core/elixir/node']],
+  },
+  {
+    name: 'rules see facts, the project, libraries, edits and what their family shares, and no other rule',
+    files: /^core\/rules\/(?!index$)/,
+    allows: ({ from }, file) => forRules.test(from) || from.startsWith(`core/rules/${file.split('/')[2]}/shared/`),
+    refuses: [['core/rules/rpc/one', 'core/rules/clock/shared/time-flow']],
+  },
+  {
+    name: 'the design knows no host, no tree, no analysis and no rules',
+    files: /^design\//,
+    allows: only(/^(?:design\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/),
+    refuses: [
+      ['design/code/code', 'node:path'],
+      ['design/code/code', 'core/elixir/facts'],
+      ['design/simulate/engine', 'lab/history/drill'],
+    ],
+  },
+  {
+    name: 'no folder of the design imports one that stands above or beside it',
+    files: /^design\//,
+    allows: layers('design', ['shared', 'decide', 'code simulate', 'evaluate investigate', 'show']),
+    refuses: [
+      ['design/decide/project', 'design/code/project'],
+      ['design/evaluate/operating', 'design/investigate/symptoms'],
+    ],
+  },
+  {
+    name: 'the lab knows of core only text, libraries, the picture and what a severity is',
+    files: /^lab\//,
+    allows: ({ from, isType }) =>
+      /^(?:lab\/|node:|netsplit:agent$|core\/(?:text|libraries|picture)\/)/.test(from) || (from === 'core/lint/rule' && isType),
+    refuses: [
+      ['lab/race/race', 'core/lint/linter'],
+      ['lab/race/race', 'cli/src/report'],
+    ],
+  },
+  {
+    name: 'no part of the lab imports one that stands above or beside it',
+    files: /^lab\//,
+    allows: layers('lab', ['error history shard source', 'oracles nodes', 'database', 'group', 'lab written', 'race drill', 'index']),
+    refuses: [
+      ['lab/nodes/node', 'lab/database/isolation'],
+      ['lab/drill/spec', 'lab/race/scenario'],
+    ],
+  },
+  {
+    name: 'histories and oracles know no host and no nodes',
+    files: /^lab\/(?:history|oracles)\//,
+    allows: ({ from }, file) => /^(?:lab\/history|core\/text)\//.test(from) || from.startsWith(`lab/oracles/${file.split('/')[2]}/`),
+    refuses: [
+      ['lab/oracles/race/outcome', 'node:crypto'],
+      ['lab/oracles/drill/names', 'lab/error'],
+      ['lab/oracles/drill/names', 'lab/oracles/race/outcome'],
+    ],
+  },
+  {
+    name: 'the result and the picture of a drill come from its history alone',
+    files: new RegExp(`^${judging}`),
+    allows: only(new RegExp(`^(?:core/|lab/history/|lab/oracles/drill/|${judging})`)),
+    refuses: [['lab/drill/judge', 'lab/drill/cluster']],
+  },
+  {
+    name: 'a scenario acts only through its stage',
+    files: /^lab\/drill\/scenarios\//,
+    allows: ({ from, isType }) =>
+      /^(?:lab\/drill\/scenarios|lab\/history|core\/text)\//.test(from) || (isType && /^lab\/drill\/(?:stage|traits)$/.test(from)),
+    refuses: [['lab/drill/scenarios/cut', 'lab/nodes/relay']],
+  },
+  {
+    name: 'the command line imports only types of the lab, which is a bundle of its own; the editor imports nothing of it',
+    files: /^(?:server|cli|client)\//,
+    allows: ({ from, isType }, file) => !from.startsWith('lab/') || (isType && file.startsWith('cli/')),
+    refuses: [
+      ['cli/src/commands/race', 'lab/index'],
+      ['server/src/server', 'lab/index'],
+    ],
+  },
+  {
+    name: 'the server and the client import no other host',
+    files: /^(?:server|client)\//,
+    allows: ({ from }, file) => !isLocal(from) || ['core', 'design', file.split('/')[0]].includes(from.split('/')[0]),
+    refuses: [['client/src/main', 'server/src/server']],
+  },
+  {
+    name: 'the command line takes from the server only its entry, the disk and the names of a project',
+    files: /^cli\//,
+    allows: ({ from }) => !isLocal(from) || /^(?:(?:cli|core|design|lab)\/|server\/src\/(?:main|disk\.node|own-names)$)/.test(from),
+    refuses: [['cli/src/main', 'client/src/files']],
+  },
+];
+
+const imports = [...files].flatMap(([file, text]) => importsIn(file, text).map((imported) => ({ file, imported })));
+
+for (const border of borders) {
+  test(border.name, () => {
+    const crossing = (some: typeof imports) =>
+      some.flatMap(({ file, imported }) =>
+        border.files.test(file) && !border.allows(imported, file) ? [`${file} imports ${imported.from}`] : [],
+      );
+    assert.ok(imports.some(({ file }) => border.files.test(file)));
+    assert.deepEqual(crossing(imports), []);
+    const wrong = border.refuses.map(([file, from]) => ({ file, imported: { from, isType: false, names: [] } }));
+    assert.equal(crossing(wrong).length, wrong.length);
+  });
+}
+
+test('imports are seen', () => {
+  const text = ["import type { A } from '../b';", "export { type C, d as e } from './f';", "await import('node:fs');"].join('\n');
+  assert.deepEqual(importsIn('core/text/a', text), [
+    { from: 'core/b', isType: true, names: ['A'] },
+    { from: 'core/text/f', isType: false, names: ['C', 'd'] },
+    { from: 'node:fs', isType: false, names: 'all' },
+  ]);
+});
+
+test('oracles, results and pictures read no clock, no chance and no process', () => {
+  const pure = new RegExp(`^(?:lab/(?:history|oracles)/|${judging})`);
+  const impure =
+    /\b(?:Date\.now|new Date\(\)|performance\.|Math\.random|set(?:Timeout|Interval|Immediate)\(|process\.(?:env|hrtime|cwd|pid))/;
+  assert.match(files.get('lab/drill/drill') ?? '', impure);
+  assert.deepEqual(
+    [...files].flatMap(([file, text]) => (pure.test(file) && impure.test(text) ? [file] : [])),
+    [],
+  );
+});
+
+const twoFiles = new Map([
+  ['x/a', "import { b } from './b';\nexport const a = b;\nexport type A = 1;"],
+  ['x/b', "import type { A } from './a';\nexport const b: A = 1;"],
+]);
+
+test('no files import each other in a circle, not even for types', () => {
+  assert.deepEqual(circlesIn(twoFiles), ['x/a → x/b → x/a']);
+  assert.deepEqual(circlesIn(files), []);
+});
+
+test('the product uses every value that it exports', () => {
+  assert.deepEqual(unusedExportsIn(twoFiles), ['x/a: a']);
+  // The scripts' exports and these are called from JavaScript or by VS Code.
+  const isEntry = (unused: string) => /^(?:scripts\/|client\/src\/main(?:\.browser)?: (?:de)?activate$)/.test(unused);
+  assert.deepEqual(
+    unusedExportsIn(files).filter((unused) => !isEntry(unused)),
+    [],
+  );
+});
