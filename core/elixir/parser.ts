@@ -1,7 +1,7 @@
 /** Text → syntax tree: the one place that loads the grammar. */
 
 import { gunzipSync } from 'fflate/browser';
-import { Edit, Language, Parser, type Point, type Tree } from 'web-tree-sitter';
+import { Edit, Language, type Node, type ParseOptions, Parser, type Point, type Tree } from 'web-tree-sitter';
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
 import { changeBetween } from '../text/positions';
 import type { SyntaxTree } from './node';
@@ -15,6 +15,13 @@ export interface ElixirParser {
   /** The library's tree of a text, which the caller deletes. */
   parse(text: string): Tree;
 }
+
+interface Parsed {
+  readonly text: string;
+  readonly tree: Tree;
+}
+
+type Change = ReturnType<typeof changeBetween>;
 
 const trailingComma = /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*)?\})/g;
 
@@ -36,32 +43,47 @@ async function load(): Promise<ElixirParser> {
   // The library makes of the object that it is given the module, with all functions of it.
   const readTree = createReader(module as unknown as Walker, language);
 
-  function parse(text: string, edited?: Tree): Tree {
-    const tree = parser.parse(text, edited);
+  function parse(text: string): Tree {
+    const tree = parser.parse(text);
     if (!tree) throw new Error('The parser has no language');
     return tree;
   }
 
   /** The last text that had no error: after a keystroke most of its tree still holds. */
-  let last: { readonly text: string; readonly tree: Tree } | undefined;
+  let last: Parsed | undefined;
 
-  function parseEdited(text: string): Tree | undefined {
-    if (!last) return undefined;
-    const { start, oldEnd, newEnd } = changeBetween(last.text, text);
-    if (newEnd - start > text.length / 4) return undefined;
-    const old = last.tree.copy();
+  /** Parses a text with the nodes of `old` that stand outside of the change. Undefined if `options` ended that. */
+  function reparse(old: Parsed, text: string, { start, oldEnd, newEnd }: Change, options?: ParseOptions): Tree | undefined {
+    const edited = old.tree.copy();
     const points = {
       startPosition: pointAt(text, start),
-      oldEndPosition: pointAt(last.text, oldEnd),
+      oldEndPosition: pointAt(old.text, oldEnd),
       newEndPosition: pointAt(text, newEnd),
     };
-    old.edit(new Edit({ startIndex: start, oldEndIndex: oldEnd, newEndIndex: newEnd, ...points }));
-    const tree = parse(text, old);
-    old.delete();
-    // How the parser gets over an error depends on the old tree, and findings must not.
-    if (!tree.rootNode.hasError) return tree;
-    tree.delete();
-    return undefined;
+    edited.edit(new Edit({ startIndex: start, oldEndIndex: oldEnd, newEndIndex: newEnd, ...points }));
+    const tree = parser.parse(text, edited, options);
+    edited.delete();
+    if (!tree) parser.reset();
+    return tree ?? undefined;
+  }
+
+  /**
+   * How the parser gets over an error depends on the old nodes beside it, and findings must not. So the definitions around the change are parsed anew,
+   * and all after it unless the errors end there.
+   */
+  function parseEdited(text: string): Tree | undefined {
+    if (!last) return undefined;
+    const change = changeBetween(last.text, text);
+    if (change.newEnd - change.start > text.length / 4) return undefined;
+    const start = definitionBefore(text, change.start);
+    const next = definitionAfter(text, change.newEnd);
+    const end = definitionAfter(text, next);
+    const upTo = (newEnd: number): Change => ({ start, oldEnd: newEnd + change.oldEnd - change.newEnd, newEnd });
+    // The offset is in bytes of UTF-16.
+    const tree = reparse(last, text, upTo(end), { progressCallback: ({ hasError, currentOffset }) => hasError && currentOffset > 2 * end });
+    if (tree && (end === text.length || endOfErrors(tree.rootNode) < next)) return tree;
+    tree?.delete();
+    return reparse(last, text, upTo(text.length));
   }
 
   function pack(given: string): PackedTree {
@@ -85,7 +107,43 @@ async function load(): Promise<ElixirParser> {
   return { parse, pack, read: (text) => unpack(pack(text)) };
 }
 
+/** 0 without errors. */
+function endOfErrors(node: Node): number {
+  if (!node.hasError) return 0;
+  for (let outer = node; ; ) {
+    const inner = outer.isError ? undefined : outer.children.filter((child) => child.hasError).at(-1);
+    if (!inner) return outer.endIndex;
+    outer = inner;
+  }
+}
+
+const definition = / {0,40}defp? /y;
+
+function isDefinitionAt(text: string, lineStart: number): boolean {
+  definition.lastIndex = lineStart;
+  return definition.test(text);
+}
+
+/** The start of the last line before that of the offset which begins with `def`; 0 if there is none. */
+function definitionBefore(text: string, offset: number): number {
+  for (let end = text.lastIndexOf('\n', offset - 1); end > 0; ) {
+    end = text.lastIndexOf('\n', end - 1);
+    if (isDefinitionAt(text, end + 1)) return end + 1;
+  }
+  return 0;
+}
+
+/** The start of the first such line after the offset; the end of the text if there is none. */
+function definitionAfter(text: string, offset: number): number {
+  for (let end = text.indexOf('\n', offset); end >= 0; end = text.indexOf('\n', end + 1)) if (isDefinitionAt(text, end + 1)) return end + 1;
+  return text.length;
+}
+
 function pointAt(text: string, offset: number): Point {
-  const lines = text.slice(0, offset).split('\n');
-  return { row: lines.length - 1, column: lines.at(-1)?.length ?? 0 };
+  let [row, lineStart] = [0, 0];
+  for (let end = text.indexOf('\n'); end >= 0 && end < offset; end = text.indexOf('\n', end + 1)) {
+    row++;
+    lineStart = end + 1;
+  }
+  return { row, column: offset - lineStart };
 }
