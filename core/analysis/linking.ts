@@ -3,7 +3,15 @@
 import { type FileFacts, firstFrom, functionClauseOf, onceFor } from '../elixir/facts';
 import type { Call, Capture, Expr } from '../elixir/ir';
 import { apart, step } from '../elixir/step-budget';
-import { functionsWhere, libraryFunctionOf, libraryFunctions, splitName, usedCaches } from '../libraries/functions';
+import {
+  callbacksRunBy,
+  functionsWhere,
+  libraryFunctionOf,
+  libraryFunctions,
+  mayHaveRow,
+  splitName,
+  usedCaches,
+} from '../libraries/functions';
 import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
@@ -29,10 +37,21 @@ export interface Answer {
 }
 
 /** What a call does itself, as far as its library is known. */
-export const libraryOf = (code: Code, { calls, arity }: Asked): LibraryFunction | undefined =>
-  libraryFunctions.has(calls)
-    ? libraryFunctionOf({ ...splitName(calls), arity }, code.versions)
-    : ofUsers(code, calls, () => findLibrary(code, calls));
+export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction | undefined {
+  const named = libraryNames.get(calls);
+  if (named) return libraryFunctionOf({ module: named.module, name: named.name, arity }, code.versions);
+  return ofUsers(code, calls, () => findLibrary(code, calls));
+}
+
+const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
+
+/** The calls in a file of which `libraryOf` may know something. */
+export const libraryCallsIn = onceFor(({ functions }: FileSummary): readonly Spot[] => {
+  const found: Spot[] = [];
+  for (const by of functions)
+    for (let at = 0; at < by.steps.length; at++) if (mayHaveRow((by.steps[at] as Step).calls)) found.push({ by, at });
+  return found;
+});
 
 /** Functions that a module of the project has from the library that it uses. */
 const ofUsers = onceInCode<string, LibraryFunction | undefined>();
@@ -114,27 +133,42 @@ const findCallers = (code: Code, callee: Summary): readonly Spot[] =>
   callsIn(code, isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
 
 function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly Spot[] {
-  return files
-    .flatMap((file) => spots(code, file, () => spotsByCallee(code, file)).get(`${callee.module}.${callee.name}`) ?? [])
-    .filter((spot) => isServer(callee) || takes(callee, stepAt(spot).arity));
-}
-
-const spots = onceInCode<FileSummary, ReadonlyMap<string, readonly Spot[]>>();
-
-/** The calls in a file by the function that they run. */
-function spotsByCallee(code: Code, file: FileSummary): ReadonlyMap<string, readonly Spot[]> {
-  const found = new Map<string, Spot[]>();
-  for (const by of file.functions) {
-    for (const [at, call] of by.steps.entries()) {
+  const full = `${callee.module}.${callee.name}`;
+  const [name, takesAny] = [lastPart(full), isServer(callee)];
+  const found: Spot[] = [];
+  for (const file of files) {
+    for (const spot of callsByName(file).get(name) ?? []) {
       step();
-      for (const name of targetsOf(code, call)) {
-        const before = found.get(name);
-        if (before) before.push({ by, at });
-        else found.set(name, [{ by, at }]);
-      }
+      const call = stepAt(spot);
+      if (takesAny || takes(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(spot);
     }
   }
   return found;
+}
+
+/** The calls in a file by the name, without its module, of each function that they may run. */
+const callsByName = onceFor((file: FileSummary) =>
+  indexCalls(file, ({ calls }) => {
+    const name = lastPart(calls);
+    const callbacks = callbacksRunBy.get(name);
+    return callbacks ? [name, ...callbacks] : [name];
+  }),
+);
+
+/** The calls in a file under each of their keys, in the order of the summary. */
+export function indexCalls({ functions }: FileSummary, keysOf: (call: Step) => readonly string[]): ReadonlyMap<string, readonly Spot[]> {
+  const index = new Map<string, Spot[]>();
+  for (const by of functions) {
+    for (let at = 0; at < by.steps.length; at++) {
+      const spot = { by, at };
+      for (const key of keysOf(stepAt(spot))) {
+        const before = index.get(key);
+        if (!before) index.set(key, [spot]);
+        else if (before.at(-1) !== spot) before.push(spot);
+      }
+    }
+  }
+  return index;
 }
 
 /** Functions that a question looks through, from a call down: real answers are nearer. */

@@ -1,5 +1,6 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
 
+import { onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
 import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wordsFor } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
@@ -10,7 +11,9 @@ import {
   callersInModule,
   callersOf,
   does,
+  indexCalls,
   keyOf,
+  libraryCallsIn,
   libraryOf,
   maxFunctions,
   type Spot,
@@ -22,7 +25,7 @@ import {
 import { lifetimeOf } from './processes';
 import { isRouted } from './routed-caches';
 import { lastPart } from './sources';
-import type { Step, Summary, Term } from './summary';
+import type { FileSummary, Step, Summary, Term } from './summary';
 
 const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
 
@@ -46,7 +49,7 @@ export function cacheChangedBy(code: Code, spot: Spot): string | undefined {
 function cacheOf(code: Code, spot: Spot): string | undefined {
   const step = stepAt(spot);
   const library = libraryOf(code, step);
-  if (!library || !/cache$/.test(library.does)) return undefined;
+  if (!library || !library.does.endsWith('cache')) return undefined;
   const module = splitName(step.calls).module;
   if (library.store === undefined) return module;
   const given = step.args[library.store];
@@ -88,23 +91,36 @@ const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () =>
 
 const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.split(' ')[1] ?? name)]);
 
+/** The calls in a file by the constants that they are given, as an argument or as `name:`. */
+const callsByConstant = onceFor((file: FileSummary) =>
+  indexCalls(file, ({ args }) => {
+    const given: string[] = [];
+    for (const { constant, options } of args) {
+      if (constant !== undefined) given.push(constant);
+      if (options?.name !== undefined) given.push(options.name);
+    }
+    return given;
+  }),
+);
+
 function findCache(code: Code, name: string): Cache {
-  const spots = filesNaming(code, name).flatMap(({ functions }) => functions.flatMap((by) => by.steps.map((_, at): Spot => ({ by, at }))));
-  const touches = spots.flatMap((spot): Touch[] => {
-    const library = cacheOf(code, spot) === name ? libraryOf(code, stepAt(spot)) : undefined;
-    return library ? [{ ...spot, does: library.does }] : [];
-  });
+  const files = filesNaming(code, name);
+  const touches: Touch[] = [];
+  for (const file of files) {
+    for (const spot of libraryCallsIn(file)) {
+      const library = cacheOf(code, spot) === name ? libraryOf(code, stepAt(spot)) : undefined;
+      if (library) touches.push({ by: spot.by, at: spot.at, does: library.does });
+    }
+  }
   const constant = name.slice(name.indexOf(' ') + 1);
+  const naming = files.flatMap((file) => callsByConstant(file).get(constant) ?? []);
   // A time that each use renews lets nothing expire that is in use.
-  const slides = spots.some(
+  const slides = naming.some(
     (spot) => stepAt(spot).calls === ':ets.update_element' && stepAt(spot).args[0]?.constant === constant && keepsTime(code, spot),
   );
   const expiring =
-    spots.find(
-      (spot) =>
-        stepAt(spot).args.some((arg) => arg.constant === constant || arg.options?.name === constant) &&
-        (hasLimit(spot) || isChildSpec(code, spot, name)),
-    ) ?? touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
+    naming.find((spot) => hasLimit(spot) || isChildSpec(code, spot, name)) ??
+    touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
   return { touches, expiring };
 }
 

@@ -37,6 +37,7 @@ export const libraryModuleOf = (module = ''): string => usualNames.find(([, usua
 export function libraryFunctionOf({ module, name, args, arity = args?.length }: Named, isBefore?: Versions): LibraryFunction | undefined {
   const all = allNames.has(name) && (byName.get(`${module}.${name}`) ?? byName.get(`${libraryModuleOf(module)}.${name}`));
   if (!all) return undefined;
+  if (all.length === 1 && all[0]?.arity === undefined) return all[0]?.row;
   const fitting = all.flatMap((each) => (arity === undefined || arity === Number(each.arity ?? arity) ? each.row : []));
   return fitting.find(({ before }) => before && isBefore?.(...before)) ?? fitting.find(({ before }) => !before) ?? fitting[0];
 }
@@ -65,6 +66,20 @@ export function splitName(full: string): { readonly module: string; readonly nam
 }
 
 const allNames = new Set([...byName.keys()].map((full) => splitName(full).name));
+
+/** Whether a call may have a row, whatever the project and its versions are. */
+export function mayHaveRow(calls: string): boolean {
+  const { module, name } = splitName(calls);
+  if (!allNames.has(name)) return false;
+  return libraryFunctionOf({ module, name }) !== undefined || usedCaches.some((cache) => byName.has(`${cache}.${name}`));
+}
+
+/** By the name of a function without its module: the callbacks that a library's function of that name runs. */
+export const callbacksRunBy = new Map<string, ReadonlySet<string>>();
+for (const { full, row } of variants) {
+  const { name } = splitName(full);
+  if (row.callback) callbacksRunBy.set(name, new Set(callbacksRunBy.get(name)).add(row.callback));
+}
 
 /** Words of which one stands in each file that calls such a function: `broadcast`. */
 export const namesOf = (functions: readonly string[]): readonly string[] => [

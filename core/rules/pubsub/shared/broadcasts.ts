@@ -6,6 +6,7 @@ import {
   callersOfFunction,
   isClauseFor,
   keyOf,
+  libraryCallsIn,
   libraryOf,
   runsElsewhere,
   type Spot,
@@ -91,12 +92,13 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
   const all = byTopic(code, 'all', () =>
     apart(() => {
       const found = new Map<string, Broadcast[]>();
-      for (const by of code.filesWith([broadcastWords]).flatMap(({ functions }) => functions)) {
-        for (const [at, each] of by.steps.entries()) {
+      for (const file of code.filesWith([broadcastWords])) {
+        for (const spot of libraryCallsIn(file)) {
+          const each = stepAt(spot);
           const known = libraryOf(code, each);
           if (known?.does !== 'tells all nodes') continue;
           const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
-          for (const one of broadcastsAt(code, { by, at }, topic, message, known.isEvent === true, depth)) {
+          for (const one of broadcastsAt(code, spot, topic, message, known.isEvent === true, depth)) {
             const others = found.get(one.topic);
             if (others) others.push(one);
             else found.set(one.topic, [one]);
