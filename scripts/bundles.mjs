@@ -18,24 +18,29 @@ const define = { NETSPLIT_VERSION: JSON.stringify(version) };
 /** Files that become part of the bundle, so that nothing has to be found at run time. */
 const loader = { '.tsv': 'text', '.css': 'text', '.ex': 'text', '.exs': 'text' };
 
-/**
- * WebAssembly is embedded as gzip: its text form in a bundle would hardly compress. It is decoded by what Node and browsers both have, as esbuild's
- * own loader is not.
- */
-const gzippedWasm = {
+/** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
+const decoders = {
+  node: `import { gunzipSync } from 'node:zlib';
+const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
+  anywhere: `import { gunzipSync } from 'fflate/browser';
+function decode(base64) {
+  const text = atob(base64);
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = text.charCodeAt(i);
+  return gunzipSync(bytes);
+}`,
+};
+
+/** WebAssembly is embedded as gzip: its text form in a bundle would hardly compress. */
+const gzippedWasm = (decoder) => ({
   name: 'gzipped-wasm',
   setup(build) {
-    build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => {
-      const text = gzipSync(readFileSync(file), { level: 9 }).toString('base64');
-      return {
-        contents: `const text = atob("${text}");
-const bytes = new Uint8Array(text.length);
-for (let i = 0; i < bytes.length; i++) bytes[i] = text.charCodeAt(i);
-export default bytes;`,
-      };
-    });
+    build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => ({
+      contents: `${decoder}\nexport default () => decode("${gzipSync(readFileSync(file), { level: 9 }).toString('base64')}");`,
+      resolveDir: root,
+    }));
   },
-};
+});
 
 /** `netsplit:agent` is the source of the lab's agent, which is compiled by the user's Elixir. */
 const agentSources = {
@@ -71,6 +76,14 @@ const withoutBuffer = {
   },
 };
 
+/** The other build of the parser's library calls `import()`. */
+const parserAsCommonjs = {
+  name: 'parser-as-commonjs',
+  setup(build) {
+    build.onResolve({ filter: /^web-tree-sitter$/ }, () => ({ path: path.join(root, 'node_modules/web-tree-sitter/web-tree-sitter.cjs') }));
+  },
+};
+
 /** `module` first: some `main`s cannot be bundled. */
 const shared = {
   absWorkingDir: root,
@@ -79,7 +92,7 @@ const shared = {
   mainFields: ['module', 'main'],
   define,
   loader,
-  plugins: [gzippedWasm, agentSources],
+  plugins: [gzippedWasm(decoders.node), agentSources],
   logLevel: 'warning',
   legalComments: 'none',
 };
@@ -93,10 +106,14 @@ const commonjs = {
   banner: { js: 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;' },
 };
 
+/** Without `import()`, which starts Node's loader of modules and does not work in code that is loaded as bytecode. */
+const script = { ...commonjs, plugins: [...commonjs.plugins, parserAsCommonjs], supported: { 'dynamic-import': false } };
+
 /** One file for a worker or a web page, which has no modules to load; the parser is never asked for its own address. */
 const browser = {
   ...shared,
   platform: 'browser',
+  plugins: [gzippedWasm(decoders.anywhere), agentSources],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 };
@@ -108,7 +125,7 @@ const browser = {
 const everywhere = {
   ...commonjs,
   conditions: ['node', 'browser', 'module'],
-  plugins: [...shared.plugins, withoutForms, withoutBuffer],
+  plugins: [...browser.plugins, withoutForms, withoutBuffer],
   // Its other build asks Node for what it does not need.
   alias: { yaml: path.join(root, 'node_modules/yaml/browser/index.js') },
   banner: {
@@ -118,9 +135,10 @@ const everywhere = {
 
 const products = [
   { entry: 'cli/src/start.ts', outfile: 'dist/cli.js', options: commonjs, executable: true },
-  { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: commonjs },
+  { entry: 'cli/src/check/main.ts', outfile: 'dist/check.js', options: script, bytecode: true },
+  { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: script },
   { entry: 'lab/index.ts', outfile: 'dist/lab.js', options: commonjs },
-  { entry: 'cli/src/parser-thread.ts', outfile: 'dist/parser-thread.js', options: commonjs },
+  { entry: 'cli/src/parser-thread.ts', outfile: 'dist/parser-thread.js', options: script },
   { entry: 'cli/src/server.ts', outfile: 'dist/server.js', options: { ...everywhere, format: 'iife' } },
   { entry: 'client/src/main.ts', outfile: 'dist/client.js', options: { ...everywhere, external: ['vscode'] } },
   { entry: 'client/webview/main.ts', outfile: 'dist/webview.js', options: { ...browser, format: 'iife' } },
@@ -139,7 +157,11 @@ export async function buildProducts() {
     }),
   );
   writeFileSync(path.join(root, licenses), licensesOf(inputs.flat()));
-  return [...present.map(({ outfile }) => outfile), licenses];
+  const { writeBytecode } = await importTypeScript('cli/src/bytecode.ts');
+  const compiled = present.flatMap(({ outfile, bytecode }) =>
+    bytecode ? path.relative(root, writeBytecode(path.join(root, outfile))) : [],
+  );
+  return [...present.map(({ outfile }) => outfile), ...compiled, licenses];
 }
 
 const licenses = 'dist/licenses.txt';

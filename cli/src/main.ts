@@ -1,5 +1,4 @@
 /** The commands of the command line: which one runs, and what it leaves as exit status. */
-import { setFlagsFromString } from 'node:v8';
 import { didYouMean } from '../../core/text/nearest';
 import type { Command } from './commands/command';
 import { commands, help } from './commands/index';
@@ -7,6 +6,7 @@ import { Failure } from './failure';
 import type { ExitStatus, Host } from './host';
 import { runAsProcess } from './process';
 import { readTool } from './tool';
+import { tuneForCommands } from './v8-flags';
 
 async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
   const [name, ...rest] = args;
@@ -32,13 +32,5 @@ function commandCalled(name: string): Command {
   );
 }
 
-// The grammar's largest functions take V8 longer to optimise than a small run takes as a whole, and the process would wait for it at its end:
-// only what runs for long is worth it. The flag is one of V8's, known to be there up to Node 24. One character can take the length of the lexer from
-// the budget, 82,000.
-if (Number.parseInt(process.versions.node, 10) <= 24) {
-  setFlagsFromString('--wasm-tiering-budget=200000000');
-  // Left alone, V8 lets the heap grow to four times what is alive.
-  setFlagsFromString('--heap-growing-percent=20');
-}
-
+tuneForCommands();
 runAsProcess(run, process.argv.slice(2));

@@ -1,6 +1,5 @@
 /** Text → syntax tree: the one place that loads the grammar. */
 
-import { gunzipSync } from 'fflate/browser';
 import { Edit, Language, type Node, type ParseOptions, Parser, type Point, type Tree } from 'web-tree-sitter';
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
 import { changeBetween } from '../text/positions';
@@ -35,9 +34,9 @@ export function loadParser(): Promise<ElixirParser> {
 
 async function load(): Promise<ElixirParser> {
   // `locateFile` is called although the bytes are given; its default needs a URL that a bundle does not have.
-  const module = { wasmBinary: gunzipSync(runtime), locateFile: (name: string) => name };
+  const module = { wasmBinary: runtime(), locateFile: (name: string) => name };
   await Parser.init(module);
-  const language = await Language.load(gunzipSync(elixir));
+  const language = await Language.load(elixir());
   const parser = new Parser();
   parser.setLanguage(language);
   // The library makes of the object that it is given the module, with all functions of it.

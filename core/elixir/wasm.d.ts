@@ -1,5 +1,4 @@
 declare module '*.wasm' {
-  /** Compressed with gzip by the build. */
-  const bytes: Uint8Array;
-  export default bytes;
+  /** Unpacks the bytes, which the build has compressed. */
+  export default function bytes(): Uint8Array;
 }

@@ -14,6 +14,8 @@ test('what npm packs can be installed without a network, and lints with npx', as
   const [{ filename, files }] = JSON.parse(packed.stdout) as [{ filename: string; files: readonly { readonly path: string }[] }];
   const paths = files.map((file) => file.path);
   for (const file of [
+    'dist/check.bytecode',
+    'dist/check.js',
     'dist/cli.js',
     'dist/commands.js',
     'dist/lab.js',
@@ -29,7 +31,7 @@ test('what npm packs can be installed without a network, and lints with npx', as
   // npm takes along what `main` and `browser` name, which is the extension's.
   const foreign = paths.filter(
     (file) =>
-      !/^(?:dist\/(?:(?:cli|commands|lab|parser-thread|server|client)\.js|licenses\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
+      !/^(?:dist\/(?:(?:check|cli|commands|lab|parser-thread|server|client)\.js|check\.bytecode|licenses\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
         file,
       ),
   );
