@@ -2,7 +2,8 @@
 
 import type { Label } from '../history/drill';
 import { write } from './agent';
-import type { Cluster, Member } from './cluster';
+import type { Cluster } from './cluster';
+import type { Member } from './member';
 
 /** Longer than the 5 s default of a call, so that the application's own timeouts fire first. */
 const writeTimeoutMs = 6000;

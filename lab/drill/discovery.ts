@@ -1,0 +1,65 @@
+/** What the nodes of a cluster find of each other, in place of DNS or Kubernetes, and when they connect. */
+import type { Label } from '../history/drill';
+import type { LabNode } from '../nodes/node';
+import { event, type NoArgument, request } from '../nodes/protocol';
+import { bootingTimeoutMs, isAlive, type Member, unlessEnded, withApplication } from './member';
+import type { Recorder } from './recorder';
+
+const advertise = request<{ members: readonly string[] }, null>('Netsplit.Cluster', 'advertise');
+const join = request<NoArgument, null>('Netsplit.Cluster', 'join');
+const keepConnected = request<NoArgument, null>('Netsplit.Cluster', 'keep_connected');
+const discovers = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?');
+export const discoveryStarted = event<null>('discovery_started');
+
+/** Connects a node to those that it can find. A failure shows in what the nodes see. */
+export async function joinPeers(node: LabNode): Promise<void> {
+  await node.call(join, {}, bootingTimeoutMs).catch(() => {});
+}
+
+export class Discovery {
+  #advertised: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    private readonly members: ReadonlyMap<Label, Member>,
+    private readonly recorder: Recorder,
+  ) {}
+
+  tell(members: readonly Member[], work: (node: LabNode) => Promise<unknown>): Promise<unknown> {
+    return this.recorder.race(Promise.all(members.map((member) => unlessEnded(member, work(member.node)))));
+  }
+
+  /** Tells the running nodes and `newcomers` what discovery finds. One list follows the other, so that no node keeps an older one. */
+  advertise(newcomers: readonly Member[] = []): Promise<unknown> {
+    const send = () => {
+      const running = [...this.members.values()].filter(({ state }) => state === 'booting' || state === 'up');
+      const members = withApplication(this.members)
+        .filter((member) => member.isDiscoverable && isAlive(member))
+        .map(({ node }) => node.name);
+      return this.tell([...running, ...newcomers], (node) => node.call(advertise, { members }));
+    };
+    this.#advertised = this.#advertised.then(send, send);
+    return this.#advertised;
+  }
+
+  async reveal(members: readonly Member[]): Promise<void> {
+    if (members.every(({ isDiscoverable }) => isDiscoverable)) return;
+    for (const member of members) member.isDiscoverable = true;
+    await this.advertise();
+  }
+
+  async keepConnected(member: Member): Promise<void> {
+    await this.reveal([member]);
+    await unlessEnded(member, member.node.call(keepConnected, {}));
+  }
+
+  /** With a discovery library the node connects where the application starts that. */
+  async connectEarly(members: readonly Member[]): Promise<void> {
+    if (await members[0]?.node.call(discovers, {})) return;
+    await this.reveal(members);
+    const connecting = members.map(async ({ node }) => {
+      await joinPeers(node);
+      await node.call(keepConnected, {});
+    });
+    await Promise.all(connecting);
+  }
+}

@@ -1,0 +1,57 @@
+/** Tells how the start of the application on a node goes: whether it waits for something, and why it failed. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { consoleLabel, type Label } from '../history/drill';
+import { isPortTaken, missingNodesError, missingVariable, startError, startTimeoutError } from '../nodes/explain';
+import { startTimeoutMs, strangers } from '../nodes/node';
+import { type NoArgument, request } from '../nodes/protocol';
+import { AgentError, TimeoutError } from '../nodes/vm';
+import { look } from './agent';
+import { bootingTimeoutMs, type Cause, type Member } from './member';
+
+const loadedModules = request<NoArgument, number>('Netsplit.Node', 'loaded_modules');
+
+/** A boot that has loaded no module for this long waits for something, such as a quorum. */
+const stallMs = 2500;
+const stepMs = 250;
+
+/** Returns when the boot has ended, or waits for something. */
+export async function whileLoadingModules(member: Member, signal: AbortSignal): Promise<void> {
+  let [modules, unchanged] = [0, 0];
+  while (member.state === 'booting' && unchanged < stallMs / stepMs) {
+    await Promise.race([member.booted, delay(stepMs)]);
+    signal.throwIfAborted();
+    const now = await member.node.call(loadedModules, {}, bootingTimeoutMs).catch(() => modules);
+    [modules, unchanged] = [now, now === modules ? unchanged + 1 : 0];
+  }
+}
+
+/** Throws if the application on one of these nodes has tried to reach a node that is not among `names`. */
+export async function checkContacts(members: readonly Member[], names: ReadonlyMap<Label, string>): Promise<void> {
+  const missing = (await Promise.all(members.map(({ node }) => node.call(strangers, {}, bootingTimeoutMs).catch(() => [])))).flat();
+  const own = [...names].flatMap(([label, name]) => (label === consoleLabel ? [] : [name]));
+  if (missing.length > 0) throw missingNodesError([...new Set(missing)].sort(), own);
+}
+
+/** Sets the member's `bootError`. Throws where the cause is the user's input rather than the cluster. */
+export async function explainFailedBoot(
+  member: Member,
+  failure: Error,
+  { names, mixEnv }: { readonly names: ReadonlyMap<Label, string>; readonly mixEnv: string },
+): Promise<{ readonly state: 'boot-hung' | 'boot-failed'; readonly cause: Cause }> {
+  const { node } = member;
+  const log = node.vm.output();
+  const isHung = failure instanceof TimeoutError;
+  await checkContacts([member], names);
+  const isInput = isPortTaken(failure.message) || missingVariable(failure.message) !== undefined;
+  member.bootError = isHung
+    ? startTimeoutError(log, node.label, startTimeoutMs)
+    : startError(failure.message, log, node.label, !isInput, mixEnv);
+  if (isInput) throw member.bootError;
+  if (!isHung)
+    return { state: 'boot-failed', cause: member.exit ?? { reason: failure instanceof AgentError ? failure.message : 'its VM ended' } };
+  const seen = await node.call(look, { observe: false }, bootingTimeoutMs).catch(() => undefined);
+  const place = Object.values(seen?.processes ?? {})
+    .reverse()
+    .find(({ waits }) => waits?.place)?.waits?.place;
+  return { state: 'boot-hung', cause: { reason: `it did not start within ${startTimeoutMs / 1000} s`, ...(place && { place }) } };
+}
