@@ -12,6 +12,7 @@ defmodule Netsplit.Cache do
     else
       _stale ->
         result = compute.()
+        # Several nodes may store the same file at once.
         partial = "#{file}.#{System.pid()}"
         File.mkdir_p!(Path.dirname(file))
         File.write!(partial, :erlang.term_to_binary({key, result}))

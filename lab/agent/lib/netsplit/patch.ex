@@ -1,6 +1,8 @@
 defmodule Netsplit.Patch do
   @moduledoc "Wraps functions of a library in memory. Its files stay as they are."
 
+  alias Netsplit.{Cache, Rewrite}
+
   @spec exists?(module) :: boolean
   def exists?(module), do: :code.which(module) != :non_existing
 
@@ -12,15 +14,9 @@ defmodule Netsplit.Patch do
   def wrap(module, functions, hook) do
     path = :code.which(module)
     beam = File.read!(path)
-    key = [beam, :erlang.term_to_binary({functions, hook, __MODULE__.module_info(:md5)})]
-    name = "#{module}-#{Base.encode16(:erlang.md5(key))}"
-    cached = Path.join(Netsplit.Node.project().cache, name)
-
-    code =
-      case File.read(cached) do
-        {:ok, code} -> code
-        {:error, _} -> module |> compile(beam, functions, hook) |> store(cached)
-      end
+    versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
+    key = Base.encode16(:erlang.md5([beam, versions, :erlang.term_to_binary({functions, hook})]))
+    code = Cache.fetch("#{module}-#{key}", key, fn -> compile(module, beam, functions, hook) end)
 
     :code.purge(module)
     {:module, ^module} = :code.load_binary(module, path, code)
@@ -43,8 +39,7 @@ defmodule Netsplit.Patch do
   defp wrapped, do: :persistent_term.get(__MODULE__, %{})
 
   defp compile(module, beam, functions, hook) do
-    with {:ok, {_, [debug_info: {_, backend, data}]}} <- :beam_lib.chunks(beam, [:debug_info]),
-         {:ok, forms} <- backend.debug_info(:erlang_v1, module, data, []),
+    with {:ok, forms} <- Rewrite.forms(beam),
          changed when changed != forms <- Enum.map(forms, &wrap_form(&1, functions, hook)),
          {:ok, _, code} <- :compile.forms(changed, [:return_errors, :no_ssa_opt]) do
       code
@@ -60,9 +55,14 @@ defmodule Netsplit.Patch do
   defp wrap_form({:function, at, name, arity, clauses} = form, functions, {module, hook}) do
     if {name, arity} in functions do
       variables = for index <- 1..arity//1, do: {:var, at, :"Netsplit#{index}"}
-      list = List.foldr(variables, {nil, at}, &{:cons, at, &1, &2})
-      target = {:remote, at, {:atom, at, module}, {:atom, at, hook}}
-      call = {:call, at, target, [{:atom, at, name}, list, {:fun, at, {:clauses, clauses}}]}
+
+      arguments = [
+        {:atom, at, name},
+        Rewrite.list(variables, at),
+        {:fun, at, {:clauses, clauses}}
+      ]
+
+      call = Rewrite.remote_call(module, hook, arguments, at)
       {:function, at, name, arity, [{:clause, at, variables, [], [call]}]}
     else
       form
@@ -70,13 +70,4 @@ defmodule Netsplit.Patch do
   end
 
   defp wrap_form(form, _functions, _hook), do: form
-
-  # Several nodes may store the same file at once.
-  defp store(code, file) do
-    partial = "#{file}.#{System.pid()}"
-    File.mkdir_p!(Path.dirname(file))
-    File.write!(partial, code)
-    File.rename!(partial, file)
-    code
-  end
 end

@@ -111,6 +111,9 @@ defmodule Netsplit.Rewrite do
   def remote_call(module, function, arguments, at),
     do: {:call, at, {:remote, at, {:atom, at, module}, {:atom, at, function}}, arguments}
 
+  @spec list([form], term) :: form
+  def list(items, at), do: List.foldr(items, {nil, at}, &{:cons, at, &1, &2})
+
   # The optimiser takes most of the time, and gains little in the lab.
   defp compile(forms) do
     with {:error, _, _} <- :compile.noenv_forms(forms, [:return_errors, :no_ssa_opt]),

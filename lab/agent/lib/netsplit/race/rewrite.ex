@@ -90,7 +90,7 @@ defmodule Netsplit.Race.Rewrite do
   end
 
   defp hooked(name, module, function, arguments, at) do
-    list = List.foldr(arguments, {nil, at}, &{:cons, at, &1, &2})
+    list = Rewrite.list(arguments, at)
     keep_frame(remote_call(Hooks, name, [{:atom, at, module}, {:atom, at, function}, list], at))
   end
 

@@ -60,8 +60,7 @@ defmodule Netsplit.Record.Modules do
 
   defp forms(module) do
     with {_, beam, _} <- :code.get_object_code(module),
-         {:ok, {_, [debug_info: {_, backend, data}]}} <- :beam_lib.chunks(beam, [:debug_info]),
-         {:ok, forms} <- backend.debug_info(:erlang_v1, module, data, []) do
+         {:ok, forms} <- Netsplit.Rewrite.forms(beam) do
       forms
     else
       _ -> []
