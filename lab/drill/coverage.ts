@@ -1,6 +1,6 @@
 /** What a drill watched, and what it did not. */
 
-import { counted } from '../../core/text/words';
+import { counted, shortened } from '../../core/text/words';
 import type { DrillHistory, Look } from '../history/drill';
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
 import type { Examination } from '../oracles/drill/index';
@@ -8,7 +8,7 @@ import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
 import { stateOf } from '../oracles/drill/state';
-import { listOf, shortened } from '../oracles/drill/text';
+import { listOf } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from './result';
 

@@ -1,5 +1,7 @@
 /** Writes the drill of a command line as a `.drill.exs` file. */
-import { clause, elixirString, fileStemOf } from '../source';
+
+import { elixirString, fileStemOf } from '../../core/text/elixir';
+import { clause } from '../source';
 import type { DrillSpec } from './spec';
 
 const drillFileVersion = 1;
@@ -25,7 +27,7 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
   const { subject, title } = purposeOf(spec);
   const body = lines.map((line) => `${line}\n`).join('');
   return {
-    name: `${fileStemOf([subject]) ?? 'cluster'}.drill.exs`,
+    name: `${fileStemOf(subject) || 'cluster'}.drill.exs`,
     text: `version ${drillFileVersion}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
   };
 }

@@ -3,6 +3,7 @@ import { LabError } from '../error';
 import type { DrillHistory } from '../history/drill';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { isInShard, type Shard } from '../shard';
+import { interrupted, OutOfTime, stopOf } from '../stop';
 import { chainsOf, outlineOf, sizeOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
@@ -27,8 +28,6 @@ export interface DrillOptions extends LabOptions {
 
 /** Unless `MIX_ENV` is set. The `test` environment often turns off what a drill is about: queues, discovery, singletons. */
 export const drillMixEnv = 'dev';
-
-class OutOfTime extends Error {}
 
 /** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
 export async function drill(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
@@ -58,9 +57,9 @@ async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: Dri
   const { budgetMs = Number.POSITIVE_INFINITY, onEvent } = options;
   const traits = traitsOf(lab, options.env, options.nodeNames ?? [], options.serial);
   const budget = new AbortController();
-  const timer = setTimeout(() => budget.abort(new OutOfTime('the time budget was spent.')), Math.min(budgetMs, 2 ** 31 - 1));
+  const timer = setTimeout(() => budget.abort(new OutOfTime()), Math.min(budgetMs, 2 ** 31 - 1));
   const interruption = new AbortController();
-  const interrupt = () => interruption.abort(options.signal?.aborted ? new Error('the run was interrupted.') : lab.signal.reason);
+  const interrupt = () => interruption.abort(options.signal?.aborted ? new Error(interrupted.message) : lab.signal.reason);
   lab.signal.throwIfAborted();
   lab.signal.addEventListener('abort', interrupt, { once: true });
   const signal = AbortSignal.any([interruption.signal, budget.signal]);
@@ -93,8 +92,8 @@ async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: Dri
         await runner.run().catch((error) => {
           // A wrong expression is the fault of its own drill, so the others still run.
           const isOwn = error instanceof ExpressionError && drills.length > 1;
-          if (options.signal?.aborted) history.stopped = { why: 'interrupted', message: 'the run was interrupted.' };
-          else if (error instanceof OutOfTime) history.stopped = { why: 'time-budget', message: error.message };
+          const stop = stopOf(error, options.signal);
+          if (stop) history.stopped = stop;
           else if (error instanceof LabError && (isOwn || runner.hasResults || histories.length > 0))
             history.stopped = { why: 'error', message: error.message };
           else throw error;

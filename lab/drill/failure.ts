@@ -1,11 +1,11 @@
 /** A cause as it is reported: its rule, its message, its place and the steps that led to it. */
 
-import { counted } from '../../core/text/words';
+import { counted, shortened } from '../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
 import type { Problem, Sighting } from '../oracles/drill/index';
 import { cascadeMs } from '../oracles/drill/lifecycle';
-import { nodesText, shortened } from '../oracles/drill/text';
+import { nodesText } from '../oracles/drill/text';
 import type { DrillFailure, DrillStep } from './result';
 
 const mostDetails = 12;

@@ -5,6 +5,7 @@ import type { DrillHistory, Holder, Label, Observation, Timeline } from '../hist
 import type { LabNode } from '../nodes/node';
 import { AgentError, TimeoutError } from '../nodes/vm';
 import { isDamaged, problemsNow } from '../oracles/drill/index';
+import { nameKey } from '../oracles/drill/state';
 import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
 import { defaultSettleMs, type Traits } from './traits';
@@ -112,13 +113,12 @@ export class Stage {
 
   /** Waits until each of `held` has a holder on one of `labels`, and one of them accepts writes. Not every application takes over, so this fails nothing. */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
-    const keyOf = ({ registry, name }: Holder) => `${registry} ${name}`;
     const since = this.cluster.now();
     const isWritable = (label: Label) => !this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since;
     await this.until(() => {
-      const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(keyOf));
+      const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(nameKey));
       return (
-        (held.every((holder) => now.has(keyOf(holder))) && labels.some(isWritable)) ||
+        (held.every((holder) => now.has(nameKey(holder))) && labels.some(isWritable)) ||
         !labels.some((label) => this.cluster.up.includes(label))
       );
     }, limitMs);

@@ -1,14 +1,13 @@
 /** Drills that the user wrote: on the command line, or in drill files. */
 
 import type { Invariant, ScenarioName } from '../history/drill';
-import { type Lab, maxNodes } from '../lab';
+import { maxNodes } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
 import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
+import type { DrillPlanner } from './drill';
 import { scenarioNames } from './scenarios/index';
 import type { DrillSpec, Expression } from './spec';
-
-type Planner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 
 interface Drill extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat'>, Partial<Record<'setup' | 'observe' | 'write', Text>> {
   readonly name: string;
@@ -27,11 +26,11 @@ export const findDrillFiles = (root: string) => findFiles('drill', root);
 export const drillFilesIn = (directory: string) => filesIn('drill', directory);
 
 /** The first node checks the expressions when it compiles them, before the application starts. */
-export function planExpressions(spec: DrillSpec): Planner {
+export function planExpressions(spec: DrillSpec): DrillPlanner {
   return async () => [spec];
 }
 
-export function planDrillFiles(files: readonly FileArgument[]): Planner {
+export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
   return async (lab) => {
     const [node] = (await lab.boot(1)) as [LabNode];
     try {

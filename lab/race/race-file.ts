@@ -1,6 +1,8 @@
 /** Writes a scenario as a `.race.exs` file. */
+
+import { elixirString, fileStemOf } from '../../core/text/elixir';
 import type { Side } from '../history/race';
-import { clause, elixirString, fileStemOf } from '../source';
+import { clause } from '../source';
 import type { Scenario } from './scenario';
 
 export const raceFileVersion = 1;
@@ -22,7 +24,7 @@ export function raceFileOf(scenario: Scenario, names: Readonly<Record<Side, stri
     ...(pauseIn.length > 0 ? [`  pause_in [${pauseIn.map((name) => `:${name}`).join(', ')}]`] : []),
   ];
   const title = `${names.a} with ${names.a === names.b ? 'itself' : names.b}`;
-  const name = fileStemOf([...new Set([names.a, names.b])].map((call) => call.replace(/\/\d+$/, ''))) ?? 'race';
+  const name = fileStemOf([...new Set([names.a, names.b])].map((call) => call.replace(/\/\d+$/, '')).join(' ')) || 'race';
   const sections = [
     `version ${raceFileVersion}`,
     ...(prelude?.text.trim() ? [prelude.text.trim()] : []),

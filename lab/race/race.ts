@@ -4,6 +4,7 @@ import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { isInShard, type Shard } from '../shard';
+import { OutOfTime, type Stop, stopOf } from '../stop';
 import { defaultLimits, Examination, NothingShared } from './examine';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { Runner, ScenarioError } from './runner';
@@ -26,8 +27,6 @@ export interface RaceOptions extends LabOptions {
 
 const unknownOban =
   'This version of Oban is not recognised. If it skips the lock of unique jobs in testing mode, a job that is inserted twice may be a false failure.';
-
-class OutOfTime extends Error {}
 
 /** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
 export async function race(planner: Planner, options: RaceOptions): Promise<RaceReport> {
@@ -84,7 +83,7 @@ async function runScenarios(
 ): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
   const start = performance.now();
   const results: ScenarioResult[] = [];
-  let stop: { readonly why: NonNullable<RaceReport['stopped']>; readonly reason: string } | undefined;
+  let stop: Stop | undefined;
 
   async function examine(scenario: Scenario): Promise<ScenarioResult> {
     const limits: Limits = { ...defaultLimits, ...scenario.limits };
@@ -107,7 +106,7 @@ async function runScenarios(
       onEvent?.({ type: 'progress', finished: results.length, total: scenarios.length, schedules: runs - 1, remainingMs });
     };
 
-    if (stop) return result('not-run', stop.reason);
+    if (stop) return result('not-run', stop.message);
     onEvent?.({ type: 'started', scenario });
     const undecided = scenario.optional ? 'skipped' : 'inconclusive';
     try {
@@ -116,13 +115,13 @@ async function runScenarios(
       const { doubt } = examination;
       return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
     } catch (error) {
-      if (signal?.aborted) stop = { why: 'interrupted', reason: 'the run was interrupted.' };
-      else if (error instanceof OutOfTime) stop = { why: 'time-budget', reason: 'the time budget was spent.' };
+      const asked = stopOf(error, signal);
+      if (asked) stop = asked;
       else if (error instanceof ScenarioError)
         return result(error instanceof NothingShared && scenario.isOfList ? 'skipped' : undecided, error.message);
-      else if (error instanceof LabError && results.length > 0) stop = { why: 'error', reason: error.message };
+      else if (error instanceof LabError && results.length > 0) stop = { why: 'error', message: error.message };
       else throw error;
-      return result('not-run', stop.reason);
+      return result('not-run', stop.message);
     }
   }
 

@@ -1,6 +1,7 @@
 /** Runs single schedules of a scenario on the lab's nodes, each from a fresh state. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { shortened } from '../../core/text/words';
 import type { Snapshot } from '../database/database';
 import { LabError } from '../error';
 import type { Answer, Frame, History, NodeCount, Rows, Run, Side, Step } from '../history/race';
@@ -253,6 +254,5 @@ export class Runner {
 
 function nameOf(call: Call, compiled: string | null | undefined): string {
   if (call.kind === 'recorded') return `${call.module}.${call.function}/${call.arity}`;
-  const text = call.text.trim().replace(/\s+/g, ' ');
-  return compiled ?? `\`${text.length > 30 ? `${text.slice(0, 29)}…` : text}\``;
+  return compiled ?? `\`${shortened(call.text.trim(), 30)}\``;
 }

@@ -10,8 +10,6 @@ export interface Calls {
   readonly observe?: string | undefined;
 }
 
-export type RaceFileArgument = FileArgument;
-
 interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'observe', Text>> {
   readonly name: string;
   readonly line: number;
@@ -49,7 +47,7 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
 export const findRaceFiles = (root: string) => findFiles('race', root);
 export const raceFilesIn = (directory: string) => filesIn('race', directory);
 
-export function planFiles(files: readonly RaceFileArgument[]): Planner {
+export function planFiles(files: readonly FileArgument[]): Planner {
   return async ({ lab, node }) => {
     const scenarios = new Map<string, Scenario>();
     for (const file of files) {

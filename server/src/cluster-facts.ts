@@ -1,13 +1,13 @@
 /** What a diagnosis needs of a project: how its nodes meet, its own names, and what a few rules find. */
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
-import { URI } from 'vscode-uri';
 import { formationOf } from '../../core/project/formation/formation';
-import { folderOf, nameOf, placeIn } from '../../core/workspace/places';
+import { nameOf, placeIn } from '../../core/workspace/places';
 import type { ClusterFacts, ClusterFactsParams } from '../../core/workspace/protocol';
 import type { Workspace } from '../../core/workspace/workspace';
 import type { createEvidence } from './evidence';
 import { ownNamesOf } from './own-names';
-import { placeOf, uriOf } from './uris';
+import { projectAt } from './project-at';
+import { uriOf } from './uris';
 
 export async function clusterFactsAt(
   { uri, rules }: ClusterFactsParams,
@@ -15,11 +15,9 @@ export async function clusterFactsAt(
   evidenceOf: ReturnType<typeof createEvidence>,
   token: CancellationToken,
 ): Promise<ClusterFacts | ResponseError<void>> {
-  const file = placeOf(URI.parse(uri));
-  const root = await projects.rootOf(folderOf(file) ?? file);
-  if (root === undefined) return { none: 'noProject' };
-  const project = await projects.factsOf(root);
-  if (!project) return { none: 'tooLarge' };
+  const opened = await projectAt(uri, projects);
+  if ('none' in opened) return opened;
+  const { root, project } = opened;
   const paths = new Map(projects.pathsOf(root).map((path) => [uriOf(placeIn(root, path)).toString(), path]));
   const evidence = await evidenceOf({ rules, files: [...paths.keys()] }, () => token.isCancellationRequested);
   if (token.isCancellationRequested) return new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled');

@@ -1,13 +1,8 @@
 /** What the race files and drill files that are written for a finding share. */
+import { elixirString } from '../../core/text/elixir';
 
 /** A placeholder that fails loudly. The editor selects the first one. */
-export const todo = (what: string): string => `raise("TODO: ${what.replace(/["\\]|#(?=\{)/g, '\\$&')}")`;
-
-/** `MyApp.Shop.buy` → `my_app_shop_buy`. */
-export function fileStemOf(name: string): string {
-  const words = name.replace(/([a-z\d])([A-Z])/g, '$1_$2').toLowerCase();
-  return (words.match(/[a-z\d]+/g) ?? []).join('_').slice(0, 80);
-}
+export const todo = (what: string): string => `raise(${elixirString(`TODO: ${what}`)})`;
 
 /** Whether code can name the module, which is not so where a macro computes its name. */
 export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module);

@@ -5,9 +5,10 @@ import { callsIn, type FileFacts, type ModuleDef, textOf } from '../../core/elix
 import type { Expr } from '../../core/elixir/ir';
 import type { LintFinding } from '../../core/lint/linter';
 import { nameOfStart, registrationsIn } from '../../core/project/usage/cluster-names';
+import { fileStemOf } from '../../core/text/elixir';
 import type { Range } from '../../core/text/positions';
 import type { LabFile } from '../../core/workspace/protocol';
-import { fileStemOf, headOf, isAlias, todo } from './draft';
+import { headOf, isAlias, todo } from './draft';
 import { leaderTestOf } from './leader-test';
 
 /** Where the finding is. There is no module in a configuration file. */

@@ -2,8 +2,9 @@
 import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../core/elixir/facts';
 import { descendants, type Expr } from '../../core/elixir/ir';
 import type { LintFinding } from '../../core/lint/linter';
+import { fileStemOf } from '../../core/text/elixir';
 import type { RaceFile } from '../../core/workspace/protocol';
-import { fileStemOf, headOf, isAlias, todo } from './draft';
+import { headOf, isAlias, todo } from './draft';
 
 interface Shape {
   /** Rows are always compared; other state needs `observe`. State of one node is raced on one, since two nodes would differ even after the fix. */

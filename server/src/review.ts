@@ -1,20 +1,20 @@
 /** The review of a project: its facts, and what the rules find in each of its files. */
 
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
-import { URI } from 'vscode-uri';
 import { documentOf } from '../../core/review/document';
 import type { UncheckedFile } from '../../core/review/facts';
 import { reviewMarkdown } from '../../core/review/markdown';
 import { type ProjectFinding, reviewProject } from '../../core/review/review';
 import { codeSpan } from '../../core/text/markdown';
 import { textOf } from '../../core/workspace/files';
-import { folderOf, nameOf, pathWithin, placeIn } from '../../core/workspace/places';
+import { nameOf, pathWithin, placeIn } from '../../core/workspace/places';
 import type { ProjectReview } from '../../core/workspace/protocol';
 import { reviewContextOf } from '../../core/workspace/review-context';
 import type { Workspace } from '../../core/workspace/workspace';
 import { isTooLarge } from './files';
 import type { Linting } from './linting';
-import { placeOf, uriOf } from './uris';
+import { projectAt } from './project-at';
+import { uriOf } from './uris';
 
 /** Reviews the project that a file belongs to. */
 export async function reviewAt(
@@ -24,11 +24,9 @@ export async function reviewAt(
   token: CancellationToken,
 ): Promise<ProjectReview | ResponseError<void>> {
   const { projects, files } = workspace;
-  const file = placeOf(URI.parse(uri));
-  const root = await projects.rootOf(folderOf(file) ?? file);
-  if (root === undefined) return { none: 'noProject' };
-  const project = await projects.factsOf(root);
-  if (!project) return { none: 'tooLarge' };
+  const opened = await projectAt(uri, projects);
+  if ('none' in opened) return opened;
+  const { root, project } = opened;
   const findings: ProjectFinding[] = [];
   const unchecked: UncheckedFile[] = [];
   for (const path of projects.pathsOf(root)) {

@@ -1,6 +1,7 @@
 /** The oracles and the search of `netsplit race`, on histories. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { elixirString } from '../../core/text/elixir';
 import type { Answer, History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
 import { nodesAgree } from '../../lab/oracles/race/nodes-agree';
 import { outcomesOf } from '../../lab/oracles/race/outcome';
@@ -11,7 +12,6 @@ import { raceFileOf } from '../../lab/race/race-file';
 import type { Scenario } from '../../lab/race/scenario';
 import { firstSchedules, isMirrored, type Schedule, sharesState, successors } from '../../lab/race/search';
 import { isInShard } from '../../lab/shard';
-import { elixirString } from '../../lab/source';
 
 const startedAt = Date.UTC(2030, 0, 1);
 const atom = (name: string): Term => ({ atom: `:${name}` });

@@ -1,11 +1,10 @@
 /** What the nodes must agree on or keep true, over the life of a cluster: views, the observed value, `always` invariants, and calls that hang. */
 
-import { counted } from '../../../core/text/words';
+import { counted, shortened } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type Look, type Observation, type Timeline } from '../../history/drill';
 import { type Baseline, viewKey } from '../../oracles/drill/baseline';
 import { mustSurvive } from '../../oracles/drill/observed';
 import { nodeOf } from '../../oracles/drill/state';
-import { shortened } from '../../oracles/drill/text';
 import { viewText } from '../../oracles/drill/views';
 import { record, recordOnNodes, type Track, type Value } from './spans';
 

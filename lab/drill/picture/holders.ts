@@ -1,12 +1,11 @@
 /** Who held each name or role over the life of a cluster. The names of one module share a track. */
 
-import { counted } from '../../../core/text/words';
+import { counted, shortened } from '../../../core/text/words';
 import type { Label, Look, Pid, Process, Timeline } from '../../history/drill';
 import type { Baseline } from '../../oracles/drill/baseline';
 import type { ClusterState } from '../../oracles/drill/cluster-state';
 import { belongsToNode, subjectOf } from '../../oracles/drill/names';
 import { isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
-import { shortened } from '../../oracles/drill/text';
 import { record, recordOnNodes, type Track, type Value } from './spans';
 
 interface Group extends Pick<Track, 'summary' | 'byNode'> {

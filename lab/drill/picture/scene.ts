@@ -1,8 +1,8 @@
 /** A stretch of a cluster's life as lanes: its faults, its crashes, the names that matter most, and its writes. */
 import type { Cut, Lane, Mark, Row, Scene, SpanKind, Stretch } from '../../../core/picture/types';
+import { shortened } from '../../../core/text/words';
 import type { DrillEvent, Label, NodeState, Report } from '../../history/drill';
 import type { Sighting } from '../../oracles/drill/index';
-import { shortened } from '../../oracles/drill/text';
 import { type Change, isAlarming, slotOf, spansIn, type Track, thinned, type Value } from './spans';
 import { type Write, writeSpans } from './writes';
 

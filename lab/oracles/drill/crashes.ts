@@ -1,8 +1,9 @@
 /** The user's code does not crash where it does not in the control run. */
+
+import { shortened } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
 import type { Crash } from './baseline';
 import type { Moment, Problem } from './problem';
-import { shortened } from './text';
 
 const clusterReason = /noconnection|nodedown|badrpc|erpc|already_started/;
 

@@ -1,7 +1,8 @@
 /** Each node boots, keeps its applications running, and stops when it is asked to. */
+
+import { shortened } from '../../../core/text/words';
 import { consoleLabel, type DrillEvent, type Label, type NodeState, type Report } from '../../history/drill';
 import type { Problem, ProblemKind } from './problem';
-import { shortened } from './text';
 
 const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
   exited: 'application-exits',

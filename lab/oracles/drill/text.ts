@@ -13,11 +13,6 @@ export function nodesText(nodes: readonly Label[]): string {
   return `${nodes.length === 1 ? 'node' : 'nodes'} ${listOf(nodes, 5)}`;
 }
 
-export function shortened(text: string, most: number): string {
-  const line = text.replace(/\s+/g, ' ');
-  return line.length > most ? `${line.slice(0, most - 1)}…` : line;
-}
-
 /** A line for each different answer, with the nodes that gave it. */
 export function byAnswer(answers: Iterable<readonly [Label, string]>): readonly string[] {
   const nodes = new Map<string, Label[]>();
