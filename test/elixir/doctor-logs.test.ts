@@ -3,26 +3,18 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, before, type TestContext } from 'node:test';
 import { hypotheses } from '../../design/investigate/causes';
 import type { Cause } from '../../design/investigate/diagnosis';
 import { netsplit } from '../cli/netsplit';
+import { freePort } from '../support/free-port';
 
 const cookie = 'QZQZ-first';
 const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-doctor-'));
 let epmd: ChildProcess;
 let epmdPort: number;
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 interface Running {
   readonly child: ChildProcess;

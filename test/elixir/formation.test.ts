@@ -6,12 +6,12 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { type Files, formationIn, suggestedFor } from '../support/formation';
+import { freePort } from '../support/free-port';
 
 const run = promisify(execFile);
 const root = mkdtempSync(path.join(tmpdir(), 'netsplit-formation-'));
@@ -59,14 +59,6 @@ const script = (distribution: string, name: string, more = '') => ({
   'rel/env.sh.eex': `export RELEASE_DISTRIBUTION=${distribution}\nexport RELEASE_NODE="${name}"\n${more}`,
 });
 
-async function freePort(): Promise<string> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return String(port);
-}
-
 /** Starts a process, and returns its output once that matches or the process has ended. */
 function outputOf(t: TestContext, command: string, args: readonly string[], env: NodeJS.ProcessEnv, until: RegExp): Promise<string> {
   const child = spawn(command, args, { env, cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -107,7 +99,7 @@ async function meeting(t: TestContext, files: Files, address: string): Promise<s
     ERL_CRASH_DUMP_SECONDS: '0',
     ERL_ZFLAGS: `-start_epmd false -kernel inet_dist_use_interface ${loopback}`,
   });
-  const port = await freePort();
+  const port = String(await freePort());
   await outputOf(t, 'epmd', ['-d', '-port', port, '-address', '127.0.0.1,::1'], process.env, /epmd running/);
   const start = (variables: NodeJS.ProcessEnv, until: RegExp) => outputOf(t, path.join(release, 'bin/shop'), ['start'], variables, until);
   const booted = await start(env('shop'), /booted/);
@@ -156,7 +148,7 @@ for (const [id, given, address, failure] of cases) {
 }
 
 test('a long name without a dot boots and no node can connect to it; a short name works', { timeout: 120_000 }, async (t) => {
-  const port = await freePort();
+  const port = String(await freePort());
   const inetrc = path.join(root, 'hosts.inetrc');
   writeFileSync(inetrc, '{lookup, [file]}.\n{host, {127,0,0,1}, ["hub1", "hub2"]}.\n');
   await outputOf(t, 'epmd', ['-d', '-port', port, '-address', '127.0.0.1'], process.env, /epmd running/);

@@ -6,7 +6,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Diagnosis } from '../../design/investigate/diagnosis';
-import { buildRelease, cookie, freePort, nodeName, printed, ra } from './probe/release';
+import { freePort } from '../support/free-port';
+import { buildRelease, cookie, nodeName, printed, ra } from './probe/release';
 
 const cli = path.resolve('dist/cli.js');
 const netsplit = (args: readonly string[], input = '') =>
@@ -132,7 +133,7 @@ describe('a release with Mnesia and :ra', { skip }, () => {
   });
 
   test('nodes without epmd on different ports, and a setting that only one has', async () => {
-    const [first, second] = [await freePort(), await freePort()];
+    const [first, second] = [String(await freePort()), String(await freePort())];
     await Promise.all([
       release.start('e', `-erl_epmd_port ${first}`),
       release.start('f', `-erl_epmd_port ${second} -kernel net_setuptime 9 inet_dist_connect_options [{nodelay,true}]`),

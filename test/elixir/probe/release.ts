@@ -3,22 +3,14 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { freePort } from '../../support/free-port';
 
 export const ra = path.resolve('node_modules/.cache/netsplit/ra');
 export const cookie = 'cookie-that-must-not-be-printed';
 export const nodeName = (name: string) => `${name}@127.0.0.1`;
-
-export async function freePort(): Promise<string> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return String(port);
-}
 
 /** All that it has printed, once that includes `text`. */
 export function printed(child: ChildProcess, text: string): Promise<string> {
@@ -36,7 +28,7 @@ export async function buildRelease() {
   assert.equal(built.status, 0, built.stdout + built.stderr);
 
   const bin = path.join(folder, '_build/prod/rel/shop/bin/shop');
-  const port = await freePort();
+  const port = String(await freePort());
   const epmd = spawn('epmd', ['-address', '127.0.0.1', '-port', port], { stdio: 'ignore' });
   const children: ChildProcess[] = [epmd];
   while (spawnSync('epmd', ['-port', port, '-names']).status !== 0) await new Promise(setImmediate);
