@@ -3,11 +3,11 @@
 import { textOf } from '../../analysis/evaluation/value';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
-import { kindOfResource } from '../platforms/kubernetes';
-import { holesIn, literalOf, show, splitAtSign, type Text, withDefaults } from '../platforms/values';
-import { type Edits, insertion, matchIn, remedy, rewriting, textIn, wholeFile } from './edits';
+import { holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
+import { insertion, matchIn, remedy, rewriting, wholeFile } from './edits';
 import { selectsOwnPods } from './kubernetes-discovery';
-import { addressOf, type Change, changing, editsFor, flagFor, hostFor, ownHostname } from './launch-edits';
+import { addressOf, changing, editsFor, flagFor, ownHostname } from './launch-edits';
+import { usualBase, withBase, withDomain, withHost, withLongNames, withStableName } from './name-remedies';
 import { type Dialer, hostKindOf, type Name, type Node } from './node';
 import {
   type Doubt,
@@ -18,12 +18,10 @@ import {
   onNode,
   type Problem,
   placeOf,
-  type Remedy,
   related,
   rpcOn,
   type Subject,
   seeksOwnName,
-  wordOf,
 } from './problem';
 
 export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
@@ -113,50 +111,6 @@ function byDefault(subject: Subject): Problem['others'] {
   const built = image?.facts.release && { path: image.path, range: image.facts.release };
   return related(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
 }
-
-/** The mode, and whatever the name lacks to be the one that discovery connects to. */
-export function longNamesFor({ project, node }: Subject, dialer: Dialer | undefined): Change {
-  const written = node.start.variable('RELEASE_NODE')?.value;
-  const isOverridden = node.distribution.value === 'none' || (written && node.start.flag('-sname'));
-  const name = isOverridden ? undefined : node.name.value;
-  const host = name ? (name.isHostImplied ? undefined : name.host) : written && splitAtSign(written).host;
-  const kind = host && hostKindOf(host);
-  const wanted = dialer?.host?.host;
-  const isKept =
-    kind !== undefined &&
-    kind !== 'hostname' &&
-    !(wanted && (kind === 'loopback' || (kind !== 'unknown' && (kind === 'fqdn') !== (wanted === 'fqdn'))));
-  const [listed] = dialer?.site.hosts?.nodes ?? [];
-  const sought = dialer?.basename ? show(dialer.basename) : listed?.split('@')[0];
-  const shared = node.script && project.releases.length > 1 ? '<%= @release.name %>' : undefined;
-  const base = host ? undefined : sought && /^[\w${}-]+$/.test(sought) ? sought : shared;
-  const isListedByName = listed !== undefined && hostKindOf([listed.slice(listed.indexOf('@') + 1)]) === 'fqdn';
-  return {
-    ...(node.distribution.value !== 'long' && { mode: 'name' }),
-    ...(base !== undefined && { base }),
-    ...(!isKept && { host: isListedByName ? { shell: '$(hostname -f)' } : hostFor(node, dialer) }),
-    ...((!isKept || kind === 'ipv6') && flagFor(node)),
-  };
-}
-
-const withLongNames = (subject: Subject, dialer: Dialer | undefined): readonly Remedy[] =>
-  changing(subject, 'Use long node names', longNamesFor(subject, dialer));
-
-/** Gives the node the host that discovery connects to, or else its address. */
-function withHost(subject: Subject, dialer = subject.dialers.find(({ host }) => host)): readonly Remedy[] {
-  const { node } = subject;
-  const isShort = node.distribution.value === 'short';
-  if (isShort && !dialer) return changing(subject, 'Name the node after its hostname', { host: ownHostname });
-  const title = `Name the node after its ${dialer?.host?.host === 'fqdn' ? 'full domain name' : 'IP address'}`;
-  return changing(subject, title, { host: hostFor(node, dialer), ...(isShort && { mode: 'name' }), ...flagFor(node) });
-}
-
-const withBase = (subject: Subject, base: string, note = ''): readonly Remedy[] =>
-  changing(subject, `Name the node \`${base.replace(/\$\{(\w+)\}/g, '$$$1')}\`${note}`, { base });
-
-/** The basename that discovery looks for, or else the name of the release. */
-const usualBase = ({ node, dialers }: Subject): string =>
-  wordOf(dialers.find(({ basename }) => basename)?.basename, node.release?.name ?? 'app');
 
 function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Problem | undefined {
   const { node } = subject;
@@ -292,14 +246,6 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
   ];
 }
 
-/** Adds the domain of the node's own host to the hosts of a list that have none. */
-function withDomain(subject: Subject, name: Name, list: Place): Edits {
-  const domain = /\.[a-z][\w.-]{0,200}$/i.exec(show(name.host))?.[0];
-  const written = textIn(subject, list);
-  const newText = written.replace(/:"(\w[\w-]{0,99}@[\w-]{1,99})"|:(\w{1,99}@\w{1,99})\b/g, `:"$1$2${domain}"`);
-  return domain === undefined || newText === written ? [] : [{ ...list, newText }];
-}
-
 /** Names that no other node can connect to, whatever finds them. */
 function unreachableName(subject: Subject, name: Name): readonly Problem[] {
   const { node, dialers } = subject;
@@ -407,24 +353,6 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
       remedies: withStableName(subject, name),
     },
   ];
-}
-
-/** None where the host changes and the nodes of a cluster need it: that takes a StatefulSet, and discovery by DNS names. */
-function withStableName(subject: Subject, name: Name): readonly Remedy[] {
-  const { node, configured, peers } = subject;
-  const changes = (part: Text): boolean => holesIn(part).some((hole) => hole.changes);
-  const note = ' (migrate the existing schema)';
-  if (!changes(name.host)) return withBase(subject, usualBase(subject), note);
-  const base = changes(name.base) && { base: usualBase(subject) };
-  const isLong = node.distribution.value === 'long';
-  const { container } = node;
-  const isAlone = configured.length === 0 && !hasSeveral(node) && peers.length === 1;
-  const isService = container?.platform === 'compose' && !isLong && !hasSeveral(node);
-  const stable = isAlone ? (isLong ? '127.0.0.1' : 'localhost') : isService ? container.names[0] : undefined;
-  if (stable !== undefined) return changing(subject, `Use the host \`${stable}\`${note}`, { ...base, host: { shell: stable } });
-  const workload = container?.pod?.workload;
-  if (!workload || kindOfResource(workload) !== 'StatefulSet' || configured.some(({ host }) => host?.host === 'address')) return [];
-  return changing(subject, `Name the node after its pod${note}`, { ...base, host: isLong ? { shell: '$(hostname -f)' } : ownHostname });
 }
 
 function* doubts({ node, dialers }: Subject): Iterable<Doubt> {

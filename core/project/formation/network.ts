@@ -5,7 +5,7 @@ import type { Place } from '../../text/positions';
 import { literalOf, show } from '../platforms/values';
 import { appending, type Edits, insertion, matchIn, remedy, textIn, wholeFile } from './edits';
 import { changing, editsFor } from './launch-edits';
-import { longNamesFor } from './names';
+import { longNamesFor } from './name-remedies';
 import { type Dialer, familyOf, hostKindOf, type Node } from './node';
 import { type Doubt, isOn, onNode, type Problem, placeOf, type Remedy, related, rpcOn, type Subject, wordOf } from './problem';
 

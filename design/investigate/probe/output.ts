@@ -1,5 +1,7 @@
 /** Finds the output of `probe.exs` among other lines, and checks that all of it arrived. */
-import { parseReport, type Report } from './report';
+
+import { parseReport } from './parse-report';
+import type { Report } from './report';
 
 /** The input has output of the probe that cannot be used. The message says why and what to do. */
 export class ProbeOutputError extends Error {}

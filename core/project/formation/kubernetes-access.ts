@@ -1,0 +1,85 @@
+/** Whether roles let discovery ask the Kubernetes API, and network policies let the nodes connect. */
+import { at, countOf, type Data, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
+import { kindOfResource, nameOfResource, namespaceOf, ofKind } from '../platforms/kubernetes';
+import type { Pod } from '../platforms/workload';
+import { lookupMode, matches, namePlace, selectorOf } from './kubernetes-selectors';
+import type { Dialer } from './node';
+import { type Doubt, type Problem, placeOf, type Remedy, related, replacing, type Subject, wordOf } from './problem';
+
+export function* access(subject: Subject, pod: Pod | undefined, dialer: Dialer): Iterable<Problem | Doubt> {
+  const resource = lookupMode(dialer);
+  const account = textAt(pod?.spec, 'serviceAccountName') ?? textAt(pod?.spec, 'serviceAccount') ?? 'default';
+  const resources = pod?.bundle.resources ?? [];
+  const bindings = resources.filter(
+    (each) =>
+      kindOfResource(each).endsWith('RoleBinding') && itemsAt(each, 'subjects').some((subject) => textAt(subject, 'name') === account),
+  );
+  const roles = bindings.map((binding) =>
+    resources.find(
+      (each) => kindOfResource(each) === textAt(binding, 'roleRef', 'kind') && nameOfResource(each) === textAt(binding, 'roleRef', 'name'),
+    ),
+  );
+  const rules = roles.flatMap((role) => itemsAt(role, 'rules'));
+  const has = (rule: Data, key: string, ...values: readonly (string | undefined)[]): boolean =>
+    textsAt(rule, key).some((each) => each === '*' || values.includes(each));
+  if (rules.some((rule) => has(rule, 'resources', resource) && has(rule, 'verbs', 'list'))) return;
+  const near =
+    rules.find((rule) => has(rule, 'resources', resource)) ??
+    rules.find((rule) => has(rule, 'resources', 'pods', 'endpoints') && has(rule, 'verbs', 'list'));
+  const place = placeOf(dialer.site);
+  if (resource !== undefined && near && !roles.includes(undefined)) {
+    const [key, missing] = has(near, 'resources', resource) ? ['verbs', 'list'] : ['resources', resource];
+    const [item] = itemsAt(near, key);
+    const list = at(near, key);
+    const title = `Allow the role to list ${resource}`;
+    yield {
+      id: 'role-lacks-resource',
+      message: `Discovery lists ${resource}, which the role of the pods does not allow, so the API returns 403 and no cluster forms. Add \`${missing}\` to its \`${key}\`.`,
+      place,
+      others: related(list?.place, 'The role allows only this.'),
+      remedies: item ? withItem(subject, title, item, missing) : [],
+    };
+    return;
+  }
+  const name = isTemplated(account) ? 'ACCOUNT' : account;
+  const namespace = wordOf([(pod && namespaceOf(pod.workload)) ?? ''], 'NAMESPACE');
+  yield {
+    id: 'rbac-missing',
+    message: `Discovery lists ${resource ?? 'pods or endpoints'} through the Kubernetes API, and no RBAC role in the files lets ${pod ? `the service account \`${name}\`` : 'its service account'} do that. Without one the API returns 403 and no cluster forms.`,
+    place,
+    confirm: {
+      command: `kubectl auth can-i list ${resource ?? 'endpoints'} -n ${namespace} --as system:serviceaccount:${namespace}:${pod ? wordOf([name], 'ACCOUNT') : 'ACCOUNT'}`,
+      expect: 'It prints `yes`.',
+    },
+  };
+}
+
+/** Inserts a word before the first item of a list, in either style. */
+function withItem({ project }: Subject, title: string, { place, outer }: Data, word: string): readonly Remedy[] {
+  const text = project.textOf(place.path) ?? '';
+  const before = text.slice(text.lastIndexOf('\n', outer.start) + 1, outer.start);
+  const newText = /^ *- +$/.test(before) ? `${word}\n${before}` : `"${word}", `;
+  return replacing(title, place.path, { start: outer.start, end: outer.start }, newText);
+}
+
+export function* policies({ node }: Subject, pod: Pod): Iterable<Doubt> {
+  const applying = ofKind(pod.bundle, 'NetworkPolicy').filter((policy) => {
+    const selector = selectorOf(at(policy, 'spec', 'podSelector', 'matchLabels'));
+    return (selector.length === 0 || matches(selector, pod.labels) !== false) && textsAt(policy, 'spec', 'policyTypes').join() !== 'Egress';
+  });
+  const rules = applying.flatMap((policy) => itemsAt(policy, 'spec', 'ingress'));
+  const allows = (port: number | undefined): boolean =>
+    rules.some((rule) => {
+      const ports = itemsAt(rule, 'ports').map((each) => [countOf(at(each, 'port')), countOf(at(each, 'endPort') ?? at(each, 'port'))]);
+      return ports.length === 0 || ports.some(([from = 0, to = 0]) => port !== undefined && from <= port && port <= to);
+    });
+  const [epmd, ports] = [node.epmdPort.value, node.ports.value];
+  const [policy] = applying;
+  if (!policy || ((epmd === 'none' || allows(epmd)) && allows(typeof ports === 'object' ? ports.min : undefined))) return;
+  yield {
+    id: 'ports-blocked',
+    message: `A NetworkPolicy limits traffic to these pods, and none of its rules allows both epmd and the ${ports === 'random' ? 'random ' : ''}distribution port by number. If they are closed, nodes cannot connect.`,
+    place: namePlace(policy),
+    confirm: { command: 'kubectl describe networkpolicy', expect: 'A rule allows both ports from the pods themselves.' },
+  };
+}

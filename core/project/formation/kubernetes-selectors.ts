@@ -1,0 +1,23 @@
+/** Label selectors, and what else the checks of Kubernetes resources share. */
+import type { Place } from '../../text/positions';
+import { at, type Data, entriesAt, isTemplated, textAt } from '../platforms/documents';
+import { literalOf } from '../platforms/values';
+import type { Dialer } from './node';
+
+export type Selector = readonly (readonly [key: string, value: string])[];
+
+/** Undefined where a template decides. */
+export function matches(selector: Selector, labels: Data | undefined): boolean | undefined {
+  const results = selector.map(([key, wanted]) => {
+    const value = textAt(labels, key);
+    return value === wanted || (isTemplated(`${key}${wanted}${value}`) ? undefined : false);
+  });
+  return results.includes(false) ? false : results.includes(undefined) ? undefined : selector.length > 0;
+}
+
+export const selectorOf = (data: Data | undefined): Selector => entriesAt(data).map(([key, value]) => [key, textAt(value) ?? '']);
+
+export const namePlace = (resource: Data): Place => (at(resource, 'metadata', 'name') ?? resource).place;
+
+export const lookupMode = ({ option, site }: Dialer): string | undefined =>
+  literalOf(option('kubernetes_ip_lookup_mode') ?? [site.isOpen ? { label: '' } : 'endpoints']);
