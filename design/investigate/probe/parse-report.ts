@@ -171,7 +171,6 @@ function parseMnesia(value: Fields): Mnesia {
   return {
     status: text(value.status) ?? 'stopped',
     members: texts(value.members),
-    onDisc: texts(value.on_disc),
     running: texts(value.running),
     tables: texts(value.tables),
     unreadable: texts(value.unreadable),

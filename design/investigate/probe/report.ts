@@ -123,7 +123,6 @@ export interface GlobalName {
 export interface Mnesia {
   readonly status: string;
   readonly members: readonly string[];
-  readonly onDisc: readonly string[];
   readonly running: readonly string[];
   readonly tables: readonly string[];
   /** Tables without a loaded copy on any running node. */
