@@ -100,3 +100,18 @@ test('generated files are up to date', () => {
   const { status, stderr } = spawnSync(process.execPath, ['scripts/generate.mjs', '--check'], { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
 });
+
+test('the architecture names every folder, and only files that exist', () => {
+  const named = [...readFileSync('docs/architecture.md', 'utf8').matchAll(/`([\w./-]+)`/g)].map(([, name = '']) => name);
+  const all = ['core', 'design', 'lab', 'server', 'cli', 'client', 'test'].flatMap(sources);
+  // The tree has one row for all families of rules, and one for the code of all options.
+  const folders = new Set(all.filter((file) => !/^(?:test|core\/rules|design\/code)\//.test(file)).map(path.posix.dirname));
+  assert.deepEqual(
+    [...folders].filter((folder) => !named.some((name) => `/${folder}`.endsWith(`/${name}`))),
+    [],
+  );
+  assert.deepEqual(
+    named.filter((name) => /\.(?:ts|ex)$/.test(name) && !existsSync(name) && !all.some((file) => file.endsWith(`/${name}`))),
+    [],
+  );
+});
