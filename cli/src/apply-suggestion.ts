@@ -1,6 +1,7 @@
 /** `netsplit check --apply-suggestion PATH:LINE`: what the light bulb does in an editor. */
 import path from 'node:path';
 import { applyEdits } from '../../core/text/positions';
+import { counted } from '../../core/text/words';
 import { slashed } from '../../server/src/disk.node';
 import type { Parsed } from './arguments';
 import { Failure } from './failure';
@@ -8,7 +9,7 @@ import { writeFixed } from './fix';
 import { suggestionDiff } from './format/suggestion-diff';
 import type { Host } from './host';
 import { type LintRequest, lintTargets } from './lint';
-import { count, findingsOf, regionOf, suggestionsOf } from './report';
+import { findingsOf, regionOf, suggestionsOf } from './report';
 import { oneLine } from './terminal';
 
 /** Which suggestion of the line is meant, counted from 1 in the order of the report. */
@@ -33,7 +34,7 @@ export async function applySuggestion(request: LintRequest, line: number, choice
     const others = lines.length > 0 ? `Lines of this file that have one: ${lines.join(', ')}.` : 'No other line of this file has one.';
     throw new Failure(`no finding at ${place} has a suggestion. ${others}`);
   }
-  if (!offer) throw new Failure(`\`--choice ${choice}\`: ${place} has only ${count(offers.length, 'suggestion')}.`);
+  if (!offer) throw new Failure(`\`--choice ${choice}\`: ${place} has only ${counted(offers.length, 'suggestion')}.`);
 
   const written: string[] = [];
   for (const file of new Set(offer.edits.map((edit) => edit.path ?? shown))) {

@@ -4,6 +4,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { hasBom, isUtf16 } from '../../core/text/encoding';
+import { counted } from '../../core/text/words';
 import { type Change, type Changes, changesFor, conflictIn } from '../../design/code/changes';
 import { startText } from '../../design/code/code';
 import { dependencyText } from '../../design/code/mix-file';
@@ -12,7 +13,6 @@ import { disk, reasonOf } from '../../server/src/disk.node';
 import { Failure } from './failure';
 import type { Host } from './host';
 import { isWithin, relativePath, upwards } from './paths';
-import { count } from './report';
 import { printableLines } from './terminal';
 import { placeOf, writeFile } from './write';
 
@@ -42,9 +42,11 @@ export async function writeCode(
   const none = `there is no code for this decision. ${code.none ?? ''}`.trimEnd();
   const start = apply && edited.length > 0 ? undefined : startText(code);
   host.note(
-    [code.files.length === 0 ? none : `wrote ${count(created.length, 'file')}.`, ...listed(created), ...(start ? [start] : [])].join('\n'),
+    [code.files.length === 0 ? none : `wrote ${counted(created.length, 'file')}.`, ...listed(created), ...(start ? [start] : [])].join(
+      '\n',
+    ),
   );
-  if (apply && edited.length > 0) host.note([`changed ${count(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
+  if (apply && edited.length > 0) host.note([`changed ${counted(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
   if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
     host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
   if (code.notes.length > 0) host.note(`remaining steps:\n${code.notes.map((note) => `* ${note}`).join('\n')}`);

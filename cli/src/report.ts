@@ -4,7 +4,7 @@ import type { LintFinding } from '../../core/lint/linter';
 import type { Rule, Severity } from '../../core/lint/rule';
 import type { Offer } from '../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../core/text/positions';
-import { counted as count } from '../../core/text/words';
+import { counted } from '../../core/text/words';
 import { safetyOf } from '../../core/workspace/fixing';
 import { relativePath } from './paths';
 
@@ -120,13 +120,13 @@ export function describeSummary(report: Report): string {
   const { summary, conclusion } = report;
   if (conclusion !== undefined) return conclusion;
   const kinds = severities.filter((severity) => summary[severity] > 0);
-  const found = kinds.map((severity) => (severity === 'info' ? `${summary.info} info` : count(summary[severity], severity))).join(', ');
+  const found = kinds.map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity))).join(', ');
   const extras = [
     ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
     ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
     ...describeCoverage(summary),
   ];
-  return `${found || 'No findings'} in ${count(summary.files, 'file')}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
+  return `${found || 'No findings'} in ${counted(summary.files, 'file')}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
 }
 
 /** What qualifies the number of checked files. */
@@ -138,9 +138,9 @@ export function describeCoverage({
 }: Coverage & Pick<Summary, 'skipped'>): readonly string[] {
   return [
     ...(nothingToCheck > 0 ? [`${nothingToCheck} of them had nothing to check`] : []),
-    ...(incomplete > 0 ? [`${count(incomplete, 'file')} not fully checked`] : []),
-    ...(skipped > 0 ? [`${count(skipped, 'file')} not linted`] : []),
-    ...(templates > 0 ? [`${count(templates, 'template')} not counted`] : []),
+    ...(incomplete > 0 ? [`${counted(incomplete, 'file')} not fully checked`] : []),
+    ...(skipped > 0 ? [`${counted(skipped, 'file')} not linted`] : []),
+    ...(templates > 0 ? [`${counted(templates, 'template')} not counted`] : []),
   ];
 }
 
@@ -167,8 +167,6 @@ export function describeFixes(report: Report): string | undefined {
   ];
   return sentences.length > 0 ? sentences.join(' ') : undefined;
 }
-
-export { count };
 
 /** What there is to say about texts as they are at one moment. */
 export interface Findings {

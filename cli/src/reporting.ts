@@ -2,6 +2,7 @@
 import path from 'node:path';
 import type { Severity } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
+import { counted } from '../../core/text/words';
 import { reasonOf } from '../../server/src/disk.node';
 import { asChoice, choiceOf, type Parsed } from './arguments';
 import { type Baseline, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
@@ -10,7 +11,7 @@ import { type FormatName, formatNames } from './format/formats';
 import type { ExitStatus, Host } from './host';
 import type { LintRun } from './lint';
 import { relativePath } from './paths';
-import { type Coverage, count, type Findings, findingsOf, type Note, type Report, severities } from './report';
+import { type Coverage, type Findings, findingsOf, type Note, type Report, severities } from './report';
 import { repositoryRoot } from './repository';
 import { readTool } from './tool';
 import { writeFile } from './write';
@@ -53,14 +54,14 @@ export function compare(
 ): Compared {
   if (options.writeBaseline !== undefined) {
     const known = writeBaseline(options.writeBaseline, host.cwd, findings);
-    host.note(`${count(known, 'finding')} written to \`${options.writeBaseline}\`.`);
+    host.note(`${counted(known, 'finding')} written to \`${options.writeBaseline}\`.`);
     const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));
     return { findings: { ...findings, results }, known, gone: 0 };
   }
   const compared = withoutKnown(findings, old, baseline, shown, host.cwd);
   if (compared.gone > 0) {
     host.note(
-      `${count(compared.gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline}\`.`,
+      `${counted(compared.gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline}\`.`,
     );
   }
   return compared;

@@ -1,7 +1,7 @@
 /** Where the time of a run goes, for `--timings`. */
 import { performance } from 'node:perf_hooks';
 import type { Finding, Rule } from '../../core/lint/rule';
-import { count } from './report';
+import { counted } from '../../core/text/words';
 
 export interface Timings {
   /** Runs `step` and counts its time under `name`, without that of the steps within it. */
@@ -76,7 +76,7 @@ export function createTimings(): Timings {
       [
         ...rows([...steps]),
         ...(rules.size > 0 ? ['The slowest rules:', ...rows([...rules].sort((a, b) => b[1] - a[1]).slice(0, slowest))] : []),
-        ...[...unfinished].map(([id, files]) => `${id} did not finish on ${count(files, 'file')}`),
+        ...[...unfinished].map(([id, files]) => `${id} did not finish on ${counted(files, 'file')}`),
       ].join('\n'),
   };
 }

@@ -1,8 +1,8 @@
 /** What the answers of the tools `race` and `drill` have in common. */
 
+import { counted } from '../../../core/text/words';
 import type { Place } from '../../../lab/history/place';
 import { describeAmounts } from '../lab/text';
-import { count } from '../report';
 import { oneLine } from '../terminal';
 
 export interface JsonLab<Finding> {
@@ -24,7 +24,7 @@ export function findingsAndSummary<Finding>(
     const head = `${path}:${line}: ${finding.severity}[${finding.rule}] ${message}`;
     return [head, ...(index < most.withSteps ? details : [])].map(oneLine).join('\n  ');
   });
-  const found = findings.length > 0 ? count(findings.length, 'finding') : 'No findings';
+  const found = findings.length > 0 ? counted(findings.length, 'finding') : 'No findings';
   const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
   return [
     ...capped(texts, most.findings),

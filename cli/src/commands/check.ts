@@ -4,6 +4,7 @@ import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { rules } from '../../../core/rules/index';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
+import { counted } from '../../../core/text/words';
 import { decode, slashed } from '../../../server/src/disk.node';
 import { applySuggestion, readChoice } from '../apply-suggestion';
 import type { Parsed } from '../arguments';
@@ -21,7 +22,7 @@ import { byPath, type FixedFile, type LintRun, lintTargets } from '../lint';
 import { remembering } from '../memory';
 import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
-import { count, describeNote, describeSummary, type Findings, type Note, type Report } from '../report';
+import { describeNote, describeSummary, type Findings, type Note, type Report } from '../report';
 import { compare, reportOf, statusOf, writeOutputs } from '../reporting';
 import { parseLevels } from '../settings';
 import { createSummaries } from '../summaries';
@@ -85,7 +86,7 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   }
   const { targets } = found;
   const changed = past && changedTargets(past, targets, disk);
-  if (changed) host.note(`${changed.length} of ${count(targets.length, 'file')} changed since \`${since}\`.`);
+  if (changed) host.note(`${changed.length} of ${counted(targets.length, 'file')} changed since \`${since}\`.`);
 
   if (parsed.has('explain-project')) await explainProjects(targets, run, host);
   const fixable = changed && { fixable: new Set(changed.map(({ file }) => file)) };
@@ -151,7 +152,7 @@ function writeFixes(fixes: readonly FixedFile[], host: Host): readonly Note[] {
       notes.push({ path: target.shown, message: error.message, fatal: true });
     }
   }
-  if (files > 0) host.note(`fixed ${count(findings, 'finding')} in ${count(files, 'file')}.`);
+  if (files > 0) host.note(`fixed ${counted(findings, 'finding')} in ${counted(files, 'file')}.`);
   return notes;
 }
 
@@ -173,7 +174,7 @@ async function explainProjects(targets: readonly Target[], { workspace, disk }: 
     const project = root === undefined ? undefined : await workspace.projects.factsOf(root, own);
     const cluster = targets.find(({ settings }) => settings.root === root)?.settings.cluster;
     if (project) host.note(explainProject(project, cluster, host.cwd, disk));
-    else host.note(`${count(own.length, 'file')} outside any Mix project: rules that only matter in a cluster keep their severity.`);
+    else host.note(`${counted(own.length, 'file')} outside any Mix project: rules that only matter in a cluster keep their severity.`);
   }
 }
 

@@ -1,6 +1,7 @@
 /** A diagnosis for people. Everything in it may come from a log, so every piece is made printable before it is coloured. */
+
+import { counted } from '../../../core/text/words';
 import type { Cause, Diagnosis, NodeView, Observation } from '../../../design/investigate/diagnosis';
-import { count } from '../report';
 import { type Colours, oneLine, printableLines } from '../terminal';
 import type { DeploymentSummary } from './project';
 
@@ -36,7 +37,7 @@ export function diagnosisText(report: Report, colours: Colours, showsAll: boolea
     ...list(source === 'project' ? 'To check' : 'Not known', unknown),
     [
       causes.length > 0
-        ? colours.bold(`${count(causes.length, 'cause')}${causes.length > 1 ? ', the most likely first' : ''}.`)
+        ? colours.bold(`${counted(causes.length, 'cause')}${causes.length > 1 ? ', the most likely first' : ''}.`)
         : (unknown.length > 0 ? colours.bold : colours.green)(nothingFound[source]),
     ],
   ];

@@ -1,10 +1,10 @@
 /** A run of `netsplit drill` for people: each failure with what led to it, then each drill's scenarios and what was watched. */
 
-import { seconds } from '../../../core/text/words';
+import { counted, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
 import type { Shown } from '../lab/findings';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
-import { count, type Report, severities } from '../report';
+import { type Report, severities } from '../report';
 import { type Colours, oneLine } from '../terminal';
 import { type DrillFinding, drillFindingsOf } from './findings';
 
@@ -24,7 +24,7 @@ export function formatDrill(report: Report, results: readonly DrillResult[], sho
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
-export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${count(of, 'run')}`;
+export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${counted(of, 'run')}`;
 
 function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, shown: Shown, colours: Colours): readonly string[] {
   const rows = failure.steps.map(({ at, node = '', text, place }) => ({
@@ -60,7 +60,7 @@ function summaryOf({ drill, scenarios, coverage }: DrillResult, shown: Shown, co
   const timeWidth = width(scenarios.map(({ durationMs }) => seconds(durationMs)));
   const lines = scenarios.flatMap(({ scenario, status, reason, runs, notes, durationMs }) => {
     const time = status === 'not-run' ? '' : seconds(durationMs);
-    const times = status === 'failed' ? describeRuns(runs) : runs.of > 1 ? count(runs.of, 'run') : undefined;
+    const times = status === 'failed' ? describeRuns(runs) : runs.of > 1 ? counted(runs.of, 'run') : undefined;
     const [remark = '', ...more] = [times, reason?.split('\n')[0], ...notes].flatMap((text) => (text ? [oneLine(text)] : []));
     const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth));
     return [
@@ -69,7 +69,7 @@ function summaryOf({ drill, scenarios, coverage }: DrillResult, shown: Shown, co
     ];
   });
   const where = drill.place ? ` (${shown(drill.place.path)}:${drill.place.line})` : '';
-  const shape = `${count(drill.nodes, 'node')}, split ${drill.split.join(' | ')}`;
+  const shape = `${counted(drill.nodes, 'node')}, split ${drill.split.join(' | ')}`;
   return [`${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`, ...lines, ...coverage.map(oneLine)];
 }
 
@@ -77,8 +77,8 @@ function summaryOf({ drill, scenarios, coverage }: DrillResult, shown: Shown, co
 export function describeRun(results: readonly DrillResult[]): string {
   const scenarios = results.flatMap((result) => result.scenarios);
   if (scenarios.length === 0) return 'No scenario ran.';
-  const drills = results.length > 1 ? `${count(results.length, 'drill')}, ` : '';
-  return `${drills}${count(scenarios.length, 'scenario')}: ${describeAmounts(amountsOf(statuses, scenarios))}.`;
+  const drills = results.length > 1 ? `${counted(results.length, 'drill')}, ` : '';
+  return `${drills}${counted(scenarios.length, 'scenario')}: ${describeAmounts(amountsOf(statuses, scenarios))}.`;
 }
 
 /** What was and was not watched, a sentence a line. */

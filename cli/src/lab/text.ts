@@ -1,8 +1,9 @@
 /** The parts of the text that `race` and `drill` have in common. */
 import type { LintFinding } from '../../../core/lint/linter';
+import { counted } from '../../../core/text/words';
 import { frame } from '../format/frame';
 import { severityColour } from '../format/severityColour';
-import { count, type Report, regionOf, severities } from '../report';
+import { type Report, regionOf, severities } from '../report';
 import { type Colours, oneLine } from '../terminal';
 
 /** The message and the place as `check` frames them. Without the source there is no code to show. */
@@ -22,7 +23,7 @@ export function findingHead(report: Report, path: string, { rule, severity, mess
 export function describeFindings({ summary }: Report): string {
   const found = severities
     .filter((severity) => summary[severity] > 0)
-    .map((severity) => (severity === 'info' ? `${summary.info} info` : count(summary[severity], severity)));
+    .map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity)));
   const extras = [
     ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
     ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
@@ -45,5 +46,5 @@ export function describeAmounts(amounts: Readonly<Record<string, number>>): stri
 /** The first and the last steps of a long list, and what `gap` makes of `… 12 steps` between them. */
 export function withoutMiddle<Step>(steps: readonly Step[], most: number, gap: (text: string) => Step): readonly Step[] {
   if (steps.length <= most) return steps;
-  return [...steps.slice(0, most / 2), gap(`… ${count(steps.length - most, 'step')}`), ...steps.slice(-most / 2)];
+  return [...steps.slice(0, most / 2), gap(`… ${counted(steps.length - most, 'step')}`), ...steps.slice(-most / 2)];
 }

@@ -1,7 +1,8 @@
 /** How the events of `netsplit race` are shown. */
+
+import { counted } from '../../../core/text/words';
 import type { RaceEvent } from '../../../lab/race/result';
 import type { Narration } from '../lab/progress';
-import { count } from '../report';
 import { jsonResult, jsonScenario } from './json';
 
 export function raceNarration(): Narration<RaceEvent> {
@@ -15,7 +16,7 @@ export function raceNarration(): Narration<RaceEvent> {
     },
     status(event) {
       if (event.type === 'finished' && event.result.status === 'failed') failed++;
-      return event.type === 'progress' ? [count(event.schedules, 'run'), ...(failed > 0 ? [`${failed} failed`] : [])] : [];
+      return event.type === 'progress' ? [counted(event.schedules, 'run'), ...(failed > 0 ? [`${failed} failed`] : [])] : [];
     },
   };
 }

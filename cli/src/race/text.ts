@@ -1,8 +1,10 @@
 /** A run of `netsplit race` for people: each failure with its two columns of steps, then what was and was not covered. */
+
+import { counted } from '../../../core/text/words';
 import type { RaceFailure, RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { Shown } from '../lab/findings';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
-import { count, type Report } from '../report';
+import type { Report } from '../report';
 import { type Colours, oneLine } from '../terminal';
 import { type RaceFinding, raceFindingsOf } from './findings';
 
@@ -63,7 +65,7 @@ export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inco
 export function describeRun({ results }: RaceReport): string {
   if (results.length === 0) return 'No scenario ran.';
   const schedules = results.reduce((sum, result) => sum + result.schedules, 0);
-  return `${count(results.length, 'scenario')}, ${count(schedules, 'schedule')}: ${describeAmounts(amountsOf(statuses, results))}.`;
+  return `${counted(results.length, 'scenario')}, ${counted(schedules, 'schedule')}: ${describeAmounts(amountsOf(statuses, results))}.`;
 }
 
 /** What the run covered and what it did not, a sentence a line. */
@@ -84,14 +86,14 @@ export function coverage({ results, notes, unexercised = [] }: RaceReport, shown
       : []),
     ...scenarioNotes(results),
     ...(accepted.length > 0
-      ? [`Accepted in ${count(accepted.length, 'scenario')}: ${kinds.join(', ')}. Show them with --accept none.`]
+      ? [`Accepted in ${counted(accepted.length, 'scenario')}: ${kinds.join(', ')}. Show them with --accept none.`]
       : []),
     ...capped(undone('skipped', 'Skipped')),
     ...undone('not-run', 'Not run'),
     ...notes,
     ...(unexercised.length > 0
       ? [
-          `Never exercised: ${count(unexercised.length, 'function')} that ${unexercised.length === 1 ? 'writes' : 'write'}. Race one with --call.`,
+          `Never exercised: ${counted(unexercised.length, 'function')} that ${unexercised.length === 1 ? 'writes' : 'write'}. Race one with --call.`,
         ]
       : []),
     ...capped(
