@@ -3,8 +3,10 @@ export class LabError extends Error {
   override readonly name: string = 'LabError';
 }
 
+const excerptLines = 30;
+
 /** The last lines of a program's output, indented to follow a message. */
-export function excerpt(output: string, lines = 30): string {
-  const kept = output.trim().split('\n').slice(-lines);
+export function excerpt(output: string): string {
+  const kept = output.trim().split('\n').slice(-excerptLines);
   return output.trim() === '' ? '' : `\n\n${kept.map((line) => `    ${line}`.trimEnd()).join('\n')}`;
 }

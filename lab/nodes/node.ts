@@ -158,12 +158,12 @@ export class LabNode {
     if (failure) throw startTimeoutError(this.vm.output(), this.label, startTimeoutMs);
   }
 
-  /** Stops the application and its dependencies, and restores their environment. Unless `keepFiles`, removes the files that they created. */
-  async stopApplication({ keepFiles = false } = {}): Promise<void> {
+  /** Stops the application and its dependencies, restores their environment, and removes the files that they created. */
+  async stopApplication(): Promise<void> {
     if (!this.#isRunning) return;
     await this.call(stop, {}, startTimeoutMs);
     this.#isRunning = false;
-    if (!keepFiles) this.copy.removeNewFiles();
+    this.copy.removeNewFiles();
   }
 
   /** Ends the VM from outside, and then the programs that it started. `SIGTERM` stops its applications first, as in a release. */

@@ -45,14 +45,8 @@ export const placeOf = ({ path, range }: Place): Place => ({ path, range });
 export const related = (place: Place | undefined, message: string): Problem['others'] => (place ? [{ ...placeOf(place), message }] : []);
 
 /** Nothing if the range is not known. */
-export const replacing = (
-  title: string,
-  path: string | undefined,
-  range: Range | undefined,
-  newText: string,
-  confirm?: string,
-): readonly Remedy[] =>
-  path !== undefined && range ? [{ title, edits: [{ path, range, newText, ...(confirm !== undefined && { confirm }) }] }] : [];
+export const replacing = (title: string, path: string | undefined, range: Range | undefined, newText: string): readonly Remedy[] =>
+  path !== undefined && range ? [{ title, edits: [{ path, range, newText }] }] : [];
 
 export const isOn = ({ enabled }: Dialer): boolean => enabled.value === true;
 
