@@ -86,6 +86,29 @@ export function choiceOf<T extends string>(parsed: Parsed, flag: string, choices
   return value === undefined ? fallback : asChoice(value, choices, `\`--${flag}\``);
 }
 
+/** `--format`, else `fallback`. */
+export function formatOf<T extends string>(parsed: Parsed, formats: readonly T[], fallback: T): T {
+  return asFormat(parsed.value('format') ?? fallback, formats, '`--format`');
+}
+
+/** `pretty` and `text` are two names of the format for people. */
+export function asFormat<T extends string>(value: string, formats: readonly T[], where: string): T {
+  const names = ['pretty', 'text'];
+  return formats.find((format) => names.includes(value) && names.includes(format)) ?? asChoice(value, formats, where);
+}
+
+/** Throws a Failure if `flag` is given with one of `others`. */
+export function refuseTogether(parsed: Parsed, flag: string, others: readonly string[]): void {
+  const other = parsed.has(flag) ? others.find(parsed.has) : undefined;
+  if (other !== undefined) throw new Failure(`\`--${flag}\` cannot be combined with \`--${other}\`.`);
+}
+
+/** Throws a Failure if `flag` is given without any of `needed`. */
+export function requireWith(parsed: Parsed, flag: string, needed: readonly string[]): void {
+  if (parsed.has(flag) && !needed.some(parsed.has))
+    throw new Failure(`\`--${flag}\` requires ${needed.map((name) => `\`--${name}\``).join(' or ')}.`);
+}
+
 /** `value` as one of `choices`; `where` begins the sentence of the error. */
 export function asChoice<T extends string>(value: string, choices: readonly T[], where: string): T {
   const choice = choices.find((candidate) => candidate === value);

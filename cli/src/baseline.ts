@@ -3,9 +3,9 @@
 import path from 'node:path';
 import type { Severity } from '../../core/lint/rule';
 import { decodeText } from '../../core/text/encoding';
-import { reasonOf } from '../../server/src/disk.node';
 import { Failure } from './failure';
 import { createFingerprints } from './format/fingerprint';
+import { writing, writtenBy } from './output-files';
 import { relativePath } from './paths';
 import { type Findings, findingsOf, severities } from './report';
 import type { Witness } from './witness';
@@ -63,11 +63,8 @@ export function readBaseline(given: string, cwd: string, witness: Witness): Base
 export function writeBaseline(given: string, cwd: string, all: Findings): number {
   const file = path.resolve(cwd, given);
   const findings = knownFindings(all, file, cwd);
-  try {
-    writeFile(file, `${JSON.stringify({ version: 1, findings }, null, 2)}\n`, 'anything', cwd);
-  } catch (error) {
-    throw new Failure(`the baseline cannot be written to \`${given}\`: ${reasonOf(error)}.`);
-  }
+  const text = `${JSON.stringify({ version: 1, findings }, null, 2)}\n`;
+  writing(writtenBy['write-baseline'], file, cwd, () => writeFile(file, text, 'anything', cwd));
   return findings.length;
 }
 

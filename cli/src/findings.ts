@@ -1,15 +1,21 @@
 /** The findings at paths, for those who do more with them than report them. */
+
 import type { Asked } from '../../core/lint/configuration';
 import type { Rule } from '../../core/lint/rule';
+import type { ProjectFacts } from '../../core/project/project';
 import { rules } from '../../core/rules/index';
 import { factsOfFinding } from '../../design/investigate/evidence';
 import type { FindingFacts } from '../../design/investigate/gotcha';
+import { Failure } from './failure';
 import { findTargets, type Target } from './files';
 import type { Host } from './host';
 import { type LintRun, lintTargets } from './lint';
+import { relativePath } from './paths';
 import { describeNote, findingsOf } from './report';
 import { oneLine } from './terminal';
 import { openWorkspace, type RunWorkspace } from './workspace';
+
+export type Progress = (done: number, total: number) => void;
 
 interface Wanted {
   /** Absent: all. */
@@ -17,6 +23,7 @@ interface Wanted {
   /** What holds besides the configuration. */
   readonly asked?: Asked;
   readonly suggesting?: boolean;
+  readonly progress?: Progress | undefined;
   /** Which of the files are linted; absent: all. */
   choose?(targets: readonly Target[]): readonly Target[];
 }
@@ -24,14 +31,36 @@ interface Wanted {
 /** Lints the paths as they are configured. What cannot be read is noted. */
 export async function lintPaths(
   paths: readonly string[],
-  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false }: Wanted,
+  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false, progress }: Wanted,
   { cwd, note }: Pick<Host, 'cwd' | 'note'>,
   opened: RunWorkspace,
 ): Promise<LintRun> {
   const { targets, notes } = await findTargets(paths, opened.workspace, asked, cwd);
-  const run = await lintTargets({ ...opened, targets: choose(targets), asked, rules: wanted, cwd, suggesting });
+  const run = await lintTargets({
+    ...opened,
+    targets: choose(targets),
+    asked,
+    rules: wanted,
+    cwd,
+    suggesting,
+    ...(progress && { progress }),
+  });
   for (const one of [...notes, ...run.notes]) note(oneLine(describeNote(one)));
   return run;
+}
+
+/** Lints the files of one project, without those of projects inside it. */
+export async function lintProject(
+  root: string,
+  wanted: Omit<Wanted, 'choose'>,
+  host: Pick<Host, 'cwd' | 'note'>,
+  opened: RunWorkspace,
+): Promise<LintRun & { readonly project: ProjectFacts }> {
+  wanted.progress?.(0, 0);
+  const project = await opened.workspace.projects.factsOf(root);
+  if (!project) throw new Failure(`the project \`${relativePath(host.cwd, root)}\` cannot be read.`);
+  const choose = (targets: readonly Target[]) => targets.filter(({ settings }) => settings.root === root);
+  return { project, ...(await lintPaths([root], { ...wanted, choose }, host, opened)) };
 }
 
 /** The findings of these rules with the code around each, before and after its fix, whatever profile the rules belong to. */

@@ -7,6 +7,14 @@ export function relativePath(from: string, absolute: string): string {
   return (relative === '' ? '.' : relative).split(path.sep).join('/');
 }
 
+/** A path from the root of a project as the report shows it. */
+export type Shown = (file: string) => string;
+
+export const shownFrom =
+  (cwd: string, root: string): Shown =>
+  (file) =>
+    relativePath(cwd, path.resolve(root, file));
+
 /** Whether `candidate` is `directory` or lies below it; both absolute. */
 export function isWithin(directory: string, candidate: string): boolean {
   const relative = path.relative(directory, candidate);

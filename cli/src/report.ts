@@ -1,4 +1,4 @@
-/** What a run of `check` has to say: plain data that the formats read. */
+/** What a run has to say: plain data that the formats read. */
 import { resolve } from 'node:path';
 import type { LintFinding } from '../../core/lint/linter';
 import type { Rule, Severity } from '../../core/lint/rule';
@@ -12,6 +12,14 @@ export interface ReportedFinding extends LintFinding {
   /** Its suggestions, where the report shows them: laid out, and each edit with its path. */
   readonly offers?: readonly Offer[];
 }
+
+export interface ReportedRule extends Rule {
+  /** Where it has no page in `docs/rules`: its explanation as Markdown, and the file in `docs` that is its manual. */
+  readonly page?: { readonly text: string; readonly file: string };
+}
+
+/** From the root of the package. */
+export const pagePathOf = ({ id, page }: ReportedRule): string => `docs/${page?.file ?? `rules/${id}.md`}`;
 
 /** A finding that a comment turned off. */
 export type Suppressed = LintFinding & { readonly reason?: string };
@@ -56,6 +64,8 @@ export interface Document {
   readonly text: string;
   /** Offsets of the starts of its lines. */
   readonly starts: readonly number[];
+  /** Where only some lines are kept, as of a log: the number that each has in the file. */
+  readonly lineNumbers?: readonly number[];
 }
 
 export interface Report {
@@ -65,7 +75,7 @@ export interface Report {
   readonly notes: readonly Note[];
   /** By path, for every file that a finding or related place is in. */
   readonly documents: ReadonlyMap<string, Document>;
-  readonly rules: readonly Rule[];
+  readonly rules: readonly ReportedRule[];
   readonly tool: Tool;
   /** The working directory, absolute. */
   readonly cwd: string;
@@ -97,10 +107,22 @@ export function documentOf(text: string): Document {
   return { text, starts: lineStarts(text) };
 }
 
+/** The line without its indentation. */
+export function lineRange({ text, starts }: Document, line: number): Range {
+  const from = starts[line - 1] ?? 0;
+  const content = text.slice(from, starts[line] ?? text.length);
+  const start = from + content.length - content.trimStart().length;
+  return content.trim() === '' ? { start: from, end: from } : { start, end: start + content.trim().length };
+}
+
 /** Where `range` is in the file at `path`. */
 export function regionOf(report: Pick<Report, 'documents'>, path: string, range: Range): Region {
-  const starts = report.documents.get(path)?.starts ?? [0];
-  return { start: positionAt(starts, range.start), end: positionAt(starts, range.end) };
+  const { starts = [0], lineNumbers = [] } = report.documents.get(path) ?? {};
+  const at = (offset: number): Position => {
+    const { line, column } = positionAt(starts, offset);
+    return { line: lineNumbers[line - 1] ?? line, column };
+  };
+  return { start: at(range.start), end: at(range.end) };
 }
 
 /** A path of the report as code hosts want it: relative to the root of the repository. */
@@ -115,10 +137,13 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
 
 export const suggestionsOf = ({ offers = [] }: ReportedFinding): readonly Offer[] => offers;
 
-/** The summary as a sentence: `2 errors, 1 warning in 10 files`. */
-export function describeSummary(report: Report): string {
-  const { summary, conclusion } = report;
-  if (conclusion !== undefined) return conclusion;
+/** The summary as a sentence: `2 errors, 1 warning in 10 files.` */
+export function describeSummary({ summary, conclusion }: Report): string {
+  return conclusion ?? describeFindings(summary, ` in ${counted(summary.files, 'file')}`);
+}
+
+/** `1 error, 2 warnings (1 suppressed).` */
+export function describeFindings(summary: Summary, where = ''): string {
   const kinds = severities.filter((severity) => summary[severity] > 0);
   const found = kinds.map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity))).join(', ');
   const extras = [
@@ -126,7 +151,7 @@ export function describeSummary(report: Report): string {
     ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
     ...describeCoverage(summary),
   ];
-  return `${found || 'No findings'} in ${counted(summary.files, 'file')}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
+  return `${found || 'No findings'}${where}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
 }
 
 /** What qualifies the number of checked files. */

@@ -1,16 +1,16 @@
 /** What the commands that report findings share: the flags for files and baselines, the report, and the exit status. */
+
 import path from 'node:path';
 import type { Severity } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 import { counted } from '../../core/text/words';
-import { reasonOf } from '../../server/src/disk.node';
-import { asChoice, choiceOf, type Parsed } from './arguments';
+import { asFormat, choiceOf, type Parsed, refuseTogether } from './arguments';
 import { type Baseline, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
 import { Failure } from './failure';
 import { type FormatName, formatNames } from './format/formats';
 import type { ExitStatus, Host } from './host';
 import type { LintRun } from './lint';
-import { relativePath } from './paths';
+import { checkOutputFiles, writing, writtenBy } from './output-files';
 import { type Coverage, type Findings, findingsOf, type Note, type Report, severities } from './report';
 import { repositoryRoot } from './repository';
 import { readTool } from './tool';
@@ -24,22 +24,24 @@ export interface Reporting {
   readonly failOn: Severity | 'never';
 }
 
-export function readReporting(parsed: Parsed, host: Host): Reporting {
-  if (parsed.has('baseline') && parsed.has('write-baseline')) throw new Failure('`--baseline` and `--write-baseline` cannot be combined.');
+/** `failOn` is the default of `--fail-on`. */
+export function readReporting(parsed: Parsed, host: Host, failOn: Severity = 'warning'): Reporting {
+  refuseTogether(parsed, 'baseline', ['write-baseline']);
   const outputs = parsed.values('output-file').map((value) => {
     const colon = value.indexOf(':');
     if (colon < 1 || colon === value.length - 1)
       throw new Failure(`\`--output-file ${value}\`: expected FORMAT:PATH, such as \`sarif:netsplit.sarif\`.`);
-    const format = asChoice(value.slice(0, colon), formatNames, `\`--output-file ${value}\`: the format`);
+    const format = asFormat(value.slice(0, colon), formatNames, `\`--output-file ${value}\`: the format`);
     return { format, path: path.resolve(host.cwd, value.slice(colon + 1)) };
   });
+  checkOutputFiles(parsed, host.cwd);
   return {
     outputs,
     listsSuppressed:
       choiceOf(parsed, 'sarif-suppressed', ['include', 'omit'], host.env.GITHUB_ACTIONS === 'true' ? 'omit' : 'include') === 'include',
     baseline: parsed.value('baseline'),
     writeBaseline: parsed.value('write-baseline'),
-    failOn: choiceOf(parsed, 'fail-on', [...severities, 'never'], 'warning'),
+    failOn: choiceOf(parsed, 'fail-on', [...severities, 'never'], failOn),
   };
 }
 
@@ -106,13 +108,8 @@ export function reportOf(
 
 /** Writes the files of `--output-file`. */
 export function writeOutputs(options: Reporting, host: Host, textOf: (format: FormatName) => string): void {
-  for (const output of options.outputs) {
-    try {
-      writeFile(output.path, textOf(output.format), 'anything', host.cwd);
-    } catch (error) {
-      throw new Failure(`the report cannot be written to \`${relativePath(host.cwd, output.path)}\`: ${reasonOf(error)}.`);
-    }
-  }
+  for (const { format, path: file } of options.outputs)
+    writing(writtenBy['output-file'], file, host.cwd, () => writeFile(file, textOf(format), 'anything', host.cwd));
 }
 
 export function statusOf(report: Report, failOn: Severity | 'never'): ExitStatus {

@@ -1,8 +1,11 @@
 /** What the command line says of rules. */
 
-import { type Level, levels } from '../../core/lint/configuration';
+import type { Level } from '../../core/lint/configuration';
+import { levels } from '../../core/lint/configuration';
+import { labRule } from '../../core/lint/lab-rules';
 import { retiredRule } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
+import { rules as checkRules } from '../../core/rules/index';
 import { didYouMean } from '../../core/text/nearest';
 import { Failure } from './failure';
 
@@ -14,11 +17,18 @@ export function parseLevels(values: readonly string[], rules: readonly Rule[]): 
     if (equals < 1) throw new Failure(`\`--rule ${value}\`: expected ID=LEVEL, such as \`--rule ${rules[0]?.id ?? 'some-rule'}=off\`.`);
     const id = value.slice(0, equals);
     const level = levels.find((candidate) => candidate === value.slice(equals + 1));
-    if (!rules.some((rule) => rule.id === id) && !retiredRule(id)) throw new Failure(unknownRule(`--rule ${value}`, id, rules));
+    if (!rules.some((rule) => rule.id === id) && !retiredRule(id))
+      throw new Failure(foreignRule(`--rule ${value}`, id) ?? unknownRule(`--rule ${value}`, id, rules));
     if (!level) throw new Failure(`\`--rule ${value}\`: the level must be one of ${levels.join(', ')}.`);
     overrides.set(id, level);
   }
   return overrides;
+}
+
+/** The sentence for a rule of another command. */
+function foreignRule(where: string, id: string): string | undefined {
+  const command = checkRules.some((rule) => rule.id === id) ? 'check' : labRule(id) && id.split('-')[0];
+  return command && `\`${where}\`: this command does not report \`${id}\`; \`netsplit ${command}\` does.`;
 }
 
 /** The sentence for a rule id that no rule has; `where` is what the user wrote. */
@@ -27,5 +37,8 @@ export function unknownRule(where: string, id: string, rules: readonly Rule[]): 
     id,
     rules.map((rule) => rule.id),
   );
-  return `\`${where}\`: there is no rule \`${id}\`.${meant || ' `netsplit rules` lists them.'}`;
+  const advice = rules.some((rule) => checkRules.includes(rule))
+    ? ' `netsplit rules` lists them.'
+    : ' Use the id in the brackets of a finding.';
+  return `\`${where}\`: there is no rule \`${id}\`.${meant || advice}`;
 }

@@ -130,7 +130,7 @@ test('where git cannot tell: status 2, nothing on stdout, and what to do', async
     [cwd, ['--changed-since', 'main'], /no common ancestor/],
     [cwd, ['--changed-since', 'HEAD', path.join(lone, 'a.ex')], /is not in the repository of the working directory/],
     [lone, ['--changed-since', 'HEAD'], /the working directory is not in a git repository/],
-    [cwd, ['--changed-since', 'HEAD', '--stdin-filename', 'a.ex', '-'], /cannot be used with standard input/],
+    [cwd, ['--changed-since', 'HEAD', '--stdin-filename', 'a.ex', '-'], /cannot be combined with standard input/],
     [cwd, ['--changed-since'], /`--changed-since` needs a value/],
   ];
   for (const [at, args, message] of wrong) {

@@ -53,7 +53,7 @@ test('--apply writes nothing where a module of that name exists, or one file can
 
 test('--apply needs --code', async (t) => {
   const { status, stderr } = await netsplit(['decide', '--kind', 'cart', '--apply'], { cwd: directory(t, {}) });
-  assert.deepEqual([status, stderr], [2, 'netsplit: `--apply` needs `--code DIR`.\n']);
+  assert.deepEqual([status, stderr], [2, 'netsplit: `--apply` requires `--code`.\n']);
 });
 
 test('nothing is written where the module or the table exists, with or without --apply', async (t) => {

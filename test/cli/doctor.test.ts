@@ -47,7 +47,7 @@ test('gzip, UTF-16 and invalid bytes are read', async (t) => {
     cwd: directory(t, files),
   });
   const { version, source, causes } = JSON.parse(stdout);
-  assert.deepEqual([status, version, source, stderr], [1, 1, 'log', 'netsplit: standard input is empty.\n']);
+  assert.deepEqual([status, version, source, stderr], [1, 1, 'log', 'netsplit: standard input is empty.\nnetsplit: 1 error. 1 cause.\n']);
   assert.deepEqual(
     causes[0].evidence.map(({ log }: { log: { file: string } }) => log.file),
     Object.keys(files),

@@ -198,7 +198,7 @@ test('wrong flags and damaged histories fail before anything is built or written
     ['--save a.drill.exs', /`--save` cannot be combined with files/],
     ['a.race.exs', /Run it with `netsplit race`/],
     ['history-1.json', /use `--render`/],
-    ['a.drill.exs/b', /no such file/],
+    ['a.drill.exs/b', /a part of the path is not a directory/],
     ['none', /no drill files/],
     ['--html missing/out.html', /the picture cannot be written to `missing\/out\.html`/],
     ['--history lib', /the history cannot be written to `lib`: is a directory/],

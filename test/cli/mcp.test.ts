@@ -91,7 +91,7 @@ test('race and drill refuse bad arguments before anything runs', async (t) => {
     [{ path: elsewhere }, /outside of the project/],
     [{ path: 'mix.exs' }, /not a directory/],
     [{ files: ['link.race.exs:3'] }, /outside of the project/],
-    [{ files: ['--save'] }, /`--save`: no such file/],
+    [{ files: ['--save'] }, /`--save`: does not exist/],
   ] as const) {
     const { text, failed } = await call('race', args);
     assert.ok(failed, text);

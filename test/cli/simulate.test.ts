@@ -62,7 +62,7 @@ test('a bad file or flag is refused, with the place', async (t) => {
     ['--scenario missing.yaml', /`missing\.yaml` cannot be read/],
     ['--preset majority-splt', /Did you mean `majority-split`\?/],
     ['--preset even-split --nodes 3', /`--nodes` does not apply/],
-    ['ra --presets', /`ra` and `--presets` cannot be used together/],
+    ['ra --presets', /`ra` cannot be combined with `--presets`/],
     ['ra --seed 1.5', /`--seed` must be a whole number/],
     ['ra --story drift', /`--story` must be one of one-way-cut, fast-clock, slow-clock/],
   ] as const) {

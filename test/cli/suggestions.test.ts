@@ -113,7 +113,7 @@ test('--apply-suggestion writes nothing where it cannot tell what is meant', asy
     ['counter.ex:1', /no finding at counter\.ex:1 has a suggestion\. Lines of this file that have one: \d/],
     ['counter.ex', /`--apply-suggestion counter\.ex`: expected PATH:LINE/],
     ['counter.ex:6 --choice 3', /has only 2 suggestions/],
-    ['counter.ex:6 --fix', /cannot be used with `--fix`/],
+    ['counter.ex:6 --fix', /cannot be combined with `--fix`/],
   ];
   await Promise.all(
     mistakes.map(async ([args, message]) => {

@@ -303,7 +303,7 @@ test('what cannot be recorded gets a message', async () => {
   const plain = writeProject({ 'mix.exs': mixExs('plain'), 'a.race.exs': '' });
   const cases = [
     [[], /has no Ecto Repo.*--call/],
-    [['test/none_test.exs:3'], /`test\/none_test.exs`: no such file/],
+    [['test/none_test.exs:3'], /`test\/none_test.exs`: does not exist/],
     [['a.race.exs'], /is a race file/],
     [['--call', ':ok'], /cannot be combined with `--call`/],
   ] as const;

@@ -1,13 +1,14 @@
 /** What the tool `doctor` answers. */
+
 import path from 'node:path';
 import type { Diagnosis } from '../../../design/investigate/diagnosis';
 import { createDoctor, diagnoseProject } from '../../../design/investigate/doctor';
 import { slashed } from '../../../server/src/disk.node';
-import { projectAt } from '../commands/review';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
 import { readProject, summariesOf } from '../doctor/project';
 import { diagnosisText, observationText } from '../doctor/text';
 import { Failure } from '../failure';
+import { projectAt } from '../project';
 import { oneLine, plain, printableLines } from '../terminal';
 import { openProject } from './project';
 

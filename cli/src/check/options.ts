@@ -1,13 +1,14 @@
 /** The flags of `netsplit check`, and what they ask for. */
-import { choiceOf, describeFlags, type Flags, type Parsed, wholeNumber } from '../arguments';
+import { type Flags, formatOf, type Parsed, refuseTogether, requireWith, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
-import { reportFlags, statusLineOf } from '../flags';
+import { flagsAndStatus, lintProgressOf, sharedFlags } from '../flags';
 import { type FormatName, formatNames } from '../format/formats';
 import type { Host } from '../host';
 import type { Fixing } from '../lint';
+import { pathsOf } from '../project';
 import { type Reporting, readReporting } from '../reporting';
 
-export const flags: Flags = {
+const ownFlags: Flags = {
   fix: { help: 'apply safe fixes, also to findings in the baseline, and report what remains' },
   'unsafe-fixes': { help: 'with --fix or --diff: include fixes that need review' },
   diff: { help: 'show what --fix would change, without writing it' },
@@ -27,8 +28,11 @@ export const flags: Flags = {
   },
   timings: { help: 'print a timing breakdown to stderr' },
   'no-cache': { help: 'neither read nor write the cache' },
-  ...reportFlags(formatNames, 'pretty on a terminal, else concise'),
 };
+
+const shared = sharedFlags(formatNames, 'pretty on a terminal, else concise');
+
+export const flags: Flags = { ...ownFlags, ...shared };
 
 export const help = `Lint Elixir files.
 
@@ -38,10 +42,7 @@ PATH is a file or a directory (default: the working directory). In directories, 
 and files that configure how a project runs: vm.args, env.sh, Dockerfiles, fly.toml and YAML. It skips deps, _build,
 node_modules, .elixir_ls and whatever .gitignore excludes. Files named on the command line are always linted.
 
-Flags:
-${describeFlags(flags)}
-
-Exit status: 0 no findings at or above --fail-on; 1 findings; 2 error.
+${flagsAndStatus(ownFlags, shared)}
 
 Examples:
   netsplit check
@@ -69,7 +70,7 @@ export interface Options extends Reporting {
 }
 
 /** The flags that only say what is reported, and how. */
-const reporting = ['format', 'sarif-suppressed', 'strict', 'rule', 'config', 'baseline', 'fail-on', 'jobs', 'no-progress'];
+const reporting = ['format', 'sarif-suppressed', 'strict', 'rule', 'config', 'baseline', 'fail-on', 'jobs', 'no-progress', 'project'];
 
 /** Whether the run reads only files and writes only its report: only such a run can be remembered. */
 export function isRepeatable(parsed: Parsed): boolean {
@@ -78,26 +79,24 @@ export function isRepeatable(parsed: Parsed): boolean {
 
 export function readOptions(parsed: Parsed, host: Host): Options {
   const diff = parsed.has('diff');
-  if (parsed.has('unsafe-fixes') && !parsed.has('fix') && !diff) throw new Failure('`--unsafe-fixes` requires `--fix` or `--diff`.');
+  requireWith(parsed, 'unsafe-fixes', ['fix', 'diff']);
   if (diff && parsed.has('format'))
     throw new Failure('`--diff` prints changes instead of a report. Remove `--format`, or use `--output-file`.');
   if (parsed.has('changed-since') && parsed.positionals.includes('-'))
-    throw new Failure('`--changed-since` cannot be used with standard input.');
+    throw new Failure('`--changed-since` cannot be combined with standard input.');
   if (parsed.has('changed-since') && parsed.has('write-baseline'))
     throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
-  if (parsed.has('choice') && !parsed.has('apply-suggestion')) throw new Failure('`--choice` requires `--apply-suggestion`.');
-  const rival = parsed.has('apply-suggestion') && ['fix', 'diff', 'why', 'changed-since', 'format'].find((flag) => parsed.has(flag));
-  if (rival) throw new Failure(`\`--apply-suggestion\` cannot be used with \`--${rival}\`.`);
+  requireWith(parsed, 'choice', ['apply-suggestion']);
+  refuseTogether(parsed, 'apply-suggestion', ['fix', 'diff', 'why', 'changed-since', 'format']);
   const unsafe = parsed.has('unsafe-fixes');
-  const statusLine = statusLineOf(parsed, host);
   return {
     ...readReporting(parsed, host),
-    paths: parsed.positionals,
-    format: choiceOf(parsed, 'format', formatNames, host.stdout.isTTY ? 'pretty' : 'concise'),
+    paths: pathsOf(parsed),
+    format: formatOf(parsed, formatNames, host.stdout.isTTY ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
     diff,
     jobs: wholeNumber(parsed, 'jobs', 9999),
     changedSince: parsed.value('changed-since'),
-    progress: (done, total) => statusLine.show(done === 0 ? 'Reading the project' : `File ${done} of ${total}`),
+    progress: lintProgressOf(parsed, host),
   };
 }

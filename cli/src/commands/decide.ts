@@ -1,4 +1,5 @@
 /** `netsplit decide`: how one thing that a cluster keeps or runs should replicate. */
+
 import path from 'node:path';
 import { plain } from '../../../core/text/markdown';
 import { codeFor } from '../../../design/code/code';
@@ -14,7 +15,7 @@ import { format1Json } from '../../../design/show/format1-json';
 import { type Report, reportJson, reportOf, titleOf } from '../../../design/show/report';
 import { sectionWith } from '../../../design/show/saved';
 import { answersIn, type GivenAnswers } from '../answers';
-import { choiceOf, describeFlags, describeRows, type Flags, helpFlag, type Parsed } from '../arguments';
+import { describeFlags, describeRows, type Flags, formatOf, helpFlag, type Parsed, requireWith } from '../arguments';
 import { askDecision } from '../ask';
 import { writeCode } from '../code';
 import { Failure } from '../failure';
@@ -68,10 +69,10 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit decide\` takes no arguments, got \`${extra}\`. To select a use case, use \`--kind ${extra}\`.`);
-  const chosenFormat = parsed.has('format') ? choiceOf(parsed, 'format', formatNames, 'text') : undefined;
+  const chosenFormat = parsed.has('format') ? formatOf(parsed, formatNames, 'text') : undefined;
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const directory = parsed.value('code');
-  if (parsed.has('apply') && directory === undefined) throw new Failure('`--apply` needs `--code DIR`.');
+  requireWith(parsed, 'apply', ['code']);
   const root = path.resolve(host.cwd, directory ?? '');
   const project = await mixProjectAt(root);
   const given = givenIn(parsed, host);

@@ -1,51 +1,63 @@
 /** `netsplit doctor`: why a cluster does not form, from the project's files or from logs. */
-import { statSync } from 'node:fs';
 import path from 'node:path';
-import { createDoctor, diagnoseProject } from '../../../design/investigate/doctor';
+import { createDoctor, type Doctor, diagnoseProject } from '../../../design/investigate/doctor';
 import { probeScript } from '../../../design/investigate/probe/script';
 import { slashed } from '../../../server/src/disk.node';
-import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
-import { bytesOfFile, finishReading, streamText } from '../doctor/input';
+import { type Flags, formatOf, type Parsed, refuseTogether } from '../arguments';
+import { causeRules } from '../doctor/causes';
+import { findingsFrom } from '../doctor/findings';
+import { bytesOfFile, finishReading, metered, streamText } from '../doctor/input';
 import { readProject, summariesOf } from '../doctor/project';
-import { diagnosisText, type Report } from '../doctor/text';
+import { describeDiagnosis, diagnosisText, type FullDiagnosis, withShownPaths } from '../doctor/text';
 import { Failure } from '../failure';
+import { flagsAndStatus, lintProgressOf, sharedFlags, statusLineOf } from '../flags';
+import { formatNames } from '../format/formats';
+import { jsonReport } from '../format/json';
 import type { ExitStatus, Host } from '../host';
-import { coloursFor, printableLines } from '../terminal';
-import { openWorkspace } from '../workspace';
+import { shownFrom } from '../paths';
+import { isProjectDirectory, projectAt } from '../project';
+import { findingsOf } from '../report';
+import { openConfigured, openReporter } from '../reporter';
+import { printableLines } from '../terminal';
+import { openWorkspace, type RunWorkspace } from '../workspace';
 import { defineCommand } from './command';
-import { projectAt } from './review';
 
-const formatNames = ['text', 'json'] as const;
+/** A log that shows a fault often allows only possible causes. */
+const failOn = 'info';
 
-const flags: Flags = {
-  format: { value: 'FORMAT', help: `${formatNames.join(', ')} (default: text)` },
-  all: { help: 'show every possible cause in full (text)' },
-  project: { value: 'PATH', help: 'use the Mix project at PATH (default: that of the working directory)' },
+const ownFlags: Flags = {
+  all: { help: 'show every possible cause in full (pretty)' },
   'no-project': { help: 'use only the logs, and no project' },
   probe: { help: 'print a read-only Elixir script that collects the state of a running cluster' },
-  ...helpFlag,
 };
+
+const shared = sharedFlags(formatNames, 'pretty', failOn);
 
 const help = `Diagnose a cluster that does not form or loses nodes. Each cause comes with its evidence, a command that confirms
 it, and the fix.
 
-Usage: netsplit doctor [FLAG…]          how the nodes of this project will meet, and what stands in the way
-       netsplit doctor [FLAG…] FILE…    the likely causes of the lines in these logs; \`-\` is standard input
-       bin/APP rpc "$(netsplit doctor --probe)" | netsplit doctor -     the running cluster
+Usage: netsplit doctor [FLAG…] [DIRECTORY]
+       netsplit doctor [FLAG…] FILE…
+       netsplit doctor --probe
 
-Pass the logs of all nodes together: often only the other side logs the reason. Logs may be gzipped, and mixed
-with the probe's output from any number of nodes.
+Without FILE, it shows how the nodes of the project will meet, and what stands in the way. FILE is a log, plain or gzipped,
+the output of the probe, or both; - is standard input. Pass the logs of all nodes together: often only the other side logs
+the reason. A certain cause is an error, a likely one a warning, and a possible one info. docs/doctor.md is the manual.
 
-Flags:
-${describeFlags(flags)}
+${flagsAndStatus(ownFlags, shared)}
 
-Exit status: 0 no cause was found; 1 there are causes; 2 the input could not be read.
+Examples:
+  netsplit doctor
+  netsplit doctor a.log b.log.gz
+  kubectl logs -l app=shop --prefix --tail=-1 | netsplit doctor -
+  bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -
+  netsplit doctor --format github --fail-on error
 `;
 
 export const doctor = defineCommand({
   summary: 'diagnose a cluster that does not form, from the project, logs or the running nodes',
   help,
-  flags,
+  flags: { ...ownFlags, ...shared },
   run,
 });
 
@@ -56,55 +68,90 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     host.stdout.write(probeScript);
     return 0;
   }
-  const format = choiceOf(parsed, 'format', formatNames, 'text');
-  const directory = projectDirectory(parsed, host);
-  const report = directory === undefined ? await ofLogs(parsed, host) : await ofProject(directory, host);
-  // JSON escapes the control characters below the space, but not the others.
-  if (format === 'json') host.stdout.write(`${printableLines(JSON.stringify({ version: 1, ...report }, null, 2))}\n`);
-  else host.stdout.write(diagnosisText(report, coloursFor(host.stdout, host.env), parsed.has('all')));
-  return report.causes.length > 0 ? 1 : 0;
+  const format = formatOf(parsed, formatNames, 'pretty');
+  const rules = causeRules();
+  const { asked, write } = openReporter(parsed, host, rules, failOn);
+  const { directory, logs } = inputsOf(parsed, host.cwd);
+  const opened = await findProject(parsed, directory, logs.length === 0, host.cwd);
+  const reader = logs.length > 0 ? await readLogs(logs, parsed, host) : undefined;
+  const project = opened && (await readProject(opened.root, host, opened, lintProgressOf(parsed, host)));
+  const diagnosis: FullDiagnosis =
+    project && !reader
+      ? { ...diagnoseProject(project), deployments: summariesOf(project.formation) }
+      : finishReading(reader ?? createDoctor(), project);
+
+  const shown = shownFrom(host.cwd, opened?.root ?? host.cwd);
+  const textOf = (file: string) => {
+    const source = opened?.disk.read(slashed(path.resolve(opened.root, file)));
+    return source?.kind === 'text' ? source.text : '';
+  };
+  const { status } = write(
+    {
+      findings: findingsFrom(diagnosis.causes, rules, asked, { input: logs[0] ?? shown('mix.exs'), shown, textOf }),
+      conclusion: (summary) => describeDiagnosis(diagnosis, summary),
+      pretty(report, colours) {
+        const reported = new Set(findingsOf(report).map(({ finding }) => finding.rule.id));
+        const left = { ...diagnosis, causes: diagnosis.causes.filter(({ id }) => reported.has(id)) };
+        return diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), describeDiagnosis(diagnosis, report.summary, true));
+      },
+      // JSON escapes the control characters below the space, but not the others.
+      json(report) {
+        const { version, ...rest } = jsonReport(report);
+        return `${printableLines(JSON.stringify({ version, ...diagnosis, ...rest }, null, 2))}\n`;
+      },
+    },
+    format,
+  );
+  return status;
 }
 
-/** Where the project is that is to be diagnosed; undefined if there are logs to read. */
-function projectDirectory(parsed: Parsed, host: Host): string | undefined {
-  if (parsed.has('project') && parsed.has('no-project')) throw new Failure('`--project` and `--no-project` cannot be combined.');
-  const [first, second] = parsed.positionals;
-  if (first === undefined) {
-    if (parsed.has('no-project')) throw new Failure('`--no-project` needs a log: pass a file, or `-` for standard input.');
-    return parsed.value('project') ?? '.';
-  }
-  if (second !== undefined || first === '-' || parsed.has('project') || parsed.has('no-project')) return undefined;
+/** The only argument may be the directory of a project. Otherwise all are logs. */
+function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | undefined; readonly logs: readonly string[] } {
+  refuseTogether(parsed, 'no-project', ['project', 'config']);
+  const logs = [...new Set(parsed.positionals)];
+  const [first, second] = logs;
+  if (first === undefined && parsed.has('no-project'))
+    throw new Failure('`--no-project` requires a log: pass a file, or `-` for standard input.');
+  const isAlone = first !== undefined && first !== '-' && second === undefined && !parsed.has('project') && !parsed.has('no-project');
+  return isAlone && isProjectDirectory(first, cwd) ? { directory: first, logs: [] } : { directory: parsed.value('project'), logs };
+}
+
+/** Logs need no project, unless one is named. */
+async function findProject(
+  parsed: Parsed,
+  given: string | undefined,
+  isNeeded: boolean,
+  cwd: string,
+): Promise<(RunWorkspace & { readonly root: string }) | undefined> {
+  if (parsed.has('no-project')) return undefined;
+  const directory = given ?? '.';
+  const opened = await (parsed.has('config') ? openConfigured(parsed, directory, cwd) : openWorkspace(cwd, [directory]));
   try {
-    return statSync(path.resolve(host.cwd, first, 'mix.exs')).isFile() ? first : undefined;
-  } catch {
+    return { ...opened, root: await projectAt(directory, cwd, opened) };
+  } catch (error) {
+    if (given !== undefined || !(error instanceof Failure)) throw error;
+    if (isNeeded) throw new Failure(`${error.message} To diagnose a log, pass a file, or \`-\` for standard input.`);
     return undefined;
   }
 }
 
-async function ofProject(given: string, host: Host): Promise<Report> {
-  const run = await openWorkspace(host.cwd, [given]);
-  const root = await projectAt(given, host.cwd, run).catch((error: unknown) => {
-    throw error instanceof Failure ? new Failure(`${error.message} To diagnose a log, pass a file, or \`-\` for standard input.`) : error;
-  });
-  const project = await readProject(root, host, run);
-  return { ...diagnoseProject(project), deployments: summariesOf(project.formation) };
-}
-
-async function ofLogs(parsed: Parsed, host: Host): Promise<Report> {
-  const given = parsed.value('project');
-  const run = parsed.has('no-project') ? undefined : await openWorkspace(host.cwd, given === undefined ? [] : [given]);
-  const root = run && (await (given === undefined ? run.workspace.projects.rootOf(slashed(host.cwd)) : projectAt(given, host.cwd, run)));
+async function readLogs(files: readonly string[], parsed: Parsed, host: Host): Promise<Doctor> {
+  const { show } = statusLineOf(parsed, host);
   const reader = createDoctor();
   const empty: string[] = [];
-  const files = new Set(parsed.positionals);
   for (const file of files) {
     const isStdin = file === '-';
+    const isTyped = isStdin && host.stdin.isTTY;
     const shown = isStdin ? 'standard input' : `\`${file}\``;
-    if (isStdin && host.stdin.isTTY) host.note('reading from the terminal: paste the log, then press Ctrl-D on an empty line.');
+    if (isTyped) host.note('reading from the terminal: paste the log, then press Ctrl-D on an empty line.');
     reader.open(isStdin ? undefined : file);
-    if (!(await streamText(isStdin ? host.stdin : bytesOfFile(path.resolve(host.cwd, file)), shown, reader.push))) empty.push(shown);
+    const source = isStdin ? host.stdin : bytesOfFile(path.resolve(host.cwd, file));
+    // Nothing is shown before the first byte: the program that fills the pipe may be asking for a password.
+    const bytes = isTyped ? source : metered(source, (total) => show(`Reading ${shown}, ${(total / 1e6).toFixed(1)} MB`));
+    if (!(await streamText(bytes, shown, reader.push))) empty.push(shown);
   }
-  if (empty.length === files.size) throw new Failure(`nothing to diagnose: ${empty.join(', ')} ${files.size > 1 ? 'are' : 'is'} empty.`);
+  if (empty.length === files.length)
+    throw new Failure(`nothing to diagnose: ${empty.join(', ')} ${files.length > 1 ? 'are' : 'is'} empty.`);
   for (const shown of empty) host.note(`${shown} is empty.`);
-  return finishReading(reader, run && root !== undefined ? await readProject(root, host, run) : undefined);
+  return reader;
 }

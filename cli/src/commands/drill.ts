@@ -4,23 +4,22 @@ import { drillScenarios } from '../../../core/lint/drill-scenarios';
 import type { DrillRun } from '../../../lab/drill/result';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
-import type * as Lab from '../../../lab/index';
-import { describeFlags, describeRows, type Parsed } from '../arguments';
-import { cachePicture, checkPaths, historyText, readHistory, writeAsked } from '../drill/files';
+import { describeRows, type Parsed } from '../arguments';
+import { cachePicture, historyText, readHistory, writeAsked } from '../drill/files';
 import { explained, judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
 import { jsonDrills } from '../drill/json';
 import { sourceLinks } from '../drill/links';
-import { checkRenderFlags, drillFilesOf, flags, readExpressions, readOverrides } from '../drill/options';
+import { checkRenderFlags, drillFilesOf, ownFlags, readExpressions, readOverrides } from '../drill/options';
 import { type Candidate, findCandidates } from '../drill/possible-causes';
 import { drillNarration } from '../drill/progress';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
+import { flagsAndStatus } from '../flags';
 import type { ExitStatus, Host } from '../host';
-import { labCommand, type Reporter } from '../lab/command';
-import { shownFrom } from '../lab/findings';
-import { readRunOptions } from '../lab/flags';
-import { withLab } from '../lab/load';
+import { type LabRun, labCommand } from '../lab/command';
+import { readRunOptions, sharedLabFlags } from '../lab/flags';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
+import { shownFrom } from '../paths';
 
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
 
@@ -28,8 +27,9 @@ Usage: netsplit drill [FLAG…] [FILE[:LINE]…]
        netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]…
        netsplit drill [FLAG…] --render HISTORY
 
-FILE is a drill file or a directory of them (default: test/netsplit/*.drill.exs). Without any, it watches the
-applications, cluster-wide names and membership through all scenarios. Flags override what a drill file says.
+FILE is a drill file or a directory of them (default: test/netsplit/*.drill.exs), or the directory of a project.
+Without drill files, it watches the applications, cluster-wide names and membership through all scenarios.
+Flags override what a drill file says.
 
 This runs your code, with MIX_ENV=dev unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
 other stores are real. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
@@ -37,10 +37,7 @@ other stores are real. Ctrl-C stops it and reports the results so far. docs/dril
 Scenarios:
 ${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
 
-Flags:
-${describeFlags(flags)}
-
-Exit status: 0 no findings at or above --fail-on; 1 findings; 2 could not run, or could not tell.
+${flagsAndStatus(ownFlags, sharedLabFlags)}
 
 Examples:
   netsplit drill
@@ -51,48 +48,42 @@ Examples:
   netsplit drill --render drill.json --format sarif
 `;
 
-export const drill = labCommand({ summary: 'cut and kill a real cluster of the application, and show what breaks', help, flags, run });
+export const drill = labCommand({
+  summary: 'cut and kill a real cluster of the application, and show what breaks',
+  help,
+  flags: { ...ownFlags, ...sharedLabFlags },
+  run,
+});
 
-async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<ExitStatus> {
+async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+  const { lab, project } = labRun;
   const { cwd } = host;
   const saved = parsed.value('render');
   if (saved !== undefined) checkRenderFlags(parsed);
   const overrides = readOverrides(parsed);
   const spec: DrillSpec = { ...readExpressions(parsed), ...overrides };
   const asked = { ...readRunOptions(parsed), overrides, serial: parsed.has('serial') };
-  checkPaths(parsed, cwd);
+  // A history can be rendered outside its project. Its places are then shown as they are.
+  if (saved !== undefined)
+    return report({ root: project.root ?? project.directory, histories: readHistory(saved, cwd, lab) }, parsed, host, labRun);
 
-  return withLab(host, async (lab) => {
-    if (saved !== undefined)
-      return report({ root: rootOf(cwd, lab), histories: readHistory(saved, cwd, lab) }, parsed, host, lab, reporter);
-    const files = drillFilesOf(parsed, lab, cwd);
-    const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
-    const root = rootOf(cwd, lab);
-    // An event reports each drill as it ends, and linting then would delay the drills that still run.
-    const candidates = parsed.value('format') === 'events' ? await findCandidates(root, parsed.value('config'), host) : undefined;
-    const narration = drillNarration((history) => explained(judged(history, root, lab), candidates ?? [], root, shownFrom(cwd, root), lab));
-    const result = await runInLab(parsed, host, narration, (options) => lab.drill(planner, { ...asked, ...options }));
-    const status = await report(result, parsed, host, lab, reporter, candidates);
-    if (parsed.has('save')) saveFiles('drill', [lab.drillFileOf(spec)], result.root, host);
-    return status;
-  });
-}
-
-/** A history can be rendered outside its project. Its places are then shown as they are. */
-function rootOf(cwd: string, lab: typeof Lab): string {
-  try {
-    return lab.findProjectRoot(cwd);
-  } catch {
-    return cwd;
-  }
+  const files = drillFilesOf(parsed, labRun, cwd);
+  const planner = files.length > 0 ? lab.planDrillFiles(files) : lab.planExpressions(spec);
+  const root = project.requireRoot();
+  // An event reports each drill as it ends, and linting then would delay the drills that still run.
+  const candidates = parsed.value('format') === 'events' ? await findCandidates(root, parsed.value('config'), host) : undefined;
+  const narration = drillNarration((history) => explained(judged(history, root, lab), candidates ?? [], root, shownFrom(cwd, root), lab));
+  const result = await runInLab(parsed, host, root, narration, (options) => lab.drill(planner, { ...asked, ...options }));
+  const status = await report(result, parsed, host, labRun, candidates);
+  if (parsed.has('save')) saveFiles('drill', [lab.drillFileOf(spec)], result.root, host);
+  return status;
 }
 
 async function report(
   { root, histories }: DrillRun,
   parsed: Parsed,
   host: Host,
-  lab: typeof Lab,
-  reporter: Reporter,
+  { lab, report: reporter }: LabRun,
   known?: readonly Candidate[],
 ): Promise<ExitStatus> {
   const unwritten = [...writeAsked(parsed, 'history', () => historyText(histories), host.cwd)];

@@ -1,10 +1,11 @@
 /** `netsplit explain`: a rule's page in the terminal. */
 
 import { explain as pageOf } from '../../../core/lint/explain';
-import { labRule } from '../../../core/lint/lab-rules';
+import { labRule, labRules } from '../../../core/lint/lab-rules';
 import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules/index';
 import { describeFlags, helpFlag, type Parsed } from '../arguments';
+import { causeRules } from '../doctor/causes';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
 import { unknownRule } from '../settings';
@@ -14,6 +15,8 @@ import { defineCommand } from './command';
 const help = `Explain a rule: what is wrong, why it matters, examples, and how to turn it off.
 
 Usage: netsplit explain RULE
+
+RULE is the id of a finding of check, doctor, race or drill.
 
 Flags:
 ${describeFlags(helpFlag)}
@@ -27,8 +30,8 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     throw new Failure('expected one rule: `netsplit explain RULE`. `netsplit rules` lists all rules.');
   const rule = rules.find((candidate) => candidate.id === id) ?? labRule(id);
   const retired = retiredRule(id);
-  const page = rule ? pageOf(rule) : retired && explainRetired(retired);
-  if (!page) throw new Failure(unknownRule(`explain ${id}`, id, rules));
+  const page = rule ? pageOf(rule) : retired ? explainRetired(retired) : causeRules().find((cause) => cause.id === id)?.page?.text;
+  if (!page) throw new Failure(unknownRule(`explain ${id}`, id, [...rules, ...labRules, ...causeRules()]));
   host.stdout.write(highlighted(page, coloursFor(host.stdout, host.env)));
   return 0;
 }

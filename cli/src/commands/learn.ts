@@ -11,7 +11,7 @@ import { symptoms } from '../../../design/investigate/symptoms';
 import type { Section } from '../../../design/shared/learnings';
 import { slashed } from '../../../server/src/disk.node';
 import { ownNamesOf } from '../../../server/src/own-names';
-import { describeFlags, describeRows, type Flags, helpFlag, type Parsed } from '../arguments';
+import { describeFlags, describeRows, type Flags, helpFlag, type Parsed, requireWith } from '../arguments';
 import { writeCode } from '../code';
 import { Failure } from '../failure';
 import { findingFacts } from '../findings';
@@ -57,7 +57,7 @@ export const learn = defineCommand({ summary: 'document a rule or a bug for your
 async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   if (parsed.has('gotcha') === parsed.has('investigation')) throw new Failure('use either `--gotcha RULE` or `--investigation SYMPTOM`.');
   const directory = parsed.value('code');
-  if (directory !== undefined && parsed.has('gotcha')) throw new Failure('`--code` needs `--investigation`.');
+  requireWith(parsed, 'code', ['investigation']);
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const rule = parsed.value('gotcha');
   const section =

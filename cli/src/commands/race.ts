@@ -1,14 +1,16 @@
 /** `netsplit race`: run two calls of the application in every interleaving, and report what no serial order does. */
+
 import type { RaceFailure } from '../../../lab/race/result';
-import { describeFlags, type Parsed } from '../arguments';
+import type { Parsed } from '../arguments';
+import { flagsAndStatus } from '../flags';
 import type { ExitStatus, Host } from '../host';
-import { labCommand, type Reporter } from '../lab/command';
-import { withLab } from '../lab/load';
+import { type LabRun, labCommand } from '../lab/command';
+import { sharedLabFlags } from '../lab/flags';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
 import { occurrencesOf, problemsOf, type RaceFinding, raceFindingsOf } from '../race/findings';
 import { jsonRace } from '../race/json';
-import { flags, plannerOf, readRaceOptions } from '../race/options';
+import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceNarration } from '../race/progress';
 import { coverage, describeRun, formatRace } from '../race/text';
 import type { Report } from '../report';
@@ -19,15 +21,12 @@ Usage: netsplit race [FLAG…] --from-tests [TEST_FILE[:LINE]…]
        netsplit race [FLAG…] [FILE[:LINE]…]
        netsplit race [FLAG…] [--setup EXPR] --call EXPR [--call EXPR]… [--observe EXPR]
 
-FILE is a race file or a directory of them (default: test/netsplit/*.race.exs).
+FILE is a race file or a directory of them (default: test/netsplit/*.race.exs), or the directory of a project.
 
 This runs your code, with MIX_ENV=test unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
 other stores are real. Ctrl-C stops it and reports the results so far. docs/lab.md is the manual.
 
-Flags:
-${describeFlags(flags)}
-
-Exit status: 0 no findings at or above --fail-on; 1 findings; 2 could not run, or could not tell.
+${flagsAndStatus(ownFlags, sharedLabFlags)}
 
 Examples:
   netsplit race --from-tests --save
@@ -38,15 +37,21 @@ Examples:
   netsplit race --shard 2/4 --time-budget 10m --format github
 `;
 
-export const race = labCommand({ summary: 'run the application on real nodes, and show races happening', help, flags, run });
+export const race = labCommand({
+  summary: 'run the application on real nodes, and show races happening',
+  help,
+  flags: { ...ownFlags, ...sharedLabFlags },
+  run,
+});
 
-async function run(parsed: Parsed, host: Host, reporter: Reporter): Promise<ExitStatus> {
+async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+  const { lab, project } = labRun;
   const asked = readRaceOptions(parsed);
-  const result = await withLab(host, (lab) => {
-    const planner = plannerOf(parsed, lab, host.cwd);
-    return runInLab(parsed, host, raceNarration(), (options) => lab.race(planner, { ...asked, ...options }));
-  });
-  const { report, status } = await reporter({
+  const planner = plannerOf(parsed, labRun, host.cwd);
+  const result = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
+    lab.race(planner, { ...asked, ...options }),
+  );
+  const { report, status } = await labRun.report({
     root: result.root,
     occurrences: occurrencesOf(result),
     problems: problemsOf(result, parsed.has('shard')),

@@ -1,5 +1,5 @@
 /** `netsplit review`: what a project's cluster is, and what happens to it in a partition. */
-import { statSync } from 'node:fs';
+
 import path from 'node:path';
 import { documentOf } from '../../../core/review/document';
 import { reviewMarkdown } from '../../../core/review/markdown';
@@ -7,13 +7,15 @@ import { reviewMermaid } from '../../../core/review/mermaid';
 import { type Review, reviewProject } from '../../../core/review/review';
 import { placeIn } from '../../../core/workspace/places';
 import { reviewContextOf } from '../../../core/workspace/review-context';
-import { reasonOf, slashed } from '../../../server/src/disk.node';
-import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
+import { slashed } from '../../../server/src/disk.node';
+import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
-import type { Target } from '../files';
-import { lintPaths } from '../findings';
+import type { Progress } from '../findings';
+import { lintProject } from '../findings';
+import { lintProgressOf, projectFlags } from '../flags';
 import type { ExitStatus, Host } from '../host';
 import { relativePath } from '../paths';
+import { pathsOf, projectAt } from '../project';
 import { findingsOf } from '../report';
 import { printableLines } from '../terminal';
 import { openWorkspace, type RunWorkspace } from '../workspace';
@@ -24,6 +26,7 @@ const formatNames = ['markdown', 'json', 'mermaid'] as const;
 const flags: Flags = {
   format: { value: 'FORMAT', help: `${formatNames.join(', ')} (default: markdown)` },
   evidence: { help: 'also list every component, location and finding (markdown)' },
+  ...projectFlags,
   ...helpFlag,
 };
 
@@ -49,13 +52,13 @@ export const review = defineCommand({
 });
 
 async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
-  const [given = '.', extra] = parsed.positionals;
+  const [given = '.', extra] = pathsOf(parsed);
   if (extra !== undefined)
     throw new Failure(`\`netsplit review\` takes one path, got the extra argument \`${extra}\`. Review one project at a time.`);
-  const format = choiceOf(parsed, 'format', formatNames, 'markdown');
-  const run = await openWorkspace(host.cwd, parsed.positionals);
+  const format = formatOf(parsed, formatNames, 'markdown');
+  const run = await openWorkspace(host.cwd, [given], { configuration: parsed.value('config') });
   const root = (await projectBelow(given, host, run)) ?? (await projectAt(given, host.cwd, run));
-  host.stdout.write(rendered(await reviewOf(root, host, run), format, parsed.has('evidence')));
+  host.stdout.write(rendered(await reviewOf(root, host, run, lintProgressOf(parsed, host)), format, parsed.has('evidence')));
   return 0;
 }
 
@@ -78,27 +81,9 @@ async function projectBelow(given: string, host: Host, { workspace }: RunWorkspa
   return roots[0];
 }
 
-/** The root of the project that the path belongs to. */
-export async function projectAt(given: string, cwd: string, { workspace }: RunWorkspace): Promise<string> {
-  const absolute = slashed(path.resolve(cwd, given));
-  let directory: string;
-  try {
-    directory = statSync(absolute).isDirectory() ? absolute : path.dirname(absolute);
-  } catch (error) {
-    throw new Failure(`\`${given}\`: ${reasonOf(error)}.`);
-  }
-  const root = await workspace.projects.rootOf(directory);
-  if (root !== undefined) return root;
-  const where = given === '.' ? 'the working directory' : `\`${given}\``;
-  throw new Failure(`there is no Mix project at ${where}: no \`mix.exs\` in it or in a parent directory within the repository.`);
-}
-
 /** The review of a project, with what the rules find in it as it is configured. What cannot be read is noted. */
-export async function reviewOf(root: string, host: Pick<Host, 'cwd' | 'note'>, run: RunWorkspace): Promise<Review> {
-  const project = await run.workspace.projects.factsOf(root);
-  if (!project) throw new Failure(`the project \`${relativePath(host.cwd, root)}\` cannot be read.`);
-  const choose = (targets: readonly Target[]) => targets.filter(({ settings }) => settings.root === root);
-  const { before, notes } = await lintPaths([root], { choose }, host, run);
+export async function reviewOf(root: string, host: Pick<Host, 'cwd' | 'note'>, run: RunWorkspace, progress?: Progress): Promise<Review> {
+  const { project, before, notes } = await lintProject(root, { progress }, host, run);
   return reviewProject({
     project,
     ...(await reviewContextOf(run.workspace, project)),

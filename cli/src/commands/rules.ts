@@ -1,7 +1,8 @@
 /** `netsplit rules`: what there is. */
+
 import { editsOf } from '../../../core/lint/explain';
 import { rules as all } from '../../../core/rules/index';
-import { choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
+import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
 import { severityColour } from '../format/severityColour';
 import type { ExitStatus, Host } from '../host';
@@ -26,7 +27,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [extra] = parsed.positionals;
   if (extra !== undefined)
     throw new Failure(`\`netsplit rules\` takes no arguments, got \`${extra}\`. For one rule: \`netsplit explain ${extra}\`.`);
-  const format = choiceOf(parsed, 'format', ['text', 'json'], 'text');
+  const format = formatOf(parsed, ['text', 'json'], 'text');
   host.stdout.write(format === 'json' ? asJson(readTool(host.bundles)) : asText(coloursFor(host.stdout, host.env)));
   return 0;
 }

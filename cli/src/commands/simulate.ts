@@ -13,7 +13,7 @@ import { renderText } from '../../../design/simulate/text';
 import type { Scenario } from '../../../design/simulate/types';
 import { judge, simulate as runScenario } from '../../../design/simulate/verdict';
 import { ways } from '../../../design/simulate/ways';
-import { asChoice, choiceOf, describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
+import { asChoice, describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../arguments';
 import { readData } from '../data';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
@@ -62,15 +62,15 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const [way, kind, extra] = parsed.positionals;
   if (extra !== undefined) throw new Failure(`\`netsplit simulate\` takes WAY and KIND, got the extra argument \`${extra}\`.`);
   const sources = [...(way === undefined ? [] : [way]), ...['scenario', 'preset', 'presets'].filter(parsed.has).map((flag) => `--${flag}`)];
-  if (sources.length > 1) throw new Failure(`\`${sources[0]}\` and \`${sources[1]}\` cannot be used together.`);
+  if (sources.length > 1) throw new Failure(`\`${sources[0]}\` cannot be combined with \`${sources[1]}\`.`);
   if (sources.length === 0 || parsed.has('presets')) {
     const unused = ['nodes', 'story', 'seed'].find(parsed.has);
     if (unused) throw new Failure(`\`--${unused}\` needs something to simulate: \`netsplit simulate\` lists the choices.`);
     const colours = coloursFor(host.stdout, host.env);
-    host.stdout.write(parsed.has('presets') ? listPresets(choiceOf(parsed, 'format', ['text', 'json'], 'text'), colours) : list(colours));
+    host.stdout.write(parsed.has('presets') ? listPresets(formatOf(parsed, ['text', 'json'], 'text'), colours) : list(colours));
     return 0;
   }
-  const format = choiceOf(parsed, 'format', ['text', 'json', 'svg'], 'text');
+  const format = formatOf(parsed, ['text', 'json', 'svg'], 'text');
   const scenario = way === undefined ? storedScenario(parsed, host) : wayScenario(way, kind, parsed);
   host.stdout.write(render(seeded(scenario, parsed.value('seed')), format));
   return 0;

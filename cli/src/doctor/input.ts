@@ -12,6 +12,16 @@ type Bytes = AsyncIterable<Buffer>;
 
 export const bytesOfFile = (file: string): Bytes => createReadStream(file);
 
+/** The same bytes. `onRead` is told how many have come so far. */
+export async function* metered(source: Bytes, onRead: (bytes: number) => void): Bytes {
+  let total = 0;
+  for await (const bytes of source) {
+    total += bytes.length;
+    onRead(total);
+    yield bytes;
+  }
+}
+
 /** Returns whether there was anything but white space. Throws a Failure that begins with `shown` for what cannot be read. */
 export async function streamText(source: Bytes, shown: string, push: (text: string) => void): Promise<boolean> {
   try {

@@ -6,9 +6,7 @@ import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formati
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import { doctorRules, type KnownProject } from '../../../design/investigate/doctor';
-import { Failure } from '../failure';
-import type { Target } from '../files';
-import { lintPaths } from '../findings';
+import { lintProject, type Progress } from '../findings';
 import type { Host } from '../host';
 import { relativePath } from '../paths';
 import { findingsOf } from '../report';
@@ -24,18 +22,20 @@ export interface DeploymentSummary {
   readonly rows: readonly (Omit<Row, 'place'> & { readonly place?: { readonly path: string; readonly line: number } })[];
 }
 
-export async function readProject(root: string, host: Pick<Host, 'cwd' | 'note'>, run: RunWorkspace): Promise<DoctorProject> {
-  const facts = await run.workspace.projects.factsOf(root);
-  if (!facts) throw new Failure(`the project \`${relativePath(host.cwd, root)}\` cannot be read.`);
-  const choose = (targets: readonly Target[]) => targets.filter(({ settings }) => settings.root === root);
-  const { before } = await lintPaths([root], { choose, rules: rules.filter(({ id }) => doctorRules.has(id)) }, host, run);
+export async function readProject(
+  root: string,
+  host: Pick<Host, 'cwd' | 'note'>,
+  run: RunWorkspace,
+  progress?: Progress,
+): Promise<DoctorProject> {
+  const { project, before } = await lintProject(root, { rules: rules.filter(({ id }) => doctorRules.has(id)), progress }, host, run);
   const findings = findingsOf(before).map(({ path: shown, finding: { rule, message, range } }) => ({
     rule: rule.id,
     message,
     path: relativePath(root, path.resolve(host.cwd, shown)),
     line: positionAt(before.documents.get(shown)?.starts ?? [0], range.start).line,
   }));
-  return { findings, formation: formationOf(facts) };
+  return { findings, formation: formationOf(project) };
 }
 
 export function summariesOf(formation: Formation): readonly DeploymentSummary[] {

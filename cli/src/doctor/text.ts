@@ -2,10 +2,12 @@
 
 import { counted } from '../../../core/text/words';
 import type { Cause, Diagnosis, NodeView, Observation } from '../../../design/investigate/diagnosis';
+import type { Shown } from '../paths';
+import { describeFindings, type Summary, severities } from '../report';
 import { type Colours, oneLine, printableLines } from '../terminal';
 import type { DeploymentSummary } from './project';
 
-export interface Report extends Diagnosis {
+export interface FullDiagnosis extends Diagnosis {
   /** Only in the diagnosis of a project. */
   readonly deployments?: readonly DeploymentSummary[];
 }
@@ -20,8 +22,34 @@ const nothingFound: Readonly<Record<Diagnosis['source'], string>> = {
   symptom: 'No cause found.',
 };
 
-export function diagnosisText(report: Report, colours: Colours, showsAll: boolean): string {
-  const { source, causes, unknown, nodes = [], deployments = [] } = report;
+/** The summary line: `1 error, 2 info. 3 causes.` */
+export function describeDiagnosis({ source, causes }: Diagnosis, summary: Summary, isRanked = false): string {
+  if (causes.length === 0) return nothingFound[source];
+  const reported = severities.reduce((sum, severity) => sum + summary[severity], 0);
+  return `${describeFindings(summary)}${reported > 0 ? ` ${counted(reported, 'cause')}${isRanked && reported > 1 ? ', the most likely first' : ''}.` : ''}`;
+}
+
+/** The diagnosis with the paths of the project as a report shows them. */
+export function withShownPaths(diagnosis: FullDiagnosis, shown: Shown): FullDiagnosis {
+  const { source, causes, unknown, deployments = [] } = diagnosis;
+  const moved = <Item extends Pick<Observation, 'place'>>(item: Item): Item =>
+    item.place ? { ...item, place: { ...item.place, path: shown(item.place.path) } } : item;
+  return {
+    ...diagnosis,
+    causes: causes.map((cause) => ({ ...cause, evidence: cause.evidence.map(moved) })),
+    deployments: deployments.map((deployment) => ({ ...deployment, rows: deployment.rows.map(moved) })),
+    // Each thing to check in a project begins with its place.
+    unknown: source === 'project' ? unknown.map((text) => text.replace(/^[^:]+/, shown)) : unknown,
+  };
+}
+
+export function diagnosisText(
+  diagnosis: FullDiagnosis,
+  colours: Colours,
+  showsAll: boolean,
+  conclusion = nothingFound[diagnosis.source],
+): string {
+  const { source, causes, unknown, nodes = [], deployments = [] } = diagnosis;
   const inFull = causes.filter(({ likelihood }, index) => showsAll || index < shownInFull || likelihood !== 'possible');
   const others = causes.filter((cause) => !inFull.includes(cause));
   const list = (heading: string, items: readonly string[]) =>
@@ -35,11 +63,7 @@ export function diagnosisText(report: Report, colours: Colours, showsAll: boolea
       others.map(({ title }) => title),
     ),
     ...list(source === 'project' ? 'To check' : 'Not known', unknown),
-    [
-      causes.length > 0
-        ? colours.bold(`${counted(causes.length, 'cause')}${causes.length > 1 ? ', the most likely first' : ''}.`)
-        : (unknown.length > 0 ? colours.bold : colours.green)(nothingFound[source]),
-    ],
+    [(causes.length + unknown.length > 0 ? colours.bold : colours.green)(conclusion)],
   ];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

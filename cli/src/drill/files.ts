@@ -10,40 +10,16 @@ import { folderOf, removeOldest } from '../cache';
 import { Failure } from '../failure';
 import type { Host } from '../host';
 import type { Problem } from '../lab/command';
-import { checkWritable, writing } from '../lab/save';
-import { placeOf, writeFile } from '../write';
-
-const nouns = { history: 'the history', html: 'the picture' } as const;
-
-/** Before the long run: both can be written, and no file is named for two things. */
-export function checkPaths(parsed: Parsed, cwd: string): void {
-  const reports = parsed.values('output-file').map((value) => ['output-file', value.slice(value.indexOf(':') + 1)] as const);
-  const others = ['render', 'history', 'html', 'baseline', 'write-baseline', 'config'].map((flag) => [flag, parsed.value(flag)] as const);
-  const named = new Map<string, string>();
-  for (const [flag, file] of [...others, ...reports]) {
-    if (file === undefined) continue;
-    if (flag === 'history' || flag === 'html') checkWritable(nouns[flag], file, cwd);
-    const place = realPlace(path.resolve(cwd, file), cwd);
-    if (named.has(place)) throw new Failure(`\`--${named.get(place)}\` and \`--${flag}\` name the same file, \`${file}\`.`);
-    named.set(place, flag);
-  }
-}
-
-function realPlace(file: string, cwd: string): string {
-  try {
-    return placeOf(file, cwd);
-  } catch {
-    return file;
-  }
-}
+import { writing, writtenBy } from '../output-files';
+import { writeFile } from '../write';
 
 /** Writes the file of a flag, if it is given. A file that cannot be written does not cost the report of the run. */
-export function writeAsked(parsed: Parsed, flag: keyof typeof nouns, textOf: () => string, cwd: string): readonly Problem[] {
+export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () => string, cwd: string): readonly Problem[] {
   const file = parsed.value(flag);
   if (file === undefined) return [];
   const text = textOf();
   try {
-    writing(nouns[flag], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
+    writing(writtenBy[flag], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
     return [];
   } catch (error) {
     return [{ message: (error as Failure).message }];

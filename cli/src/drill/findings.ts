@@ -9,8 +9,8 @@ import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
 import { disk } from '../../../server/src/disk.node';
 import type { Problem } from '../lab/command';
-import { type LabFinding, labFindingsOf, type Occurrence, type Shown } from '../lab/findings';
-import { isWithin } from '../paths';
+import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
+import { isWithin, type Shown } from '../paths';
 import { severities } from '../report';
 import { type Candidate, possibleCausesOf } from './possible-causes';
 

@@ -3,8 +3,9 @@
 import type { DrillFailure } from '../../../lab/drill/result';
 import type { Outline } from '../../../lab/history/drill';
 import { jsonReport } from '../format/json';
-import { jsonPlace, type Shown } from '../lab/findings';
+import { jsonPlace } from '../lab/findings';
 import { amountsOf } from '../lab/text';
+import type { Shown } from '../paths';
 import type { Report } from '../report';
 import { drillFindingsOf, type Judged, stopOf } from './findings';
 import { statuses } from './text';

@@ -3,11 +3,11 @@
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
-import type * as Lab from '../../../lab/index';
 import type { FileArgument } from '../../../lab/written';
 import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
-import { bootFlags, budgetFlags, labReportFlags, namedFiles } from '../lab/flags';
+import type { LabRun } from '../lab/command';
+import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
 
 const runFlags: Flags = {
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
@@ -30,11 +30,10 @@ const runFlags: Flags = {
   ...bootFlags,
 };
 
-export const flags: Flags = {
+export const ownFlags: Flags = {
   ...runFlags,
   html: { value: 'PATH', help: 'write the picture, a lane per node, as one self-contained HTML file' },
   render: { value: 'HISTORY', help: 'report a saved history; runs nothing and needs no Elixir' },
-  ...labReportFlags,
 };
 
 export function checkRenderFlags(parsed: Parsed): void {
@@ -100,11 +99,11 @@ export function readExpressions(parsed: Parsed): DrillSpec {
 }
 
 /** The drill files to run. None means the one drill that the flags describe. */
-export function drillFilesOf(parsed: Parsed, lab: typeof Lab, cwd: string): readonly FileArgument[] {
+export function drillFilesOf(parsed: Parsed, { lab, project }: LabRun, cwd: string): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;
   const own = [...expressionFlags, 'save', 'no-files'].find((flag) => parsed.has(flag));
-  if (first === undefined) return own ? [] : lab.findDrillFiles(lab.findProjectRoot(cwd)).map((file) => ({ file }));
+  if (first === undefined) return own ? [] : lab.findDrillFiles(project.requireRoot()).map((file) => ({ file }));
   const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word));
   if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
   if (own)

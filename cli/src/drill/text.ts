@@ -2,8 +2,8 @@
 
 import { counted, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
-import type { Shown } from '../lab/findings';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
+import type { Shown } from '../paths';
 import { type Report, severities } from '../report';
 import { type Colours, oneLine } from '../terminal';
 import { type DrillFinding, drillFindingsOf } from './findings';

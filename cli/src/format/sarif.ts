@@ -1,11 +1,23 @@
 /** SARIF 2.1.0, for code scanning and for viewers. Columns count UTF-16 code units. */
+
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { explain } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Rule, Severity } from '../../../core/lint/rule';
+import type { Severity } from '../../../core/lint/rule';
 import { dedent, type Range } from '../../../core/text/positions';
-import { describeNote, type FileResult, type Note, type Report, regionOf, repositoryPath, type Suppressed, type Tool } from '../report';
+import {
+  describeNote,
+  type FileResult,
+  type Note,
+  pagePathOf,
+  type Report,
+  type ReportedRule,
+  regionOf,
+  repositoryPath,
+  type Suppressed,
+  type Tool,
+} from '../report';
 import { createFingerprints } from './fingerprint';
 import { createLineHashes } from './line-hash';
 
@@ -46,15 +58,15 @@ export function formatSarif(report: Report): string {
   return `${JSON.stringify({ $schema: schema, version: '2.1.0', runs: [run] }, null, 2)}\n`;
 }
 
-function descriptorOf(rule: Rule, tool: Tool): object {
-  const page = explain(rule);
+function descriptorOf(rule: ReportedRule, tool: Tool): object {
+  const page = rule.page?.text ?? explain(rule);
   return {
     id: rule.id,
     shortDescription: { text: rule.summary },
     fullDescription: { text: shortened(dedent(rule.rationale)) },
     help: { text: page, markdown: page },
     ...(tool.homepage !== undefined && {
-      helpUri: new URL(`docs/rules/${rule.id}.md`, `${tool.homepage.replace(/#.*/, '').replace(/\/$/, '')}/`).href,
+      helpUri: new URL(pagePathOf(rule), `${tool.homepage.replace(/#.*/, '').replace(/\/$/, '')}/`).href,
     }),
     defaultConfiguration: { enabled: rule.strict !== true, level: levels[rule.severity] },
     properties: { tags: [rule.category, 'elixir', 'distributed-systems'], 'problem.severity': weights[rule.severity] },

@@ -1,4 +1,5 @@
 /** The failures of a run as ordinary findings: one for each rule and line, after the configuration and the suppression comments. */
+
 import path from 'node:path';
 import type { Asked } from '../../../core/lint/configuration';
 import { labRule } from '../../../core/lint/lab-rules';
@@ -9,8 +10,9 @@ import type { Range } from '../../../core/text/positions';
 import type { Place } from '../../../lab/history/place';
 import { targetOf } from '../files';
 import { byPath } from '../lint';
-import { isWithin, relativePath } from '../paths';
-import { type Document, documentOf, type Findings, findingsOf, type Report, type Suppressed } from '../report';
+import { isWithin, type Shown, shownFrom } from '../paths';
+import type { Findings } from '../report';
+import { type Document, documentOf, findingsOf, lineRange, type Report, type Suppressed } from '../report';
 import type { RunWorkspace } from '../workspace';
 
 export interface LabFailure {
@@ -39,14 +41,6 @@ export interface LabFinding<F extends LabFailure, S> extends LintFinding {
 export function labFindingsOf<F extends LabFailure, S>(report: Report) {
   return findingsOf(report) as readonly { readonly path: string; readonly finding: LabFinding<F, S> }[];
 }
-
-/** A path of the lab as the report shows it. */
-export type Shown = (file: string) => string;
-
-export const shownFrom =
-  (cwd: string, root: string): Shown =>
-  (file) =>
-    relativePath(cwd, path.resolve(root, file));
 
 export function jsonPlace(place: Place | undefined, shown: Shown): object {
   return place ? { path: shown(place.path), line: place.line } : {};
@@ -123,12 +117,4 @@ function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorks
       return [shown(file), missing > 0 ? documentOf(document.text + '\n'.repeat(missing)) : document];
     }),
   );
-}
-
-/** The line without its indentation. */
-function lineRange({ text, starts }: Document, line: number): Range {
-  const from = starts[line - 1] ?? 0;
-  const content = text.slice(from, starts[line] ?? text.length);
-  const start = from + content.length - content.trimStart().length;
-  return content.trim() === '' ? { start: from, end: from } : { start, end: start + content.trim().length };
 }

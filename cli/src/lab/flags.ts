@@ -1,12 +1,14 @@
 /** The flags that `race` and `drill` share, and the kinds of value that their own flags take. */
-import { statSync } from 'node:fs';
+
 import path from 'node:path';
 import type { Shard } from '../../../lab/shard';
 import type { FileArgument } from '../../../lab/written';
+import { slashed } from '../../../server/src/disk.node';
 import { duration, type Flags, type Parsed } from '../arguments';
 import { Failure } from '../failure';
-import { reportFlags } from '../flags';
+import { sharedFlags } from '../flags';
 import { formatNames } from '../format/formats';
+import { directoryAt } from '../project';
 
 export const labFormats = [...formatNames, 'events'] as const;
 
@@ -23,7 +25,7 @@ export const bootFlags: Flags = {
   'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
 };
 
-export const labReportFlags = reportFlags(labFormats, 'pretty');
+export const sharedLabFlags = sharedFlags(labFormats, 'pretty');
 
 /** What `budgetFlags` and `bootFlags` ask of the lab. */
 export function readRunOptions(parsed: Parsed) {
@@ -54,18 +56,8 @@ export function namedFiles({ positionals }: Parsed, cwd: string, { name, filesIn
   return positionals.flatMap((argument) => {
     const line = /:(\d{1,9})$/.exec(argument);
     const file = path.resolve(cwd, argument.slice(0, line?.index));
-    const stats = statsOf(file);
-    if (!stats) throw new Failure(`\`${argument}\`: no such file or directory.`);
-    if (stats.isDirectory()) return filesIn(file).map((found) => ({ file: found }));
+    if (directoryAt(argument.slice(0, line?.index), cwd) === slashed(file)) return filesIn(file).map((found) => ({ file: found }));
     if (!file.endsWith(`.${name}.exs`)) throw new Failure(`\`${argument}\` is not a ${name} file (*.${name}.exs).${adviceFor(file)}`);
     return [{ file, ...(line && { line: Number(line[1]) }) }];
   });
-}
-
-function statsOf(file: string) {
-  try {
-    return statSync(file);
-  } catch {
-    return undefined;
-  }
 }

@@ -9,6 +9,7 @@ import { type LabEvent, type Narration, shownProgress, streamedProgress } from '
 export async function runInLab<Event extends LabEvent, Result>(
   parsed: Parsed,
   host: Host,
+  root: string,
   narration: Narration<Event>,
   run: (options: LabOptions & { onEvent(event: Event): void }) => Promise<Result>,
 ): Promise<Result> {
@@ -22,8 +23,15 @@ export async function runInLab<Event extends LabEvent, Result>(
   process.once('disconnect', interrupt);
   if (process.connected === false) interrupt();
   try {
-    const { cwd, env } = host;
-    return await run({ cwd, env, cache: folderOf(env), signal: controller.signal, progress: progress.message, onEvent: progress.event });
+    const { env } = host;
+    return await run({
+      cwd: root,
+      env,
+      cache: folderOf(env),
+      signal: controller.signal,
+      progress: progress.message,
+      onEvent: progress.event,
+    });
   } finally {
     process.off('SIGINT', interrupt).off('SIGTERM', interrupt).off('disconnect', interrupt);
     progress.clear();

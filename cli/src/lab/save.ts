@@ -1,33 +1,12 @@
-/** The files that a run writes: their paths are checked before it starts, and `--save` never replaces one. */
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+/** The files of `--save`, which never replaces one. */
+
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { reasonOf } from '../../../server/src/disk.node';
-import { Failure } from '../failure';
 import type { Host } from '../host';
+import { writing } from '../output-files';
 import { relativePath } from '../paths';
 import { placeOf, writeFile } from '../write';
 import { ignoreFilterAdvice } from './ignore-filter';
-
-/** Turns what `write` throws into a Failure. `what` is the file for people: `the history`. */
-export function writing<T>(what: string, file: string, cwd: string, write: (absolute: string) => T): T {
-  const absolute = path.resolve(cwd, file);
-  try {
-    return write(absolute);
-  } catch (error) {
-    throw new Failure(`${what} cannot be written to \`${relativePath(cwd, absolute)}\`: ${reasonOf(error)}.`);
-  }
-}
-
-/** Throws the Failure that writing the file would, and changes nothing. */
-export function checkWritable(what: string, file: string, cwd: string): void {
-  writing(what, file, cwd, (absolute) => {
-    const place = placeOf(absolute, cwd);
-    const before = statSync(place, { throwIfNoEntry: false });
-    if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
-    if (before) accessSync(place, constants.W_OK);
-    accessSync(path.dirname(place), constants.W_OK);
-  });
-}
 
 /** Writes files into `test/netsplit`. A name that another text has gets a number. */
 export function saveFiles(

@@ -3,7 +3,7 @@ import type { LintFinding } from '../../../core/lint/linter';
 import { counted } from '../../../core/text/words';
 import { frame } from '../format/frame';
 import { severityColour } from '../format/severityColour';
-import { type Report, regionOf, severities } from '../report';
+import { type Report, regionOf } from '../report';
 import { type Colours, oneLine } from '../terminal';
 
 /** The message and the place as `check` frames them. Without the source there is no code to show. */
@@ -17,18 +17,6 @@ export function findingHead(report: Report, path: string, { rule, severity, mess
     `${' '.repeat(gutter)}${colours.dim('-->')} ${oneLine(path)}:${line}:${column}`,
     ...(document && range.end > range.start ? frame(document, range, { gutter, context: 0, colours, mark: colour }) : []),
   ];
-}
-
-/** `1 error, 2 warnings (1 suppressed).` */
-export function describeFindings({ summary }: Report): string {
-  const found = severities
-    .filter((severity) => summary[severity] > 0)
-    .map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity)));
-  const extras = [
-    ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
-    ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
-  ];
-  return `${found.join(', ') || 'No findings'}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
 }
 
 /** How many results have each status. */

@@ -2,8 +2,9 @@
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
 import { jsonReport } from '../format/json';
-import { jsonPlace, type Shown } from '../lab/findings';
+import { jsonPlace } from '../lab/findings';
 import { amountsOf } from '../lab/text';
+import type { Shown } from '../paths';
 import type { Report } from '../report';
 import { raceFindingsOf } from './findings';
 import { coverage, statuses } from './text';

@@ -1,11 +1,12 @@
 /** The flags of `netsplit race`, and what they ask of the lab. */
-import type * as Lab from '../../../lab/index';
-import type { Planner, RaceOptions } from '../../../lab/race/race';
-import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../arguments';
-import { Failure } from '../failure';
-import { bootFlags, budgetFlags, labReportFlags, namedFiles, readRunOptions } from '../lab/flags';
 
-export const flags: Flags = {
+import type { Planner, RaceOptions } from '../../../lab/race/race';
+import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../arguments';
+import { Failure } from '../failure';
+import type { LabRun } from '../lab/command';
+import { bootFlags, budgetFlags, namedFiles, readRunOptions } from '../lab/flags';
+
+export const ownFlags: Flags = {
   'from-tests': { help: 'record the calls that the tests make, and race those; FILE is then a test file' },
   call: {
     value: 'EXPR',
@@ -26,7 +27,6 @@ export const flags: Flags = {
   'max-schedules': { value: 'N', help: 'schedules in one scenario (default: 1000)' },
   'max-rows': { value: 'N', help: 'rows in the scratch database (default: 10000)' },
   ...bootFlags,
-  ...labReportFlags,
 };
 
 export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {
@@ -56,11 +56,10 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
 }
 
 /** Where the scenarios come from. Whatever can be wrong without Elixir is found here, before anything runs. */
-export function plannerOf(parsed: Parsed, lab: typeof Lab, cwd: string): Planner {
+export function plannerOf(parsed: Parsed, { lab, project }: LabRun, cwd: string): Planner {
   const { positionals } = parsed;
   if (parsed.has('from-tests')) {
-    const stray = ['call', 'setup', 'observe'].find((flag) => parsed.has(flag));
-    if (stray) throw new Failure(`\`--from-tests\` cannot be combined with \`--${stray}\`.`);
+    refuseTogether(parsed, 'from-tests', ['call', 'setup', 'observe']);
     return lab.planFromTests(positionals, cwd);
   }
   if (parsed.has('call')) {
@@ -68,14 +67,13 @@ export function plannerOf(parsed: Parsed, lab: typeof Lab, cwd: string): Planner
       throw new Failure(`\`--call\` cannot be combined with files; got \`${positionals[0]}\`. Quote each expression.`);
     return lab.planCalls({ setup: parsed.value('setup'), calls: parsed.values('call'), observe: parsed.value('observe') });
   }
-  const stray = ['setup', 'observe'].find((flag) => parsed.has(flag));
-  if (stray) throw new Failure(`\`--${stray}\` requires \`--call\`.`);
+  for (const flag of ['setup', 'observe']) requireWith(parsed, flag, ['call']);
   const named = namedFiles(parsed, cwd, {
     name: 'race',
     filesIn: lab.raceFilesIn,
     adviceFor: () => ' For a test file, add `--from-tests`.',
   });
-  const files = positionals.length > 0 ? named : lab.findRaceFiles(lab.findProjectRoot(cwd)).map((file) => ({ file }));
+  const files = positionals.length > 0 ? named : lab.findRaceFiles(project.requireRoot()).map((file) => ({ file }));
   if (files.length === 0)
     throw new Failure(
       `there are no race files (*.race.exs) in ${positionals.join(', ') || 'test/netsplit'}. Use \`--from-tests\`, or name the calls with \`--call\`.`,

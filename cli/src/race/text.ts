@@ -2,8 +2,8 @@
 
 import { counted } from '../../../core/text/words';
 import type { RaceFailure, RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
-import type { Shown } from '../lab/findings';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
+import type { Shown } from '../paths';
 import type { Report } from '../report';
 import { type Colours, oneLine } from '../terminal';
 import { type RaceFinding, raceFindingsOf } from './findings';

@@ -51,7 +51,7 @@ export function planFromTests(testFiles: readonly string[], cwd: string): Planne
 function resolveTestFile(argument: string, cwd: string): string {
   const [name = '', ...lines] = argument.split(/:(?=\d+(?::|$))/);
   const file = path.resolve(cwd, name);
-  if (!existsSync(file)) throw new LabError(`\`${name}\`: no such file or directory.`);
+  if (!existsSync(file)) throw new LabError(`\`${name}\`: does not exist.`);
   if (name.endsWith('.race.exs')) throw new LabError(`\`${name}\` is a race file. Run it without --from-tests.`);
   return [realpathSync(file), ...lines].join(':');
 }

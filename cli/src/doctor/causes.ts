@@ -1,0 +1,36 @@
+/** The causes of the catalogue as rules, so that formats, `--rule` and `netsplit explain` take their ids. */
+import { causeOf, hypotheses } from '../../../design/investigate/causes';
+import type { Cause } from '../../../design/investigate/diagnosis';
+import type { ReportedRule } from '../report';
+
+export function causeRules(): readonly ReportedRule[] {
+  return [...hypotheses.keys()].map((id) => {
+    const cause = causeOf(id, []);
+    return {
+      id,
+      summary: `${cause.title}.`,
+      category: 'availability',
+      severity: 'warning',
+      rationale: cause.why,
+      references: [],
+      examples: [],
+      triggers: {},
+      check: () => [],
+      page: { text: pageOf(cause), file: 'doctor.md' },
+    };
+  });
+}
+
+function pageOf({ id, symptom, title, why, confirm, fix }: Cause): string {
+  return `${[
+    `# ${id}`,
+    `${title}.`,
+    why,
+    '## Confirm it',
+    `\`\`\`${confirm.language}\n${confirm.command}\n\`\`\``,
+    `If this is the cause: ${confirm.shows}`,
+    '## Fix',
+    fix,
+    `\`netsplit doctor\` reports this cause. \`netsplit learn --investigation ${symptom}\` lists the others of its symptom.`,
+  ].join('\n\n')}\n`;
+}

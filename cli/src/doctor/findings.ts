@@ -1,0 +1,76 @@
+/** A diagnosis as ordinary findings: one for each cause, at its first evidence in the project, or else in the input. */
+import type { Asked } from '../../../core/lint/configuration';
+import type { LintFinding } from '../../../core/lint/linter';
+import type { Rule, Severity } from '../../../core/lint/rule';
+import type { Cause, Likelihood, Observation } from '../../../design/investigate/diagnosis';
+import { comparePaths, type Shown } from '../paths';
+import { type Document, documentOf, type Findings, lineRange } from '../report';
+import { oneLine, printable } from '../terminal';
+
+const severityOf: Readonly<Record<Likelihood, Severity>> = { certain: 'error', likely: 'warning', possible: 'info' };
+
+/** Where the evidence is. */
+export interface Sources {
+  /** The first argument, for evidence that has no line, such as the probe's. */
+  readonly input: string;
+  readonly shown: Shown;
+  /** The text of a file of the project. */
+  textOf(file: string): string;
+}
+
+interface Located {
+  readonly message: string;
+  readonly path: string;
+  readonly line: number;
+  /** Absent in a log, which is not kept. */
+  readonly inProject?: string;
+}
+
+export function findingsFrom(causes: readonly Cause[], rules: readonly Rule[], { levels }: Asked, sources: Sources): Findings {
+  const located = causes.map((cause) => {
+    const all = cause.evidence.map((observation) => locate(observation, sources));
+    const main = all.find(({ inProject }) => inProject !== undefined) ?? all[0] ?? locate({ text: '' }, sources);
+    return { cause, main, all };
+  });
+  const documents = documentsOf(
+    located.flatMap(({ main, all }) => [main, ...all]),
+    sources,
+  );
+  const rangeOf = ({ path, line }: Located) => {
+    const document = documents.get(path) ?? documentOf('');
+    return lineRange(document, document.lineNumbers ? document.lineNumbers.indexOf(line) + 1 : line);
+  };
+  const files = new Map<string, LintFinding[]>();
+  for (const { cause, main, all } of located) {
+    const rule = rules.find(({ id }) => id === cause.id);
+    const severity = levels.get(cause.id) ?? severityOf[cause.likelihood ?? 'certain'];
+    if (!rule || severity === 'off') continue;
+    const related = all.map((one) => ({ message: one.message, path: one.path, range: rangeOf(one) }));
+    const finding = { rule, severity, message: oneLine(`${cause.title}. ${cause.fix}`), range: rangeOf(main), related };
+    files.set(main.path, [...(files.get(main.path) ?? []), finding]);
+  }
+  const results = [...files]
+    .sort(([a], [b]) => comparePaths(a, b))
+    .map(([path, findings]) => ({ path, findings: findings.sort((a, b) => a.range.start - b.range.start), suppressed: [] }));
+  return { results, documents };
+}
+
+function locate({ text, log, place }: Observation, { input, shown }: Sources): Located {
+  const message = oneLine(text);
+  if (place) return { message, path: shown(place.path), line: place.line, inProject: place.path };
+  return { message, path: printable(log ? (log.file ?? '-') : input), line: log?.line ?? 1 };
+}
+
+/** Of a log only the numbers of the cited lines are kept: it may be large, and its text may hold secrets. */
+function documentsOf(all: readonly Located[], { textOf }: Sources): ReadonlyMap<string, Document> {
+  const documents = new Map<string, Document>();
+  for (const { path, inProject } of all) {
+    if (documents.has(path)) continue;
+    const lineNumbers = [...new Set(all.flatMap((one) => (one.path === path ? one.line : [])))].sort((a, b) => a - b);
+    documents.set(
+      path,
+      inProject === undefined ? { ...documentOf('\n'.repeat(lineNumbers.length - 1)), lineNumbers } : documentOf(textOf(inProject)),
+    );
+  }
+  return documents;
+}

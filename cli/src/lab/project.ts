@@ -1,0 +1,49 @@
+/** The Mix project that `race` or `drill` runs. */
+import { existsSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import type * as Lab from '../../../lab/index';
+import type { Parsed } from '../arguments';
+import { directoryAt, isProjectDirectory, noProjectAt } from '../project';
+
+export interface LabProject {
+  /** Where the project is looked for, upwards. */
+  readonly directory: string;
+  /** Undefined if there is none: a saved history needs none. */
+  readonly root: string | undefined;
+  requireRoot(): string;
+}
+
+/** The project is that of `--project`, or the only argument, or that of the working directory, or else that of the first file. */
+export function projectAndFiles(parsed: Parsed, cwd: string, lab: typeof Lab): { project: LabProject; files: readonly string[] } {
+  const rootAt = (directory: string): string | undefined => {
+    try {
+      return lab.findProjectRoot(directory);
+    } catch {
+      return undefined;
+    }
+  };
+  const projectAt = (given: string): LabProject => {
+    const directory = directoryAt(given, cwd);
+    const root = rootAt(directory);
+    const requireRoot = () => {
+      if (root === undefined) throw noProjectAt(given);
+      return root;
+    };
+    return { directory, root, requireRoot };
+  };
+  const files = parsed.positionals;
+  const [first, second] = files;
+  const given = parsed.value('project');
+  if (given !== undefined || first === undefined) return { project: projectAt(given ?? '.'), files };
+  if (second === undefined && isProjectDirectory(first, cwd)) {
+    const project = projectAt(first);
+    // The directory of one application of an umbrella selects its tests, and a directory with race or drill files selects those.
+    const selects = [...lab.raceFilesIn(project.directory), ...lab.drillFilesIn(project.directory)].length > 0;
+    if (project.root === realpathSync(project.directory) && !selects) return { project, files: [] };
+  }
+  const own = projectAt('.');
+  const file = withoutLine(first);
+  return { project: own.root === undefined && existsSync(path.resolve(cwd, file)) ? projectAt(file) : own, files };
+}
+
+const withoutLine = (argument: string): string => argument.replace(/:\d{1,9}$/, '');

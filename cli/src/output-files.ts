@@ -1,0 +1,57 @@
+/** The files that flags name for a run to write. A wrong path should not show only after a long run. */
+import { accessSync, constants, statSync } from 'node:fs';
+import path from 'node:path';
+import { reasonOf } from '../../server/src/disk.node';
+import type { Parsed } from './arguments';
+import { Failure } from './failure';
+import { relativePath } from './paths';
+import { placeOf } from './write';
+
+/** What each flag writes, for people. */
+export const writtenBy = { history: 'the history', html: 'the picture', 'write-baseline': 'the baseline', 'output-file': 'the report' };
+
+/** Throws a Failure unless each file can be written, and is named for nothing else. */
+export function checkOutputFiles(parsed: Parsed, cwd: string): void {
+  if (!Object.keys(writtenBy).some(parsed.has)) return;
+  const named = new Map(parsed.positionals.map((file) => [realPlace(path.resolve(cwd, file), cwd), 'an argument']));
+  for (const flag of ['render', 'baseline', 'config'])
+    for (const file of parsed.values(flag)) named.set(realPlace(path.resolve(cwd, file), cwd), `\`--${flag}\``);
+  for (const [flag, what] of Object.entries(writtenBy)) {
+    for (const value of parsed.values(flag)) {
+      const file = flag === 'output-file' ? value.slice(value.indexOf(':') + 1) : value;
+      checkWritable(what, file, cwd);
+      const place = realPlace(path.resolve(cwd, file), cwd);
+      if (named.has(place)) throw new Failure(`${named.get(place)} and \`--${flag}\` name the same file, \`${file}\`.`);
+      named.set(place, `\`--${flag}\``);
+    }
+  }
+}
+
+function realPlace(file: string, cwd: string): string {
+  try {
+    return placeOf(file, cwd);
+  } catch {
+    return file;
+  }
+}
+
+/** Turns what `write` throws into a Failure. `what` is the file for people: `the history`. */
+export function writing<T>(what: string, file: string, cwd: string, write: (absolute: string) => T): T {
+  const absolute = path.resolve(cwd, file);
+  try {
+    return write(absolute);
+  } catch (error) {
+    throw new Failure(`${what} cannot be written to \`${relativePath(cwd, absolute)}\`: ${reasonOf(error)}.`);
+  }
+}
+
+/** Throws the Failure that writing the file would, and changes nothing. */
+function checkWritable(what: string, file: string, cwd: string): void {
+  writing(what, file, cwd, (absolute) => {
+    const place = placeOf(absolute, cwd);
+    const before = statSync(place, { throwIfNoEntry: false });
+    if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
+    if (before) accessSync(place, constants.W_OK);
+    accessSync(path.dirname(place), constants.W_OK);
+  });
+}
