@@ -14,7 +14,7 @@ try {
   writeFileSync(path.join(folder, 'stdlib.h'), '#include <stddef.h>\n');
   const object = path.join(folder, 'grammar.o');
   const headers = ['-nostdinc', '-isystem', path.join(run('clang', '-print-resource-dir'), 'include'), '-I', folder];
-  const target = ['--target=wasm32-unknown-emscripten', '-ffreestanding', '-fPIC', '-fvisibility=hidden', '-O2'];
+  const target = ['--target=wasm32-unknown-emscripten', '-ffreestanding', '-fPIC', '-fvisibility=hidden', '-Oz'];
   run(
     'clang',
     ...target,

@@ -6,8 +6,8 @@ const node = Number.parseInt(process.versions.node, 10);
 export function tuneForCommands(): void {
   if (node > 24) return;
   // The grammar's largest functions take V8 longer to optimise than a small run takes as a whole, and the process would wait for it at its end:
-  // only what runs for long is worth it. One character can take the length of the lexer from the budget, 82,000.
-  setFlagsFromString('--wasm-tiering-budget=200000000');
+  // only what runs for long is worth it. A call takes up to the length of its function from the budget.
+  setFlagsFromString('--wasm-tiering-budget=500000000');
   // Left alone, V8 lets the heap grow to four times what is alive.
   setFlagsFromString('--heap-growing-percent=20');
 }

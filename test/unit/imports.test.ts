@@ -40,7 +40,7 @@ const borders: readonly Border[] = [
     name: 'core imports itself and a few libraries that need no host',
     files: /^core\//,
     allows: only(
-      /^core\/|\.wasm$|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|fflate\/browser|ignore|jsonc-parser|toml-eslint-parser|web-tree-sitter|yaml)$/,
+      /^core\/|\.wasm$|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|ignore|jsonc-parser|toml-eslint-parser|web-tree-sitter|yaml)$/,
     ),
     refuses: [
       ['core/text/data', 'node:fs'],
