@@ -4,7 +4,7 @@ import { noSources, type Sources } from '../../core/analysis/sources';
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
-import { createManifestPrefilter, createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { createManifestPrefilter, createPrefilter, type Prefilter, speakingIn } from '../../core/lint/prefilter';
 import type { Example, Rule } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
@@ -25,20 +25,21 @@ import { resultsOfSuggestions } from './suggestions';
 
 /** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
 export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract): readonly string[] {
-  const all = [...rules.filter((other) => other.id !== rule.id), rule];
+  const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
   // A rule that runs last speaks about what the others did.
-  const alone = rule.last ? all : [rule];
-  const speakers = { elixir: createPrefilter(alone), manifest: createManifestPrefilter(alone) };
+  const alone = rule.last ? all : ruleSetOf([rule]);
   return [
     ...defectsOfWords(rule),
     ...rule.examples.flatMap((example) => {
+      const lintOnce = linter(example, alone, rule, extract);
       const subject: Subject = {
         rule,
         example,
         isElixir: isElixir(example),
-        isCandidate: (text) => speakers[isElixir(example) ? 'elixir' : 'manifest'](text).length > 0,
-        lint: linter(example, alone, rule, extract),
-        lintWithAll: linter(example, all, rule, extract),
+        isCandidate: (text) => alone[isElixir(example) ? 'prefilter' : 'manifestPrefilter'](text).length > 0,
+        lint: remembering(lintOnce),
+        lintOnce,
+        lintWithAll: remembering(linter(example, all, rule, extract)),
         lintAmong: (others) => linter({ ...example, project: { ...example.project, ...others } }, all, rule, extract),
       };
       const checks = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions, defectsOfPrefixes];
@@ -57,6 +58,8 @@ interface Subject {
   isCandidate(text: string): boolean;
   /** Lints a text in the place of the example, as `linter` says. */
   readonly lint: Lint;
+  /** The same for a text that no other check asks about: the result is not kept. */
+  readonly lintOnce: Lint;
   readonly lintWithAll: Lint;
   /** With all rules, after other files of the project have changed. */
   lintAmong(others: Readonly<Record<string, string>>): Lint;
@@ -70,14 +73,33 @@ interface Linted extends LintResult {
 
 type Lint = (text: string, candidates?: readonly Rule[]) => Linted;
 
+interface RuleSet {
+  readonly rules: readonly Rule[];
+  readonly prefilter: Prefilter;
+  readonly manifestPrefilter: Prefilter;
+}
+
+function ruleSetOf(rules: readonly Rule[]): RuleSet {
+  return { rules, prefilter: createPrefilter(rules), manifestPrefilter: createManifestPrefilter(rules) };
+}
+
+/** Several checks begin with the same text. */
+function remembering(lint: Lint): Lint {
+  const results = new Map<string, Linted>();
+  return (text, candidates) => {
+    if (candidates) return lint(text, candidates);
+    const result = results.get(text) ?? lint(text);
+    results.set(text, result);
+    return result;
+  };
+}
+
 const pathOf = ({ path = 'lib/example.ex' }: Example): string => path;
 const isElixir = (example: Example): boolean => /\.exs?$/.test(pathOf(example));
 
 /** Lints a text in the place of the example's: with its path, and within its project. */
-function linter(example: Example, rules: readonly Rule[], subject: Rule, extract: Extract): Lint {
+function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleSet, subject: Rule, extract: Extract): Lint {
   const path = pathOf(example);
-  const prefilter = createPrefilter(rules);
-  const manifestPrefilter = createManifestPrefilter(rules);
   const levelOf = (rule: Rule) => (rule.strict && rule !== subject ? 'off' : rule.severity);
   const texts = new Map(Object.entries(example.project ?? {}).map(([name, text]) => [name, dedent(text)]));
   const others = noSources(extract).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
@@ -312,14 +334,14 @@ function more(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, nu
 }
 
 /** Half-typed code: nothing throws, and nothing points out of the text. */
-function* defectsOfPrefixes({ example, isCandidate, lint }: Subject): Iterable<string> {
+function* defectsOfPrefixes({ example, isCandidate, lintOnce }: Subject): Iterable<string> {
   const bad = dedent(example.bad ?? '');
   for (let length = 0; length < bad.length; length += length < 400 ? 1 : 7) {
     // Of a name its first letter and the whole are enough: between them it is another name.
     if (/\w\w\w/.test(bad.slice(length - 2, length + 1))) continue;
     const prefix = bad.slice(0, length);
     if (!isCandidate(prefix)) continue;
-    const { failures, findings } = lint(prefix);
+    const { failures, findings } = lintOnce(prefix);
     const [failure] = failures;
     if (failure) {
       yield `\`${failure.rule.id}\` throws ${failure.error} on:\n${prefix}`;
