@@ -139,7 +139,7 @@ const products = [
   { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: script },
   { entry: 'lab/index.ts', outfile: 'dist/lab.js', options: commonjs },
   { entry: 'cli/src/parser-thread.ts', outfile: 'dist/parser-thread.js', options: script },
-  { entry: 'cli/src/server.ts', outfile: 'dist/server.js', options: { ...everywhere, format: 'iife' } },
+  { entry: 'cli/src/server.ts', outfile: 'dist/server.js', options: { ...everywhere, format: 'iife', supported: script.supported } },
   { entry: 'client/src/main.ts', outfile: 'dist/client.js', options: { ...everywhere, external: ['vscode'] } },
   { entry: 'client/webview/main.ts', outfile: 'dist/webview.js', options: { ...browser, format: 'iife' } },
 ];
@@ -204,6 +204,7 @@ const modules = {
 /** Bundles test files, given relative to the repository, into `out/test` and returns the files to run. */
 export async function buildTests(files) {
   await bundle({ ...modules, entryPoints: files, outdir: 'out/test', outbase: 'test', splitting: true, chunkNames: 'shared/[hash]' });
+  await bundle({ ...commonjs, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' });
   return files.map((file) => path.join('out', file.replace(/\.ts$/, '.mjs')));
 }
 

@@ -2,7 +2,7 @@
 // skipped. npm test -- FILTER…: the files of any suite whose path below test/ holds a filter: `unit`, `e2e/ui`. Options go to node:
 // --test-name-pattern=…. npm run test:all -- --rest: only the suites that npm test leaves out.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { buildEditorTests, buildProducts, buildTests, importTypeScript, root } from './bundles.mjs';
@@ -19,7 +19,8 @@ const editor = await importTypeScript('test/e2e/host/machine.ts');
 
 /**
  * By folder below test/: whether it drives the built product, or the packaged extension. `missing` says why it cannot run here, where it cannot;
- * `npm test` runs only the suites without it. `install` needs npm's registry.
+ * `npm test` runs only the suites without it. `downloads`: it needs the network. A suite with `missing` runs one file at a time, since
+ * real nodes, or a browser with its editor, need the whole machine; its `untimed` files only install, compile or format, and run side by side.
  */
 const suites = [
   { name: 'unit', needsProduct: false },
@@ -27,13 +28,13 @@ const suites = [
   { name: 'cli', needsProduct: true },
   { name: 'releases', needsProduct: true },
   { name: 'acceptance', needsProduct: true },
-  { name: 'install', needsProduct: false, missing: () => undefined },
+  { name: 'install', needsProduct: false, missing: () => undefined, downloads: true, untimed: ['git'] },
   { name: 'editors', needsProduct: true, missing: neovimMissing },
-  { name: 'elixir', needsProduct: true, missing: elixirMissing },
+  { name: 'elixir', needsProduct: true, missing: elixirMissing, untimed: ['examples', 'exports', 'facts', 'layout', 'rules'] },
   { name: 'sql', needsProduct: false, missing: postgresMissing },
-  { name: 'lab', needsProduct: true, missing: labMissing },
+  { name: 'lab', needsProduct: true, missing: labMissing, untimed: ['agent'] },
   { name: 'page', needsProduct: true, missing: editor.chromiumMissing },
-  { name: 'e2e', needsProduct: true, needsExtension: true, missing: editor.missing },
+  { name: 'e2e', needsProduct: true, needsExtension: true, missing: editor.missing, downloads: 'DISPLAY' in process.env },
 ];
 
 const skipped = [];
@@ -56,16 +57,27 @@ if (chosen.length === 0) {
   process.exit(1);
 }
 
-if (chosen.some((suite) => suite.needsProduct)) await buildProducts();
 if (chosen.some((suite) => suite.needsExtension)) {
   packageExtension();
   await buildEditorTests();
+} else if (chosen.some((suite) => suite.needsProduct)) await buildProducts();
+// A whole run starts hundreds of processes from these bundles, and each would compile its own. For a few files it does not pay.
+const usesBytecode = filters.length === 0;
+if (usesBytecode) {
+  const { writeBytecode } = await importTypeScript('cli/src/bytecode.ts');
+  const written = ['dist/commands.js', 'dist/server.js'].map((bundle) => writeBytecode(path.join(root, bundle)));
+  // Users do not get these, so a benchmark must not find them.
+  process.on('exit', () => {
+    for (const file of written) rmSync(file, { force: true });
+  });
 }
-// A cluster of Erlang nodes, or a browser with its editor, needs the whole machine: one file of those at a time.
-const needsMachine = (suite) => suite.missing !== undefined;
+const isUntimed = (suite, file) => suite.untimed?.includes(path.basename(file, '.test.ts'));
+const filesWhere = (test) =>
+  chosen.map((suite) => ({ ...suite, files: suite.files.filter((file) => test(suite, file)) })).filter(({ files }) => files.length > 0);
 const parts = [
-  [chosen.filter((suite) => !needsMachine(suite)), availableParallelism()],
-  [chosen.filter(needsMachine), 1],
+  [filesWhere((suite) => !suite.missing), availableParallelism()],
+  [filesWhere(isUntimed), availableParallelism()],
+  [filesWhere((suite, file) => suite.missing && !isUntimed(suite, file)), 1],
 ].filter(([some]) => some.length > 0);
 const counts = [];
 for (const [some, concurrency] of parts) counts.push(await run(some, concurrency));
@@ -81,20 +93,26 @@ async function run(some, concurrency) {
   const limits = [`--test-timeout=${10 * 60_000}`, `--test-concurrency=${concurrency}`];
   // V8's helper threads can keep a process from ending that has passed all its tests: https://github.com/nodejs/node/issues/54918.
   const flags = ['--single-threaded'];
-  // As in cli/src/main.ts, but more so: most of these processes end before an optimised parser is worth its price.
-  if (Number.parseInt(process.versions.node, 10) <= 24) flags.push('--wasm-tiering-budget=2000000000');
+  // As in cli/src/v8-flags.ts, but more so: most of these processes end before optimised code is worth its price.
+  const node = Number.parseInt(process.versions.node, 10);
+  const optimiseLate = node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000';
+  if (node <= 24) flags.push('--wasm-tiering-budget=2000000000', '--no-turbo-inlining', optimiseLate);
   const totals = 'out/test/totals.txt';
   const reporters = ['spec', 'stdout', './scripts/totals.mjs', totals].map(
     (value, index) => `--test-reporter${index % 2 === 0 ? '' : '-destination'}=${value}`,
   );
   const args = ['--enable-source-maps', ...flags, '--test', ...reporters, ...limits, ...options, ...built];
-  const { status, error } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
+  const env = { ...process.env, ...(usesBytecode && { NETSPLIT_TEST_BYTECODE: 'true' }) };
+  // With this variable, which proxies need, each process of Node parses all certificates at its start: twice the time of the start itself.
+  if (!some.some((suite) => suite.downloads)) delete env.NODE_EXTRA_CA_CERTS;
+  const { status, error } = spawnSync(process.execPath, args, { cwd: root, env, stdio: 'inherit' });
   if (error) throw error;
   if (status !== 0) process.exitCode = 1;
   const lines = readFileSync(path.join(root, totals), 'utf8').trim().split('\n');
   return new Map(lines.map((line) => line.split(' ')).map(([name, count]) => [name, Number(count)]));
 }
 
+/** Builds the product, too. */
 function packageExtension() {
   const stdio = ['ignore', 'ignore', 'inherit'];
   const { status } = spawnSync(process.execPath, ['scripts/package.mjs', 'out/netsplit.vsix'], { cwd: root, stdio });

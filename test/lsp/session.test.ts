@@ -6,11 +6,11 @@ import test from 'node:test';
 import { type CodeAction, DiagnosticSeverity, type Hover, type MarkupContent } from 'vscode-languageserver/node';
 import { rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { election, mended, quorum as rule, timing } from './texts';
-import { nodeIpc, socket, stdio, worker } from './transports';
+import { nodeIpc, plainStdio, socket, worker } from './transports';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string };
 
-for (const transport of [stdio, nodeIpc, socket, worker]) {
+for (const transport of [plainStdio, nodeIpc, socket, worker]) {
   test(`a session over ${transport.name}`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, {

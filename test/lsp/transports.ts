@@ -46,7 +46,7 @@ export interface Transport {
 const bundle = path.resolve('dist/server.js');
 
 /** The server is as short-lived as the test: what scripts/test.mjs says of V8 holds for it, too. */
-const execArgv = process.execArgv.filter((flag) => flag.startsWith('--wasm-'));
+const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|interrupt-|invocation-)/.test(flag));
 
 /** A process that ends with the test, and its exit code. */
 function owned<Child extends ChildProcess>(
@@ -70,16 +70,24 @@ function processServer({ child, ended }: ReturnType<typeof owned>, reader: Messa
   return { reader, writer, ended, errors: () => stderr };
 }
 
-export const stdioOf = (bundle: string): Transport => ({
+const stdioWith = (args: readonly string[]): Transport => ({
   name: 'stdio',
   hasDisk: true,
   async start(t) {
-    const server = owned(t, spawn(process.execPath, [...execArgv, bundle, '--stdio'], { stdio: 'pipe' }));
+    const server = owned(t, spawn(process.execPath, [...args, '--stdio'], { stdio: 'pipe' }));
     return processServer(server, new StreamMessageReader(server.child.stdout), new StreamMessageWriter(server.child.stdin));
   },
 });
 
-export const stdio = stdioOf(bundle);
+export const stdioOf = (bundle: string): Transport => stdioWith([...execArgv, bundle]);
+
+/** The server as editors start it. */
+export const plainStdio = stdioOf(bundle);
+
+/** In a whole run of the tests it spares the server compiling its bundle, which is a quarter of a short session. */
+export const stdio = process.env.NETSPLIT_TEST_BYTECODE
+  ? stdioWith([path.resolve('out/test/lsp/start-server.cjs'), ...execArgv])
+  : plainStdio;
 
 export const nodeIpc: Transport = {
   name: 'node-ipc',
