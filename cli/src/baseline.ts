@@ -3,12 +3,12 @@
 import path from 'node:path';
 import type { Severity } from '../../core/lint/rule';
 import { decodeText } from '../../core/text/encoding';
+import { readRegularFile } from '../../server/src/disk.node';
 import { Failure } from './failure';
 import { createFingerprints } from './format/fingerprint';
 import { writing, writtenBy } from './output-files';
 import { relativePath } from './paths';
 import { type Findings, findingsOf, severities } from './report';
-import type { Witness } from './witness';
 import { writeFile } from './write';
 
 /** One known finding. `path` is relative to the directory of the baseline, so that it holds wherever the command is run. */
@@ -33,10 +33,13 @@ export interface Compared {
   readonly gone: number;
 }
 
+/** A finding takes some 200 bytes. */
+const maxSize = 64 * 1024 * 1024;
+
 /** Reads `--baseline`. A file that cannot be read or is no baseline is a Failure. */
-export function readBaseline(given: string, cwd: string, witness: Witness): Baseline {
+export function readBaseline(given: string, cwd: string): Baseline {
   const file = path.resolve(cwd, given);
-  const bytes = witness.ask('readLarge', file);
+  const bytes = readRegularFile(file, maxSize);
   if ('kind' in bytes)
     throw new Failure(`the baseline \`${given}\` cannot be read: ${bytes.reason}. \`--write-baseline ${given}\` creates it.`);
   const wrong = (what: string) =>

@@ -1,14 +1,14 @@
 /** Which files of a run were understood: only those count as checked. */
 import { lineStarts, positionAt } from '../../core/text/positions';
 import type { ReadProblem } from '../../core/text/problem';
-import type { Linter } from '../../core/workspace/linting';
+import type { FileLinter } from './file-linter';
 import type { Target } from './files';
 import type { Coverage, Note } from './report';
 
 /** Characters that a run parses only to find syntax errors. Parsing everything would make a large project much slower. */
 const parseBudget = 200_000;
 
-export function createCoverage(linter: Linter) {
+export function createCoverage(linter: FileLinter) {
   const coverage = { incomplete: 0, templates: 0, nothingToCheck: 0 };
   const notes: Note[] = [];
   const seen = new Set<string>();
@@ -23,7 +23,7 @@ export function createCoverage(linter: Linter) {
       const isExtra = !isParsed && !named && settings.subject === 'elixir';
       const isScanned = isExtra && text.length > budget;
       if (isExtra && !isScanned) budget -= text.length;
-      const problem = linter.problemOf(settings, text, isScanned);
+      const problem = linter.problemOf({ settings, text }, isScanned);
       if (problem?.kind === 'template') coverage.templates++;
       else if (problem) {
         coverage.incomplete++;

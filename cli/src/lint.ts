@@ -13,11 +13,14 @@ import type { Source, SourceText } from '../../core/workspace/files';
 import { type Fixed, fixAll, safetyOf } from '../../core/workspace/fixing';
 import { createLinter, type Linted } from '../../core/workspace/linting';
 import { placeIn } from '../../core/workspace/places';
-import { offersOf } from '../../core/workspace/suggestions';
+import { offeringAt } from '../../core/workspace/suggestions';
 import type { Workspace } from '../../core/workspace/workspace';
 import { type Old, oldFindings } from './baseline';
+import type { Cache } from './cache/index';
+import { withCache } from './cache/linter';
 import { createCoverage, problemNote } from './coverage';
 import type { RunDisk } from './disk';
+import { createFileLinter, type LintJob } from './file-linter';
 import type { Target } from './files';
 import { comparePaths, relativePath } from './paths';
 import {
@@ -31,7 +34,6 @@ import {
   type ReportedFinding,
   type Suppressed,
 } from './report';
-import type { Summaries } from './summaries';
 import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
 import type { RunWorkspace } from './workspace';
@@ -76,7 +78,7 @@ export interface LintRequest {
   readonly cwd: string;
   readonly timings?: Timings;
   readonly threads?: Threads;
-  readonly summaries?: Summaries | undefined;
+  readonly cache?: Cache | undefined;
   /** The report shows suggestions. */
   readonly suggesting?: boolean;
   /** Is told what came of each file. */
@@ -87,12 +89,16 @@ export interface LintRequest {
 
 /** Lints all targets, project by project. Writes nothing: fixed texts are only known to `disk`. */
 export async function lintTargets(request: LintRequest): Promise<LintRun> {
-  const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, watch } = request;
+  const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, cache, watch } = request;
   const { projects } = workspace;
-  const linter = createLinter(rules.map(timings.timed), workspace);
+  const timedRules = rules.map(timings.timed);
+  const linter = createLinter(timedRules, workspace);
+  // Whoever watches or times the rules wants to see them run.
+  const steps =
+    cache && !watch && timings === noTimings ? withCache(createFileLinter(linter), timedRules, cache) : createFileLinter(linter);
   const notes: Note[] = [];
   const skipped = new Set<string>();
-  const { coverage, examine, notes: problems } = createCoverage(linter);
+  const { coverage, examine, notes: problems } = createCoverage(steps);
   const before = collect(cwd, disk);
   const after = collect(cwd, disk);
   const fixes: FixedFile[] = [];
@@ -125,23 +131,28 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
           );
     const previous = root === undefined ? undefined : await past?.workspace.projects.factsOf(root);
     const unneeded: typeof texts = [];
-    const speaking = texts.flatMap(({ target, text }) => {
-      const candidates = timings.measure('find candidates', () => linter.candidates(target.settings, text, project));
-      if (candidates.length > 0 && target.settings.subject === 'elixir') threads?.announce(codeOf(target.file, text));
+    const speaking = new Map<Target, LintJob>();
+    for (const { target, text } of texts) {
+      const { settings } = target;
+      const candidates = timings.measure('find candidates', () => steps.candidates({ settings, text, project }));
       if (candidates.length === 0) unneeded.push({ target, text });
-      return candidates.length > 0 || watch ? [{ target, text, candidates }] : [];
-    });
+      if (candidates.length === 0 && !watch) continue;
+      const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;
+      const job = { settings, text, project, candidates, previous, offering };
+      if (steps.needsTree(job)) threads?.announce(codeOf(target.file, text));
+      speaking.set(target, job);
+    }
     for (const { target, text } of unneeded) {
       timings.measure('check syntax', () => examine(target, text, false));
       markDone(target);
     }
-    for (const { target, text, candidates } of speaking) {
+    for (const [target, job] of speaking) {
       // The IR of the files that the last one asked for is only freed between two turns of the event loop.
       await setImmediate();
       try {
-        const linted = timings.measure('run rules', () => linter.lint(target.settings, text, project, candidates, previous));
-        timings.measure('check syntax', () => examine(target, text, true));
-        found.set(target.file, await withOffers(linted, workspace, request.suggesting ?? false));
+        const linted = timings.measure('run rules', () => steps.lint(job));
+        timings.measure('check syntax', () => examine(target, job.text, true));
+        found.set(target.file, linted);
       } catch (error) {
         notes.push({ path: target.shown, message: `could not be linted: ${error instanceof Error ? error.message : error}`, fatal: true });
       }
@@ -191,8 +202,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     if (root !== undefined) {
       if (group.has(placeIn(root, 'mix.exs'))) notes.push(...lockNotes(root, request));
       projects.drop(root);
-      request.summaries?.save(root);
     }
+    cache?.save(root);
     threads?.forget();
     if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }
@@ -211,22 +222,6 @@ function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonl
   const text = workspace.projects.textOf(root, 'mix.lock');
   const problem = text === undefined ? undefined : manifestProblemOf('mix.lock', text);
   return problem ? [problemNote(shown, text ?? '', problem)] : [];
-}
-
-/** Each suggestion parses its file again, so only so many findings of a file get theirs. */
-const mostSuggested = 100;
-
-/** The result with `offers` in place of `suggestions`, which would keep the file's IR in memory; none unless they are `wanted`. */
-async function withOffers(linted: Linted, workspace: Workspace, wanted: boolean): Promise<Linted> {
-  const { result } = linted;
-  const failures = [...result.failures];
-  const findings: ReportedFinding[] = [];
-  for (const [index, finding] of result.findings.entries()) {
-    const { suggestions: _, ...plain } = finding;
-    const offers = wanted && index < mostSuggested ? await offersOf(finding, linted, workspace, (failure) => failures.push(failure)) : [];
-    findings.push({ ...plain, offers });
-  }
-  return { ...linted, result: { ...result, findings, failures } };
 }
 
 /** What was found in these files in the past. */

@@ -12,7 +12,6 @@ import type { Findings, Note, Report, ReportedRule, Summary } from './report';
 import { compare, readReporting, reportOf, statusOf, writeOutputs } from './reporting';
 import { parseLevels } from './settings';
 import { type Colours, coloursFor, plain } from './terminal';
-import { createWitness } from './witness';
 import { openWorkspace, type RunWorkspace } from './workspace';
 
 export interface Outcome {
@@ -39,7 +38,7 @@ export interface Reporter {
 export function openReporter(parsed: Parsed, host: Host, rules: readonly ReportedRule[], failOn?: Severity): Reporter {
   const start = performance.now();
   const reporting = readReporting(parsed, host, failOn);
-  const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, host.cwd, createWitness());
+  const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, host.cwd);
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },
     write({ findings, problems = [], hasStopped, conclusion, remarks = [], pretty, json }, format) {

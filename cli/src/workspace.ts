@@ -6,9 +6,9 @@ import { rules } from '../../core/rules/index';
 import { pathWithin } from '../../core/workspace/places';
 import { createWorkspace, type Workspace } from '../../core/workspace/workspace';
 import { slashed } from '../../server/src/disk.node';
+import type { Cache } from './cache/index';
 import { createDisk, type RunDisk } from './disk';
 import { type Past, pastDisk } from './past';
-import type { Summaries } from './summaries';
 import type { Threads } from './threads';
 import { noTimings, type Timings } from './timings';
 
@@ -24,7 +24,7 @@ interface RunOptions {
   /** The path of `--config`. */
   readonly configuration?: string | undefined;
   readonly threads?: Threads;
-  readonly summaries?: Summaries | undefined;
+  readonly cache?: Cache | undefined;
   readonly timings?: Timings;
   readonly past?: Past | undefined;
 }
@@ -35,20 +35,20 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
   const extract = await createExtractor(threads?.treeOf);
   const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
-  const open = (files: RunDisk, summaries?: Summaries): RunWorkspace => ({
+  const open = (files: RunDisk, cache?: Cache): RunWorkspace => ({
     disk: files,
     workspace: createWorkspace({
       files,
       folders: () => [opened, ...others],
       rules,
-      recallIn: summaries?.recallIn,
+      recorderOf: cache?.of,
       extract: (...source) => timings.measure('parse', () => extract(...source)),
       ...(configuration !== undefined && { configuration }),
     }),
   });
-  if (!past) return open(disk, options.summaries);
+  if (!past) return open(disk, options.cache);
   const before = pastDisk(past, disk);
   // What is asked for on the command line holds for both.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
-  return { ...open(disk, options.summaries), past: open(before) };
+  return { ...open(disk, options.cache), past: open(before) };
 }

@@ -1,17 +1,19 @@
 /** All code of a project, summarised file by file where somebody asks for it. */
 
-import { type FileFacts, groupBy, onceFor, type Part } from '../elixir/facts';
+import { type FileFacts, onceFor, type Part } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import { type Memo, memoIn } from '../incremental/reads';
 import { splitName, type Versions } from '../libraries/functions';
 import type { Place } from '../text/positions';
-import { lastGoodSummary } from './last-good';
-import type { Macros } from './macros';
+import { hasMacro } from './macros';
 import { defines, type MayReach, outlined } from './outline';
+import { defineSearch, wholeText } from './questions';
+import { filesHolding, filesThatMayCall, namingAsValue, namingModule, partsOf, runs, type Words } from './searches';
 import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from './sources';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
+import { functionsCalled, functionsOfModule, moduleIn, summaryIn } from './summary-reads';
 
-/** What must stand in the text of a file, all of it, for the file to be parsed. The rarest word comes first. */
-export type Words = readonly [string | RegExp, ...(string | RegExp)[]];
+export { partsOf, type Words };
 
 /** What a function finds in one file. It is kept with the file, so the function must be the same one each time, and depend on nothing else. */
 export type Find<Item> = NoInfer<Derive<readonly Plain<Item>[]>> & Derive<readonly Item[]>;
@@ -69,96 +71,73 @@ export interface Code {
 
 interface Module {
   readonly module: ModuleSummary;
-  readonly functions: readonly Summary[];
-  /** What macros of the project define in it. */
-  readonly expansions: readonly FileSummary[];
-  readonly byName: ReadonlyMap<string, readonly Summary[]>;
+  readonly home: SourceFile;
 }
 
 export function codeOf(sources: Sources, versions?: Versions): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
-  const holding = (words: Words): readonly SourceFile[] =>
-    sources.where(`has ${words.join('\n')}`, (source) => runs(source) && words.every(source.has));
-
+  const holding = (words: Words): readonly SourceFile[] => filesHolding(sources, words);
+  const naming = (name: string): readonly SourceFile[] => filesThatMayCall(sources, splitName(name).module, lastPart(name));
   const reaches = outlined(sources);
 
-  /** The files in which a call of the function may stand, however it is written. */
-  function calling(module: string, name: string): readonly SourceFile[] {
-    const [last, called] = [escaped(lastPart(module)), String.raw`${escaped(name)}(?![\w?!])`];
-    const directly = new RegExp(String.raw`(?<!\w)${last}(?:\.|,\s*:)${called}`);
-    const renamed = new RegExp(String.raw`${last},(?: warn: \w+,)?\s*as:|(?:import|to:|@\w+)[ (]+(?:[\w.]*\.)?${last}(?![\w.])`);
-    const parts = partsOf(module);
-    const isNamedIn = (source: SourceFile): boolean => parts.every(source.has);
-    const macros = holding(['defmacro __using__', ...parts]);
-    const isEverywhere = macros.some((source) => source.has(renamed) || source.has('import unquote'));
-    const word = new RegExp(String.raw`\b${called}`);
-    return sources.where(`calls ${module}.${name} ${macros.length > 0} ${isEverywhere}`, (source) => {
-      if (!runs(source) || !source.has(name) || !(macros.length > 0 || isNamedIn(source))) return false;
-      return source.has(directly) || ((isEverywhere || homesOf(module).includes(source) || source.has(renamed)) && source.has(word));
+  const modules = new Map<string, Memo<Module | undefined>>();
+  const find = (name: string): Module | undefined =>
+    memoIn(modules, name, () => {
+      for (const home of homesOf(name)) {
+        const module = moduleIn(home, name);
+        if (module) return { module, home };
+      }
+      return undefined;
     });
-  }
-  const naming = (name: string): readonly SourceFile[] => calling(splitName(name).module, lastPart(name));
 
-  const modules = new Map<string, Module | undefined>();
-  const find = (name: string): Module | undefined => {
-    if (modules.has(name)) return modules.get(name);
-    let found: Module | undefined;
-    for (const home of homesOf(name)) {
-      const file = lastGoodSummary(home);
-      const module = file.modules.find((each) => each.name === name);
-      if (!module) continue;
-      const own = file.functions.filter((each) => each.module === name);
-      const expansions = expansionsOf(module, own, sources.macros);
-      const functions = [...own, ...expansions.flatMap((expansion) => expansion.functions)];
-      found = { module, functions, expansions, byName: groupBy(functions, (each) => each.name) };
-      break;
-    }
-    modules.set(name, found);
-    return found;
-  };
+  const expanded = new Map<string, Memo<readonly FileSummary[]>>();
+  /** What macros of the project define in a module. */
+  const expansionsIn = (name: string): readonly FileSummary[] =>
+    memoIn(expanded, name, () => {
+      const found = find(name);
+      return found ? expansionsOf(found, sources) : [];
+    });
+  const inheritedBy = (module: string): readonly Summary[] => expansionsIn(module).flatMap(({ functions }) => functions);
+
+  const byName = new Map<string, Memo<readonly Summary[]>>();
+  const functionsNamed = (full: string): readonly Summary[] =>
+    memoIn(byName, full, () => {
+      const [{ module }, name] = [splitName(full), lastPart(full)];
+      const found = find(module);
+      return found ? [...functionsCalled(found.home, `${module}.${name}`), ...inheritedBy(module).filter((by) => by.name === name)] : [];
+    });
+
+  const byModule = new Map<string, Memo<readonly Summary[]>>();
 
   return {
     versions,
     moduleNamed: (name) => find(name)?.module,
-    functionsOf: (module) => find(module)?.functions ?? [],
-    functionsNamed: (name) => find(splitName(name).module)?.byName.get(lastPart(name)) ?? [],
+    functionsOf: (module) =>
+      memoIn(byModule, module, () => {
+        const found = find(module);
+        return found ? [...functionsOfModule(found.home, module), ...inheritedBy(module)] : [];
+      }),
+    functionsNamed,
     mayReach: (name, word, hops) => homesOf(splitName(name).module).some((home) => reaches(home, lastPart(name), word, hops)),
     mayReachFrom: reaches,
     meaningsOf(name, within) {
-      const { byName, module } = find(within) ?? {};
-      if (byName?.has(name)) return [`${within}.${name}`];
-      const imports = module?.imports.filter(({ only }) => only?.some((each) => each.startsWith(`${name}/`)) ?? true) ?? [];
+      if (functionsNamed(`${within}.${name}`).length > 0) return [`${within}.${name}`];
+      const imports = find(within)?.module.imports.filter(({ only }) => only?.some((each) => each.startsWith(`${name}/`)) ?? true) ?? [];
       return imports.flatMap((from) => (homesOf(from.module).some((home) => defines(home, name)) ? `${from.module}.${name}` : []));
     },
     filesCalling: ({ module, name, isPrivate }) => [
-      ...(isPrivate ? homesOf(module) : calling(module, name)).map(lastGoodSummary),
-      ...(find(module)?.expansions ?? []),
+      ...(isPrivate ? homesOf(module) : filesThatMayCall(sources, module, name)).map(summaryIn),
+      ...expansionsIn(module),
     ],
-    isNamedElsewhere(module) {
-      const last = lastPart(module);
-      const own = new Set(homesOf(module));
-      const named = new RegExp(String.raw`^(?![ \t]*(?:#|defmodule\b)).*\b${escaped(last)}\b`, 'm');
-      const hasOthers = ({ text }: SourceFile): boolean => text.split('defmodule ').length > 2;
-      return holding([last]).some((source) => (!own.has(source) || hasOthers(source)) && named.test(source.text));
-    },
-    isNamedAsValue(module, name) {
-      const last = lastPart(module);
-      const own = new Set(homesOf(module));
-      const asValue = new RegExp(String.raw`(?::|&(?:[\w.]+\.)?|(?:\b[a-z_]\w*|[)\]])\.)${escaped(name)}(?![\w?!])`);
-      const inQuote = /\bquote\b/;
-      return holding([name]).some(
-        (source) =>
-          (own.has(source) || source.has(last) || source.has('apply(')) &&
-          (asValue.test(source.text) || (own.has(source) && inQuote.test(source.text))),
-      );
-    },
+    isNamedElsewhere: (module) => sources.where(namingModule, module).length > 0,
+    isNamedAsValue: (module, name) => sources.where(namingAsValue, module, name).length > 0,
     mentions: (word) => holding([word]).length > 0,
-    filesWith: (words) => holding(words).map(lastGoodSummary),
+    filesWith: (words) => holding(words).map(summaryIn),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
     gatherCalling: (name, find) => naming(name).flatMap((source) => (source.derived(calleesIn).ranges[name] ? source.derived(find) : [])),
     gatherIn: (path, find) => sources.at(path)?.derived(find) ?? [],
-    defines: (module) => sources.homesOf(module).some((home) => lastGoodSummary(home).modules.some(({ name }) => name === module)),
+    defines: (module) => sources.homesOf(module).some((home) => moduleIn(home, module) !== undefined),
     callsTo: (name) =>
       naming(name).flatMap(({ path, derived }) => derived(calleesIn).ranges[name]?.map((range) => ({ path, range })) ?? []),
     mayCall: (name) => naming(name).some(({ derived }) => derived(calleesIn).broken || name in derived(calleesIn).ranges),
@@ -172,21 +151,19 @@ const calleesIn = ({ calls, broken }: FileFacts) => ({
   ranges: Object.fromEntries([...calls].map(([name, all]) => [name, all.map(({ callee }) => callee)])),
 });
 
+const withMacro = defineSearch('has a macro', () => (source) => hasMacro(source.text));
+
 /** Without the functions that the module overrides. */
-function expansionsOf({ name, inherited }: ModuleSummary, own: readonly Summary[], macros: Macros): readonly FileSummary[] {
+function expansionsOf({ module: { name, inherited }, home }: Module, sources: Sources): readonly FileSummary[] {
+  if (inherited.length === 0) return [];
+  for (const file of home.note ? sources.where(withMacro) : []) file.note?.(wholeText);
   const uses = new Map(inherited.map((use) => [`${use.module} ${use.which}`, use]));
-  const isKept = (by: Summary): boolean => by.module === name && !own.some((other) => other.name === by.name && other.arity === by.arity);
+  const isKept = (by: Summary): boolean =>
+    by.module === name && !functionsCalled(home, `${name}.${by.name}`).some((own) => own.arity === by.arity);
   return [...uses.values()]
-    .flatMap(({ module, which }) => macros.expansionOf(module, which, name, summarise) ?? [])
+    .flatMap(({ module, which }) => sources.macros.expansionOf(module, which, name, summarise) ?? [])
     .map((file) => ({ ...file, functions: file.functions.filter(isKept) }));
 }
-
-const escaped = (name: string): string => name.replace(/\W/g, '\\$&');
-
-const runs = ({ role }: SourceFile): boolean => role !== 'test';
-
-/** However a name is written, through aliases or imports, its parts stand in the file. */
-export const partsOf = (name: string): Words => [lastPart(name), ...name.split('.').slice(0, -1)];
 
 /**
  * Atoms, keys and modules that the file mentions; atoms of Erlang modules without their colon. In quoted code, which has no facts,
@@ -218,13 +195,8 @@ function namesIn(file: FileFacts): ReadonlySet<string> {
 
 /** Answers about a thing that hold for one state of a project. */
 export function onceInCode<About, Answer>(): (code: Code, about: About, answer: () => Answer) => Answer {
-  const answersFor = onceFor((_: Code) => new Map<About, { readonly answer: Answer }>());
-  return (code, about, answer) => {
-    const answers = answersFor(code);
-    let before = answers.get(about);
-    if (!before) answers.set(about, (before = { answer: answer() }));
-    return before.answer;
-  };
+  const answersFor = onceFor((_: Code) => new Map<About, Memo<Answer>>());
+  return (code, about, answer) => memoIn(answersFor(code), about, answer);
 }
 
 const alone = onceFor((file: FileFacts) => codeOf(aloneIn(file)));

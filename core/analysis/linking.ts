@@ -16,7 +16,8 @@ import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
 import { type Code, onceInCode } from './code';
 import { lastPart } from './sources';
-import { type FileSummary, type Step, type Summary, summaryOf, type Term } from './summary';
+import type { FileSummary, Step, Summary, Term } from './summary';
+import { summaryOf } from './summary-reads';
 
 /** A call in a function of the project. */
 export interface Spot {

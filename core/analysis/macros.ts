@@ -5,8 +5,8 @@ import type { FileFacts, FunctionClause, ModuleDef } from '../elixir/facts';
 import type { Brought } from '../elixir/scope';
 
 export interface Macros {
-  /** The files that have such a macro, by path. */
-  texts(): ReadonlyMap<string, string>;
+  /** Every `use` that `broughtBy` has been asked about. */
+  uses(): readonly Use[];
   /** `which` is the atom of `use AppWeb, :controller`. */
   broughtBy(module: string, which: string | undefined): Brought | undefined;
   /** What `derive`, which is always the same, makes of the quoted code: that has the name of its user and stands in the file of the macro. */
@@ -18,7 +18,7 @@ export interface Macros {
   with(changes: ReadonlyMap<string, string | undefined>): Macros;
 }
 
-type Use = Parameters<Macros['broughtBy']>;
+export type Use = Parameters<Macros['broughtBy']>;
 
 export const hasMacro = (text: string): boolean => text.includes('defmacro __using__');
 
@@ -52,7 +52,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   const known = new Map<string, { readonly use: Use; readonly brought: Brought | undefined }>();
   const expansions = new Map<string, unknown>();
   const macros: Macros = {
-    texts: () => texts,
+    uses: () => [...known.values()].map(({ use }) => use),
     broughtBy(...use) {
       const key = use.join(' ');
       if (!known.has(key)) known.set(key, { use, brought: broughtAt(use, 0) });

@@ -4,7 +4,9 @@
  */
 
 import { onceFor } from '../elixir/facts';
+import { type Memo, memoIn, unrecorded } from '../incremental/reads';
 import { hasMacro } from './macros';
+import { defineQuestion } from './questions';
 import type { SourceFile, Sources } from './sources';
 
 /** Whether the word stands in a function of the file, or in one at most `hops` calls away. */
@@ -19,6 +21,7 @@ interface Piece {
 }
 
 interface Outline {
+  readonly source: SourceFile;
   readonly pieces: ReadonlyMap<string, Piece>;
   /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
   readonly shared: string;
@@ -56,6 +59,7 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
   }
   const shared = text.match(sharing)?.join('\n') ?? '';
   return {
+    source,
     pieces,
     shared,
     sharedNames: namesIn(shared),
@@ -66,9 +70,26 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
   };
 });
 
+const functionText = defineQuestion('function text', (source, name) => outlineOf(source).pieces.get(name)?.texts);
+
+const sharedText = defineQuestion('shared text', (source) => [outlineOf(source).shared, outlineOf(source).isMacro]);
+
+const namesPart = defineQuestion('names part', (source, part) => outlineOf(source).parts.has(part));
+
+function pieceIn({ source, pieces }: Outline, name: string): Piece | undefined {
+  source.note?.(functionText, name);
+  return pieces.get(name);
+}
+
+function hasPart({ source, parts }: Outline, part: string): boolean {
+  source.note?.(namesPart, part);
+  return parts.has(part);
+}
+
+/** Of the linted file. */
 export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
 
-export const defines = (source: SourceFile, name: string): boolean => outlineOf(source).pieces.has(name);
+export const defines = (source: SourceFile, name: string): boolean => pieceIn(outlineOf(source), name) !== undefined;
 
 function callsIn(text: string): readonly string[] {
   const named = [...text.matchAll(byName)].map(([, module, name]) => `${module}.${name}`);
@@ -86,56 +107,53 @@ function holds(piece: Piece, word: RegExp): boolean {
 }
 
 export function outlined(sources: Sources): MayReach {
-  const around = new Map<SourceFile, readonly Outline[]>();
+  const around = new Map<SourceFile, Memo<readonly Outline[]>>();
   /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
-  function outlinesAround(source: SourceFile): readonly Outline[] {
-    const known = around.get(source);
-    if (known) return known;
-    const found = new Set([source]);
-    for (const each of found) {
-      if (each !== source && !outlineOf(each).isMacro) continue;
-      for (const name of outlineOf(each).sharedNames)
-        for (const home of sources.homesEndingIn(name, (part) => outlineOf(each).parts.has(part))) found.add(home);
-    }
-    const all = [...found].map(outlineOf);
-    around.set(source, all);
-    return all;
-  }
+  const outlinesAround = (source: SourceFile): readonly Outline[] =>
+    memoIn(around, source, () => {
+      const found = new Set([source]);
+      for (const each of found) {
+        const outline = outlineOf(each);
+        each.note?.(sharedText);
+        if (each !== source && !outline.isMacro) continue;
+        for (const name of outline.sharedNames)
+          for (const home of sources.homesEndingIn(name, (part) => hasPart(outline, part))) found.add(home);
+      }
+      return [...found].map(outlineOf);
+    });
 
-  function piecesOf(source: SourceFile, name: string): readonly Piece[] {
-    const pieces: Piece[] = [];
-    for (const outline of outlinesAround(source)) {
-      const piece = outline.pieces.get(name);
-      if (piece) pieces.push(piece);
-    }
-    return pieces;
-  }
+  const namedIn = onceFor((_: SourceFile) => new Map<string, Memo<readonly Piece[]>>());
+  const piecesOf = (source: SourceFile, name: string): readonly Piece[] =>
+    memoIn(namedIn(source), name, () => outlinesAround(source).flatMap((outline) => pieceIn(outline, name) ?? []));
 
-  const homes = new Map<SourceFile, Map<string, readonly SourceFile[]>>();
+  const homesIn = onceFor((_: SourceFile) => new Map<string, Memo<readonly SourceFile[]>>());
   /** The files that `Users` may mean in this one. */
-  function homesFor(source: SourceFile, last: string): readonly SourceFile[] {
-    const known = homes.get(source) ?? new Map<string, readonly SourceFile[]>();
-    if (!known.has(last)) {
+  const homesFor = (source: SourceFile, last: string): readonly SourceFile[] =>
+    memoIn(homesIn(source), last, () => {
       const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);
       const isHere = last === '__MODULE__' || naming.some(({ renamed }) => renamed.includes(last));
-      known.set(last, isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some(({ parts }) => parts.has(part))));
-      homes.set(source, known);
-    }
-    return known.get(last) ?? [];
-  }
+      return isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some((outline) => hasPart(outline, part)));
+    });
 
-  const callees = new Map<Piece, readonly Piece[]>();
-  function calleesOf(piece: Piece): readonly Piece[] {
-    piece.calls ??= [...new Set(piece.texts.map(withoutProse).flatMap(callsIn))];
-    const known =
-      callees.get(piece) ??
-      piece.calls.flatMap((written) => {
+  const callees = new Map<Piece, Memo<readonly Piece[]>>();
+  const calleesOf = (piece: Piece): readonly Piece[] =>
+    memoIn(callees, piece, () => {
+      piece.calls ??= [...new Set(piece.texts.map(withoutProse).flatMap(callsIn))];
+      return piece.calls.flatMap((written) => {
         const dot = written.indexOf('.');
         const homes = dot < 0 ? [piece.source] : homesFor(piece.source, written.slice(0, dot));
         return homes.flatMap((home) => piecesOf(home, written.slice(dot + 1)));
       });
-    callees.set(piece, known);
-    return known;
+    });
+
+  /** By hops. */
+  const surroundings: Map<Piece, Memo<void>>[] = [];
+  /** Reads all that `reaches` may, for any word. One record of that is far smaller than one for each word. */
+  function readAround(piece: Piece, hops: number): void {
+    if (hops === 0) return;
+    memoIn((surroundings[hops] ??= new Map()), piece, () => {
+      for (const callee of calleesOf(piece)) readAround(callee, hops - 1);
+    });
   }
 
   /** By word and hops. */
@@ -150,6 +168,12 @@ export function outlined(sources: Sources): MayReach {
     return answer;
   }
 
-  // The outline knows only names in ASCII.
-  return (source, name, word, hops) => /[^\w?!]/.test(name) || piecesOf(source, name).some((piece) => reaches(piece, word, hops));
+  return (source, name, word, hops) => {
+    // The outline knows only names in ASCII.
+    if (/[^\w?!]/.test(name)) return true;
+    const pieces = piecesOf(source, name);
+    if (!source.note) return pieces.some((piece) => reaches(piece, word, hops));
+    for (const piece of pieces) readAround(piece, hops);
+    return unrecorded(() => pieces.some((piece) => reaches(piece, word, hops)));
+  };
 }

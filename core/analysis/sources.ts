@@ -1,15 +1,18 @@
 /** The Elixir files of a project at one moment. A file is found by its text and parsed when it is asked for; what outlives an edit is kept here. */
 
 import type { Extract } from '../elixir/extract';
-import { type FileFacts, groupBy } from '../elixir/facts';
+import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
+import { type Memo, memoIn, unrecorded } from '../incremental/reads';
 import { fingerprintOf, mayHold } from '../text/fingerprint';
 import { type Macros, macrosIn } from './macros';
+import { defineQuestion, defineSearch, type Question, type Recorder, type Search, wholeText } from './questions';
 import { type Role, roleOf } from './role';
 
 export interface SourceFile {
   /** Relative to the project. */
   readonly path: string;
+  /** Whoever reads this of another file than the linted one has to `note` what for. The same holds for `has`. */
   readonly text: string;
   readonly role: Role;
   /** Whether it stands in the text. */
@@ -20,12 +23,12 @@ export interface SourceFile {
   facts(): FileFacts;
   /** What a function makes of the file, made once. It must be plain data: an expression would keep the IR in memory. */
   derived<Data>(derive: Derive<Data>): Data;
+  /** Records that the answer to a question was read. Absent where no cache needs to know. */
+  readonly note: ((question: Question, argument?: string) => void) | undefined;
 }
 
+/** The cache knows it by its source, so it must be defined at the top level of a module and not by another function. */
 export type Derive<Data> = (file: FileFacts) => Data;
-
-/** What an earlier run derived from the same text with the same macros, or else what `make` returns. */
-export type Recall = (derive: Derive<unknown>, source: SourceFile, macros: Macros, make: () => unknown) => unknown;
 
 /** Lists are in the order of the paths. */
 export interface Sources {
@@ -33,8 +36,8 @@ export interface Sources {
   at(path: string): SourceFile | undefined;
   /** The file with any text that could stand there. */
   of(path: string, text: string): SourceFile;
-  /** The files that pass a test, which `key` names. After an edit only the changed files are tested again. */
-  where(key: string, test: (source: SourceFile) => boolean): readonly SourceFile[];
+  /** The files that pass a test. After an edit only the changed files are tested again. */
+  where<Arguments extends readonly unknown[]>(search: Search<Arguments>, ...given: Arguments): readonly SourceFile[];
   /** The files that may define a module. */
   homesOf(module: string): readonly SourceFile[];
   /** The same of all modules with this last part of which each part is named. */
@@ -62,8 +65,8 @@ export function aloneIn(file: FileFacts): Sources {
 }
 
 /** A project without files. */
-export function noSources(extract: Extract, recall?: Recall): Sources {
-  const open = opener(extract, recall);
+export function noSources(extract: Extract, recorder?: Recorder): Sources {
+  const open = opener(extract, recorder);
   /** All states of the project share these: when each file was last changed, and when each test was last made. */
   const changedAt = new Map<string, number>();
   const tested = new Map<string, { readonly at: number; readonly passed: readonly SourceFile[] }>();
@@ -71,36 +74,52 @@ export function noSources(extract: Extract, recall?: Recall): Sources {
 
   function stateOf(files: ReadonlyMap<string, SourceFile>, macros: Macros, now: number, known?: Homes): Sources {
     let homes = known;
-    const ending = (last: string): readonly Defined[] => {
-      homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
-      return homes.get(last) ?? [];
-    };
     const filesOf = (modules: readonly Defined[]) => [...new Set(modules.map(({ path }) => files.get(path) as SourceFile))];
-    const byModule = new Map<string, readonly SourceFile[]>();
+    const byLastPart = new Map<string, Memo<readonly Defined[]>>();
+    const ending = (last: string): readonly Defined[] =>
+      memoIn(byLastPart, last, () => {
+        homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
+        const found = homes.get(last) ?? [];
+        const holders = recorder?.search(
+          defining.name,
+          JSON.stringify([last]),
+          (among) => among?.filter(defining.testFor(last)) ?? filesOf(found),
+        );
+        for (const holder of holders ?? []) holder.note?.(moduleNames, last);
+        return found;
+      });
+    const byModule = new Map<string, Memo<readonly SourceFile[]>>();
+
+    function passing(key: string, testOf: () => (source: SourceFile) => boolean): readonly SourceFile[] {
+      const before = tested.get(key);
+      if (before?.at === now) return before.passed;
+      const isStale = (path: string): boolean => (changedAt.get(path) ?? 0) > Math.min(before?.at ?? 0, now);
+      const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : [...files.values()];
+      const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(testOf())].sort(byPath);
+      tested.set(key, { at: now, passed });
+      return passed;
+    }
+
     /** A text that is not the file's is often asked about again at once. */
     let tried: SourceFile | undefined;
     return {
       macros,
-      at: (path) => files.get(path),
+      at(path) {
+        const source = files.get(path);
+        if (!source) recorder?.note(path, wholeText, '');
+        return source;
+      },
       of(path, text) {
         const same = [files.get(path), tried].find((source) => source?.path === path && source.text === text);
         return same ?? (tried = open(path, text, macros));
       },
-      where(key, test) {
-        const before = tested.get(key);
-        if (before?.at === now) return before.passed;
-        const isStale = (path: string): boolean => (changedAt.get(path) ?? 0) > Math.min(before?.at ?? 0, now);
-        const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : [...files.values()];
-        const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(test)].sort(byPath);
-        tested.set(key, { at: now, passed });
-        return passed;
+      where({ name, testFor }, ...given) {
+        const argument = JSON.stringify(given);
+        const find = (among?: readonly SourceFile[]): readonly SourceFile[] =>
+          among?.filter(testFor(...given)) ?? passing(name + argument, () => testFor(...given));
+        return recorder ? recorder.search(name, argument, find) : find();
       },
-      homesOf(module) {
-        const fits = ({ written }: Defined): boolean => module === written || module.endsWith(`.${written}`);
-        const found = byModule.get(module) ?? filesOf(ending(lastPart(module)).filter(fits));
-        byModule.set(module, found);
-        return found;
-      },
+      homesOf: (module) => memoIn(byModule, module, () => filesOf(ending(lastPart(module)).filter((each) => mayBe(each, module)))),
       homesEndingIn: (last, isNamed) => filesOf(ending(last).filter(({ parts }) => parts.every(isNamed))),
       with(changes) {
         const nextMacros = macros.with(changes);
@@ -116,7 +135,7 @@ export function noSources(extract: Extract, recall?: Recall): Sources {
           if (text === undefined) next.delete(path);
           else next.set(path, open(path, text, nextMacros, earlier));
           if (tested.size > 0 || files.size > 0) changedAt.set(path, clock);
-          if (kept && JSON.stringify(definedIn(files.get(path))) !== JSON.stringify(definedIn(next.get(path)))) kept = undefined;
+          if (kept && namesIn(files.get(path)) !== namesIn(next.get(path))) kept = undefined;
         }
         return stateOf(next, nextMacros, clock, kept);
       },
@@ -132,7 +151,7 @@ function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {
 
 const isBroken = ({ broken }: FileFacts): boolean => broken;
 
-function opener(extract: Extract, recall?: Recall): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
+function opener(extract: Extract, recorder?: Recorder): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
   const recent = new Map<SourceFile, FileFacts>();
   let size = 0;
 
@@ -163,7 +182,9 @@ function opener(extract: Extract, recall?: Recall): (path: string, text: string,
       role: roleOf(path),
       has: (word) =>
         typeof word === 'string' ? mayHold((fingerprint ??= fingerprintOf(text)), word) && text.includes(word) : word.test(text),
+      note: recorder && ((question, argument = '') => recorder.note(path, question, argument)),
       facts() {
+        source.note?.(wholeText);
         const facts = read();
         // The configuration of a project is made of the expressions of its scripts.
         handedOut = path.endsWith('.exs') && source.role === 'setting' ? { deref: () => facts } : new WeakRef(facts);
@@ -177,7 +198,8 @@ function opener(extract: Extract, recall?: Recall): (path: string, text: string,
           return origin === source ? apart(() => derive(facts)) : origin.derived(derive);
         };
         data ??= new Map();
-        if (!data.has(derive)) data.set(derive, recall ? recall(derive, source, macros, make) : make());
+        if (!data.has(derive)) data.set(derive, recorder ? recorder.derived(source, derive, () => unrecorded(make)) : make());
+        recorder?.noteDerived(source, derive);
         return data.get(derive) as Data;
       },
     };
@@ -195,11 +217,24 @@ interface Defined {
 }
 
 /** The names of the modules in a file, as written: of a nested one the inner part. */
-function definedIn(source: SourceFile | undefined): readonly Defined[] {
-  if (!source) return [];
-  const definitions = source.text.matchAll(/def(?:module|protocol)[\s(]{1,20}(?:(?:__MODULE__|Elixir)\.)?(:?[\w.]{1,300})/g);
-  return [...definitions].map(([, written = '']) => ({ written, parts: written.split('.').slice(0, -1), path: source.path }));
-}
+const definedIn = onceFor(({ text, path }: SourceFile): readonly Defined[] => {
+  const definitions = text.matchAll(/def(?:module|protocol)[\s(]{1,20}(?:(?:__MODULE__|Elixir)\.)?(:?[\w.]{1,300})/g);
+  return [...definitions].map(([, written = '']) => ({ written, parts: written.split('.').slice(0, -1), path }));
+});
+
+const namesIn = (source: SourceFile | undefined): string => (source ? definedIn(source).map(({ written }) => written) : []).join();
+
+const mayBe = ({ written }: Defined, module: string): boolean => module === written || module.endsWith(`.${written}`);
+
+/** Whether the file may define the module. */
+export const isHomeOf = (source: SourceFile, module: string): boolean => definedIn(source).some((each) => mayBe(each, module));
+
+const endingIn = (source: SourceFile, last: string): readonly string[] =>
+  definedIn(source).flatMap(({ written }) => (lastPart(written) === last ? written : []));
+
+const moduleNames = defineQuestion('module names', endingIn);
+
+const defining = defineSearch('defines', (last: string) => (source) => endingIn(source, last).length > 0);
 
 const byPath = (a: SourceFile, b: SourceFile): number => (a.path < b.path ? -1 : 1);
 

@@ -12,7 +12,6 @@ import type { Value } from './evaluation/value';
 import { guardsNothing } from './otp-locks';
 import { mayMatch } from './patterns';
 import { stateNamed } from './process-state';
-import { sourceOf } from './sources';
 import { definitionOf, inputsOf, resultsOf } from './values';
 
 export interface FileSummary {
@@ -99,9 +98,6 @@ export interface Term {
 
 /** Constants by key; undefined for another value. */
 export type Options = Readonly<Record<string, string | undefined>>;
-
-/** The summary of a file, made once. */
-export const summaryOf = (file: FileFacts): FileSummary => sourceOf(file).derived(summarise);
 
 export function summarise(file: FileFacts): FileSummary {
   try {

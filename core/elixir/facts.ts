@@ -1,5 +1,6 @@
 /** The facts of one file: plain data that rules read. Questions about where values come from are in `origins.ts` and `values.ts`. */
 
+import { answerOf, type Memo, memoOf } from '../incremental/reads';
 import { knownBehaviours } from '../libraries/functions';
 import type { Range } from '../text/positions';
 import type { Call, Capture, Clause, Expr } from './ir';
@@ -201,12 +202,15 @@ export function findFunction(module: ModuleDef, name: string, arity: number): Fu
 export function onceFor<About extends object, Rest extends unknown[], Answer>(
   answer: (about: About, ...rest: Rest) => Answer,
 ): (about: About, ...rest: Rest) => Answer {
-  const known = new WeakMap<About, { readonly answer: Answer }>();
-  return (about, ...rest) => {
-    let before = known.get(about);
-    if (!before) known.set(about, (before = { answer: answer(about, ...rest) }));
-    return before.answer;
+  const known = new WeakMap<About, Memo<Answer>>();
+  const compute = (about: About, rest: Rest): Memo<Answer> => memoOf(() => answer(about, ...rest));
+  const remembering = (about: About, ...rest: Rest): Answer => {
+    let memo = known.get(about);
+    if (!memo) known.set(about, (memo = compute(about, rest)));
+    return answerOf(memo);
   };
+  // The cache knows a function by its source.
+  return Object.assign(remembering, { toString: () => String(answer) });
 }
 
 /** The atoms that stand in a module, by their text. */

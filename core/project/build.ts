@@ -1,7 +1,9 @@
 /** Texts and facts of a project's files → what its cluster is. */
 
 import { type Code, codeOf } from '../analysis/code';
-import type { SourceFile, Sources } from '../analysis/sources';
+import { defineSearch, wholeText } from '../analysis/questions';
+import type { Sources } from '../analysis/sources';
+import { memoOf, once } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
 import { readLock } from '../libraries/versions';
 import type { Place } from '../text/positions';
@@ -26,11 +28,15 @@ export interface ProjectInput {
 
 /** Puts together what is known of a project. Never throws; what is missing or broken is not known. */
 export function buildProject(input: ProjectInput): ProjectFacts {
+  const { answer, read } = memoOf(() => factsOf(input));
+  return Object.assign(answer, { read });
+}
+
+function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const { sources } = input;
-  const scripts = new Map(sources.where('scripts', isScript).map((source) => [source.path, source]));
   const deploymentFiles = [...input.texts].sort((a, b) => compare(a[0], b[0])).flatMap(([path, text]) => textFileOf(path, text) ?? []);
   const texts = deploymentFiles.filter(({ path }) => !path.startsWith('../'));
-  const mixes = mixFiles(scripts);
+  const mixes = mixFiles(sources);
   const own = mixes.find((m) => m.directory === '')?.mix;
   const apps = mixes.flatMap(({ mix, directory }): App[] => {
     const name = mix.app ?? (directory === '' ? undefined : directory.slice(directory.lastIndexOf('/') + 1));
@@ -41,7 +47,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
   const workloads = texts
     .flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path })))
     .filter((w) => !isOfAnotherApp(w, appNames));
-  const release = releaseOf(mixes, [...scripts.values()], texts);
+  const release = releaseOf(mixes, sources, texts);
   const releaseNames = dependencies.has('distillery') ? [] : releaseNamesOf(own);
   const elixir = elixirOf(mixes, texts);
   const otp = otpOf(mixes, texts, own);
@@ -57,7 +63,7 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     directory,
     ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
   }));
-  const config = once(() => mergeConfig(scripts, roots));
+  const config = once(() => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots));
   const topologies = once(() => topologiesOf(code));
   const clusterSize = once(() => clusterSizeOf(code, workloads, appNames));
   const signs = once(() => signsOf(code, dependencies, release, replicas));
@@ -77,7 +83,11 @@ export function buildProject(input: ProjectInput): ProjectFacts {
     lostSignals: lostSignals(texts),
     migrations: migrationsOf(texts),
     ...publishedIn(mixes),
-    textOf: (path) => input.texts.get(path) ?? sources.at(path)?.text,
+    textOf(path) {
+      const source = input.texts.has(path) ? undefined : sources.at(path);
+      source?.note?.(wholeText);
+      return source?.text ?? input.texts.get(path);
+    },
     code,
     // Many questions are answered by the manifests alone: for these no code is read.
     get config() {
@@ -98,12 +108,12 @@ export function buildProject(input: ProjectInput): ProjectFacts {
   };
 }
 
-const isScript = ({ path }: SourceFile): boolean => path.endsWith('.exs') && !/_test\.exs$|migrations\//.test(path);
-
-function once<Result>(work: () => Result): () => Result {
-  let done: { readonly result: Result } | undefined;
-  return () => (done ??= { result: work() }).result;
-}
+const scripts = defineSearch(
+  'scripts',
+  (ending: string) =>
+    ({ path }) =>
+      path.endsWith(ending) && !/_test\.exs$|migrations\//.test(path),
+);
 
 /** By code units: the same order on every machine. */
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
@@ -116,14 +126,14 @@ interface MixFile {
 }
 
 /** The project's own `mix.exs` first, then those of an umbrella's applications. */
-function mixFiles(byPath: ReadonlyMap<string, SourceFile>): readonly MixFile[] {
-  const read = (path: string): MixFacts | undefined => byPath.get(path)?.derived(readMix);
+function mixFiles(sources: Sources): readonly MixFile[] {
+  const read = (path: string): MixFacts | undefined => sources.at(path)?.derived(readMix);
   const own = read('mix.exs');
   const found: MixFile[] = own ? [{ directory: '', path: 'mix.exs', mix: own }] : [];
   if (own?.appsPath === undefined) return found;
   const prefix = `${own.appsPath.replace(/^\.\/|\/$/g, '')}/`;
-  for (const path of byPath.keys()) {
-    const inside = path.startsWith(prefix) && path.endsWith('/mix.exs') ? path.slice(prefix.length) : '';
+  for (const { path } of sources.where(scripts, '/mix.exs')) {
+    const inside = path.startsWith(prefix) ? path.slice(prefix.length) : '';
     const mix = inside.split('/').length === 2 ? read(path) : undefined;
     if (mix) found.push({ directory: path.slice(0, -'/mix.exs'.length), path, mix });
   }
@@ -163,10 +173,11 @@ function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): 
   return found;
 }
 
-function releaseOf(mixes: readonly MixFile[], files: readonly SourceFile[], texts: readonly TextFile[]): ProjectFacts['release'] {
+function releaseOf(mixes: readonly MixFile[], sources: Sources, texts: readonly TextFile[]): ProjectFacts['release'] {
   const cookies = [
     ...mixes.map(({ path, mix }) => ({ path, cookies: mix.cookies })),
-    ...files
+    ...sources
+      .where(scripts, 'rel/config.exs')
       .filter(({ path }) => /(?:^|\/)rel\/config\.exs$/.test(path))
       .map((file) => ({ path: file.path, cookies: file.derived(cookiesIn) })),
   ];

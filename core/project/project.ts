@@ -3,6 +3,7 @@
 import type { Code } from '../analysis/code';
 import type { Value } from '../analysis/evaluation/value';
 import type { Expr } from '../elixir/ir';
+import type { Read } from '../incremental/reads';
 import { compareVersions } from '../libraries/versions';
 import type { Place, Range } from '../text/positions';
 import type { MigrationsOfDeployment } from './migrations';
@@ -56,6 +57,8 @@ export interface ProjectFacts {
   readonly signs: readonly (Place & { readonly what: string })[];
   /** The text of one of its files, for suggestions that edit it. */
   textOf(path: string): string | undefined;
+  /** What was read of its Elixir files for those of these facts that are not computed on demand. */
+  readonly read: Read | undefined;
   /** Whatever is asked of its Elixir files. */
   readonly code: Code;
   /** Every module named in a child list of a supervisor, or in the `child_spec` of another one; the place of a wrapper holds that of its child. */

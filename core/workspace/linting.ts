@@ -1,6 +1,7 @@
 /** A text at its place → findings. */
-import type { FileFacts } from '../elixir/facts';
+import { type FileFacts, onceFor } from '../elixir/facts';
 import { elixirProblemOf, looksBroken } from '../elixir/problem';
+import { noteRead } from '../incremental/reads';
 import { isEnabled, type LintOptions, type LintResult, lint, lintManifest, lintProject, type ProjectResult } from '../lint/linter';
 import { createManifestPrefilter, createPrefilter, speakingIn } from '../lint/prefilter';
 import type { Rule } from '../lint/rule';
@@ -42,24 +43,25 @@ export interface Linter {
 
 const nothing: LintResult = { findings: [], suppressed: [], failures: [], settled: [] };
 
+/** The project as a file's configuration declares it. Whoever has it has read what its facts were built from. */
+function readAs(project: ProjectFacts, cluster: boolean | undefined): ProjectFacts {
+  noteRead(project.read);
+  return asDeclared(project, cluster);
+}
+
 export function createLinter(rules: readonly Rule[], { projects }: Workspace): Linter {
   const prefilters = { elixir: createPrefilter(rules), manifest: createManifestPrefilter(rules) };
 
   const candidates: Linter['candidates'] = ({ root, path, subject, levelOf, isConfigured, cluster }, written, found) => {
     const text = codeOf(path, written);
-    const project = found && asDeclared(found, cluster);
+    const project = found && readAs(found, cluster);
     const isOn = (rule: Rule): boolean => isEnabled(rule, { levelOf, isConfigured });
     const triggered = subject && rules.some(isOn) ? prefilters[subject](text).filter(isOn) : [];
     return subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered;
   };
 
   /** Of each state of a project the rules are asked once. */
-  const said = new WeakMap<ProjectFacts, ProjectResult>();
-  function saidOf(project: ProjectFacts): ProjectResult {
-    const answer = said.get(project) ?? lintProject(project, rules);
-    said.set(project, answer);
-    return answer;
-  }
+  const saidOf = onceFor((project: ProjectFacts): ProjectResult => lintProject(project, rules));
 
   function lintManifestAt(
     { root = '', path, cluster }: FileSettings,
@@ -86,7 +88,7 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
     },
     lint(settings, text, found, speaking = candidates(settings, text, found), previous = undefined) {
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
-      const project = found && asDeclared(found, cluster);
+      const project = found && readAs(found, cluster);
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };

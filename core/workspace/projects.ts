@@ -1,7 +1,8 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
+import type { Recorder } from '../analysis/questions';
 import { isFetchedOrBuilt } from '../analysis/role';
-import { noSources, type Recall, type SourceFile, type Sources } from '../analysis/sources';
+import { noSources, type SourceFile, type Sources } from '../analysis/sources';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
 import { isElixir, isProjectFile, kindOf } from '../project/manifests';
@@ -67,14 +68,15 @@ export interface ProjectsOptions {
   readonly files: FileSystem;
   readonly around: Around;
   readonly extract: Extract;
-  readonly recallIn?: ((root: string) => Recall) | undefined;
+  /** The cache of a project, where the host has one. */
+  readonly recorderOf?: ((root: string) => Recorder) | undefined;
   /** More files than this, and the project is not read; absent: all are. */
   maxFiles?(root: string): Promise<number>;
   /** A project has more files than that. */
   onTooLarge?(root: string, limit: number): void;
 }
 
-export function createProjects({ files, around, extract, recallIn, maxFiles, onTooLarge }: ProjectsOptions): Projects {
+export function createProjects({ files, around, extract, recorderOf, maxFiles, onTooLarge }: ProjectsOptions): Projects {
   const loneFiles = noSources(extract);
   const projects = new Map<string, Project>();
   /** Text of `mix.exs` by folder. */
@@ -106,7 +108,7 @@ export function createProjects({ files, around, extract, recallIn, maxFiles, onT
     const project = projects.get(root) ?? {
       root,
       files: new Map(),
-      sources: noSources(extract, recallIn?.(root)),
+      sources: noSources(extract, recorderOf?.(root)),
       manifests: new Map(),
       stale: new Set(),
       updating: Promise.resolve(),
@@ -175,6 +177,7 @@ export function createProjects({ files, around, extract, recallIn, maxFiles, onT
         const paths = asking?.flatMap((file) => pathWithin(root, file) ?? []);
         for (const path of paths ?? []) if (!project.files.has(path)) project.stale.add(path);
         if (!(await update(project))) return undefined;
+        if (!project.whole) recorderOf?.(root).attach(project.sources, project.files);
         project.whole ??= build(project);
         return project.whole;
       });

@@ -3,7 +3,7 @@ import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
 import { type Failure, type LintFinding, ruleBudget } from '../lint/linter';
 import type { SuggestedEdit, Suggestion } from '../lint/rule';
-import { type Offer, offerOf } from '../lint/suggestion';
+import { type Offer, type OfferContext, offerOf } from '../lint/suggestion';
 import { isElixir } from '../project/manifests';
 import { codeOf, elixirCells, isNotebook, staysInCells } from '../text/livebook';
 import { textOf } from './files';
@@ -11,16 +11,23 @@ import type { Linted } from './linting';
 import { folderOf, pathWithin, placeIn } from './places';
 import type { FileSettings, Workspace } from './workspace';
 
+/** What laying out the suggestions of a file needs of the host. */
+export type Offering = Pick<OfferContext, 'layout' | 'width'>;
+
+export async function offeringAt(settings: FileSettings, workspace: Workspace): Promise<Offering> {
+  return { layout: await loadLayout(), width: await lineLengthAt(settings, workspace) };
+}
+
 /**
  * Building and laying out suggestions costs more than finding the bug, so they are asked for when they are shown, not at every keystroke. A rule
  * that fails to build them is passed to `onFailure`, and keeps its finding.
  */
-export async function offersOf(
+export function offersWith(
+  offering: Offering,
   finding: LintFinding,
-  { settings, text }: Linted,
-  workspace: Workspace,
+  { settings, text, project }: Linted,
   onFailure: (failure: Failure) => void,
-): Promise<readonly Offer[]> {
+): readonly Offer[] {
   let suggestions: readonly Suggestion[] = [];
   try {
     withBudget(ruleBudget, () => void (suggestions = finding.suggestions?.() ?? []));
@@ -28,16 +35,11 @@ export async function offersOf(
     onFailure({ rule: finding.rule, error });
   }
   if (suggestions.length === 0) return [];
-  const { root, subject } = settings;
-  const texts = new Map<string | undefined, string | undefined>([[undefined, codeOf(settings.path, text)]]);
-  for (const { path } of suggestions.flatMap(({ edits }) => edits)) {
-    if (path !== undefined && root !== undefined) texts.set(path, await textOf(workspace.files, placeIn(root, path)));
-  }
+  const code = codeOf(settings.path, text);
   const context = {
-    layout: await loadLayout(),
-    width: await lineLengthAt(settings, workspace),
-    textOf: (path: string | undefined) => texts.get(path),
-    isElixir: (path: string | undefined) => (path === undefined ? subject === 'elixir' : isElixir(path)),
+    ...offering,
+    textOf: (path: string | undefined) => (path === undefined ? code : project?.textOf(path)),
+    isElixir: (path: string | undefined) => (path === undefined ? settings.subject === 'elixir' : isElixir(path)),
   };
   // What goes at the top of a script goes into the first cell of a notebook.
   const top = isNotebook(settings.path) ? (elixirCells(text)[0]?.start ?? 0) : 0;

@@ -1,3 +1,4 @@
+import { once } from '../incremental/reads';
 import { type Configuration, emptyConfiguration, isExcluded, type Level } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import { isConfigured, levelOf } from '../lint/severity';
@@ -10,7 +11,7 @@ import { folderOf, nameOf, pathWithin } from './places';
 import { createProjects, type Projects, type ProjectsOptions } from './projects';
 import { type Walk, type WalkOptions, walk } from './walk';
 
-export interface WorkspaceOptions extends Pick<ProjectsOptions, 'files' | 'maxFiles' | 'onTooLarge' | 'extract' | 'recallIn'> {
+export interface WorkspaceOptions extends Pick<ProjectsOptions, 'files' | 'maxFiles' | 'onTooLarge' | 'extract' | 'recorderOf'> {
   /** The folders that the user has opened or named. */
   folders(): readonly string[];
   /** All rules that a configuration may name. */
@@ -53,6 +54,8 @@ export interface FileSettings {
   readonly cluster: boolean | undefined;
   levelOf(rule: Rule): Level;
   isConfigured(rule: Rule): boolean;
+  /** Differs for two files of one path wherever their settings do. */
+  identity(): string;
 }
 
 export function createWorkspace(options: WorkspaceOptions): Workspace {
@@ -96,6 +99,7 @@ export function createWorkspace(options: WorkspaceOptions): Workspace {
         cluster: configuration.cluster,
         levelOf: (rule) => levelOf(configuration, rule, seen),
         isConfigured: (rule) => isConfigured(configuration, rule, seen),
+        identity: once(() => JSON.stringify([path, seen, configuration], (_, value) => (value instanceof Map ? [...value] : value))),
         ...(root !== undefined && { root }),
         ...(subject && { subject }),
         ...(read && { configuration: read }),

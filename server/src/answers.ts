@@ -34,7 +34,7 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../core/workspace/protocol';
-import { offersOf } from '../../core/workspace/suggestions';
+import { offeringAt, offersWith } from '../../core/workspace/suggestions';
 import type { Workspace } from '../../core/workspace/workspace';
 import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
 import * as convert from './convert';
@@ -106,9 +106,8 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   async function offersFor(findings: readonly LintFinding[], linted: Linted): Promise<ReadonlyMap<LintFinding, readonly Offer[]>> {
     const failed = ({ rule, error }: Failure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
-    return new Map(
-      await Promise.all(findings.map(async (finding) => [finding, await offersOf(finding, linted, workspace, failed)] as const)),
-    );
+    const offering = await offeringAt(linted.settings, workspace);
+    return new Map(findings.map((finding) => [finding, offersWith(offering, finding, linted, failed)]));
   }
 
   /** What an action changes, file by file; `own` is the document that it was asked for. */

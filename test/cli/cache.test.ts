@@ -1,20 +1,20 @@
-/** What is remembered from one run to the next: it is never to be seen in a report. */
+/** The cache as a user meets it: it is never to be seen in a report. `test/unit/cache.test.ts` makes many more changes. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { bare, clearing, clustered, endless, files, inTransaction } from '../support/cross-file';
-import { clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
+import { bundle, clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
 
 /** A cache of its own: runs that use it, and the files in it. */
 function cache(t: TestContext) {
   const home = directory(t, {});
-  const folder = path.join(home, 'netsplit/runs');
+  const folder = path.join(home, 'netsplit/check');
   return {
     folder,
     run: (cwd: string, ...args: readonly string[]) => netsplit(['check', ...args], { cwd, env: { XDG_CACHE_HOME: home } }),
-    /** Changes with every run that was not remembered. */
+    /** Changes with every run that computed something. */
     state: () => readdirSync(folder).map((name) => [name, statSync(path.join(folder, name), { bigint: true }).mtimeNs]),
   };
 }
@@ -51,18 +51,18 @@ test('whatever changes between two runs, the report is that of a run without the
     assert.deepEqual(timeless(remembered), timeless(linted), done);
     if (linted.status === 2) continue;
     const before = state();
-    assert.deepEqual(await run(cwd, ...args), remembered, done);
+    assert.deepEqual(timeless(await run(cwd, ...args)), timeless(remembered), done);
     assert.deepEqual(state(), before, `not remembered: ${done}`);
   }
 });
 
-test('a cache that is broken, cut off, foreign or of another version is replaced', async (t) => {
+test('a cache that is broken, cut off or foreign is replaced', async (t) => {
   const { run, folder, state } = cache(t);
   const cwd = directory(t, { 'a.ex': elapsed });
   const right = await run(cwd);
   const [name = ''] = readdirSync(folder);
   const file = path.join(folder, name);
-  const good = readFileSync(file, 'utf8');
+  const good = readFileSync(file, 'latin1');
   const wrong = [
     '',
     '\n',
@@ -72,24 +72,54 @@ test('a cache that is broken, cut off, foreign or of another version is replaced
     good.replace(/^./, (digit) => (digit === '0' ? '1' : '0')),
   ];
   for (const content of wrong) {
-    writeFileSync(file, content);
+    assert.notEqual(content, good);
+    writeFileSync(file, content, 'latin1');
     assert.deepEqual(await run(cwd), right);
-    assert.equal(readFileSync(file, 'utf8').length, good.length);
+    assert.equal(readFileSync(file, 'latin1'), good);
   }
   // A report that another folder had is none of this one.
   const other = directory(t, { 'a.ex': clean });
   await run(other);
   const [added = ''] = readdirSync(folder).filter((each) => each !== name);
-  writeFileSync(path.join(folder, added), good);
+  writeFileSync(path.join(folder, added), good, 'latin1');
   assert.match((await run(other)).stderr, /No findings/);
   assert.equal(state().length, 2);
 });
 
-test('no more than the last runs are kept', async (t) => {
+test('what another build wrote is not used, and what earlier versions left is removed', async (t) => {
+  const home = directory(t, { 'netsplit/runs/a': '', 'netsplit/summaries/a': '' });
+  const other = directory(t, {});
+  cpSync(path.dirname(bundle), path.join(other, 'dist'), { recursive: true });
+  cpSync('package.json', path.join(other, 'package.json'));
+  const program = path.join(other, 'dist/check.js');
+  writeFileSync(program, readFileSync(program, 'utf8').replaceAll('across midnight', 'across noon'));
+  const run = { cwd: directory(t, { 'a.ex': elapsed }), env: { XDG_CACHE_HOME: home } };
+  assert.match((await netsplit(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
+  assert.match((await netsplit(['check'], run)).stdout, /across midnight/);
+  assert.deepEqual(readdirSync(path.join(home, 'netsplit')), ['check']);
+});
+
+test('runs at the same time, with other flags and texts, leave a cache that holds', async (t) => {
+  const { run, folder } = cache(t);
+  const cwd = directory(t, { 'mix.exs': mix, 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
+  const env = { XDG_CACHE_HOME: path.join(folder, '../..') };
+  const [right, ...others] = await Promise.all([
+    run(cwd, '--strict', '--no-cache'),
+    run(cwd, '--strict'),
+    run(cwd, '--strict'),
+    run(cwd),
+    netsplit(['check', '--strict', '--stdin-filename', 'lib/prices.ex', '-'], { cwd, env, input: clearing.replace('del', 'get') }),
+  ]);
+  assert.match(right.stdout, /told-before-commit/);
+  assert.deepEqual([others[0], others[1], await run(cwd, '--strict')], [right, right, right]);
+  assert.equal(readdirSync(folder).length, 1);
+});
+
+test('no more than the last projects are kept', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'a.ex': clean });
   mkdirSync(folder, { recursive: true });
-  for (let at = 0; at < 100; at++) writeFileSync(path.join(folder, String(at).padStart(64, '0')), '');
+  for (let at = 0; at < 100; at++) writeFileSync(path.join(folder, String(at).padStart(32, '0')), '');
   writeFileSync(path.join(folder, 'foreign'), '');
   await run(cwd);
   const kept = readdirSync(folder);
@@ -98,25 +128,14 @@ test('no more than the last runs are kept', async (t) => {
   assert.equal(readdirSync(folder).length, 33);
 });
 
-test('runs that write or explain are not remembered, and nothing lands in the project', async (t) => {
+test('--no-cache and fixes leave the cache alone, and nothing lands in the project', async (t) => {
   const { run, folder } = cache(t);
   const cwd = directory(t, { 'a.ex': elapsed });
-  const others = [
-    ['--no-cache'],
-    ['--diff'],
-    ['--timings'],
-    ['--explain-project'],
-    ['--why', 'a.ex:5'],
-    ['--stdin-filename', 'a.ex', '-'],
-    ['--output-file', 'json:report.json'],
-    ['--write-baseline', 'known.json'],
-    ['--fix'],
-  ];
-  for (const args of others) assert.notEqual((await run(cwd, ...args)).status, 2, args.join(' '));
+  for (const flag of ['--no-cache', '--diff', '--fix']) assert.notEqual((await run(cwd, flag)).status, 2, flag);
   assert.equal(existsSync(folder), false);
   await run(cwd);
   assert.equal(readdirSync(folder).length, 1);
-  assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'a.ex', 'known.json', 'report.json']);
+  assert.deepEqual(readdirSync(cwd).sort(), ['.git', 'a.ex']);
 });
 
 test('a cache that cannot be written is no reason to fail', async (t) => {
@@ -125,29 +144,4 @@ test('a cache that cannot be written is no reason to fail', async (t) => {
   const first = await netsplit(['check'], { cwd, env });
   assert.deepEqual([first.status, first.stderr], [1, 'netsplit: 1 warning in 1 file.\n']);
   assert.deepEqual(await netsplit(['check'], { cwd, env }), first);
-});
-
-test('summaries are kept between runs, until their file or a macro changes', async (t) => {
-  const { run, folder } = cache(t);
-  const macro = (quoted: string) => `defmodule Shop.Base do\n defmacro __using__(_) do\n quote do\n ${quoted}\n end\n end\nend`;
-  const cwd = directory(t, {
-    'mix.exs': mix,
-    'lib/base.ex': macro('import Enum'),
-    'lib/prices.ex': clearing,
-    'lib/updates.ex': inTransaction,
-  });
-  const isFoundAfter = async (texts: Record<string, string>) => {
-    write(cwd, texts);
-    return (await run(cwd, '--strict')).stdout.includes('told-before-commit');
-  };
-  const summaries = path.join(folder, '../summaries');
-  const written = () => readdirSync(summaries).map((name) => statSync(path.join(summaries, name), { bigint: true }).mtimeNs);
-
-  assert.equal(await isFoundAfter({}), true);
-  const first = written();
-  assert.equal(await isFoundAfter({ 'lib/other.ex': clean }), true);
-  assert.deepEqual(written(), first);
-  assert.equal(await isFoundAfter({ 'lib/base.ex': macro('alias Shop.Cachex') }), false);
-  assert.equal(await isFoundAfter({ 'lib/base.ex': macro('import Enum') }), true);
-  assert.equal(await isFoundAfter({ 'lib/prices.ex': clearing.replace('del', 'get') }), false);
 });

@@ -21,6 +21,7 @@ import {
   type TextEdit,
 } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
+import { copying } from './derived-data';
 import { resultsOfSuggestions } from './suggestions';
 
 /** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
@@ -102,7 +103,7 @@ function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleS
   const path = pathOf(example);
   const levelOf = (rule: Rule) => (rule.strict && rule !== subject ? 'off' : rule.severity);
   const texts = new Map(Object.entries(example.project ?? {}).map(([name, text]) => [name, dedent(text)]));
-  const others = noSources(extract).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
+  const others = noSources(extract, copying).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
   const ownOf = (result: LintResult) => result.findings.filter((finding) => finding.rule === subject);
   if (!isElixir(example)) {
     return (text) => {

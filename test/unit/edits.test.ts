@@ -13,6 +13,7 @@ import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
 import { buildProject } from '../../core/project/build';
 import { rules } from '../../core/rules/index';
 import { isLinear } from '../support/linear';
+import { randomFrom } from '../support/random-changes';
 
 const extract = await createExtractor();
 const prefilter = createPrefilter(rules);
@@ -216,9 +217,9 @@ test('a file is one home, however many of its modules end alike', () => {
 
 test('a search that nobody repeats is not kept for ever, with the files that it found', () => {
   let sources = fresh(shop);
-  sources.where('half a name', () => true);
+  sources.where({ name: 'half a name', testFor: () => () => true });
   for (let edit = 0; edit < 200; edit++) sources = edited(sources, { 'lib/typed.ex': `${edit}` });
-  assert.equal(sources.where('half a name', () => false).length, 0);
+  assert.equal(sources.where({ name: 'half a name', testFor: () => () => false }).length, 0);
 });
 
 test('the attributes of a file are searched once, not for each function', (t) => {
@@ -232,12 +233,6 @@ test('the attributes of a file are searched once, not for each function', (t) =>
 function exampleOf(name: string): Texts {
   const paths = readdirSync(`examples/${name}`, { recursive: true, encoding: 'utf8' }).filter((path) => /\.exs?$/.test(path));
   return Object.fromEntries(paths.sort().map((path) => [path.replaceAll('\\', '/'), readFileSync(`examples/${name}/${path}`, 'utf8')]));
-}
-
-/** Numbers below a limit, the same in every run. */
-function randomFrom(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => (state = (state * 48_271) % 2_147_483_647) % below;
 }
 
 for (const name of ['board', 'inventory', 'tickets']) {

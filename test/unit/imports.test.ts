@@ -52,6 +52,7 @@ const borders: readonly Border[] = [
     name: 'no folder of core imports one that stands above it',
     files: /^core\//,
     allows: layers('core', [
+      'incremental',
       'text',
       'picture',
       'libraries',

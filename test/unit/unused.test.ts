@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { summaryOf } from '../../core/analysis/summary';
+import { summaryOf } from '../../core/analysis/summary-reads';
 import { isRun } from '../../core/analysis/unused';
 import { createExtractor } from '../../core/elixir/extract';
 import { parsedProject } from '../support/project';

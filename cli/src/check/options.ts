@@ -69,14 +69,6 @@ export interface Options extends Reporting {
   progress(done: number, total: number): void;
 }
 
-/** The flags that only say what is reported, and how. */
-const reporting = ['format', 'sarif-suppressed', 'strict', 'rule', 'config', 'baseline', 'fail-on', 'jobs', 'no-progress', 'project'];
-
-/** Whether the run reads only files and writes only its report: only such a run can be remembered. */
-export function isRepeatable(parsed: Parsed): boolean {
-  return !parsed.positionals.includes('-') && Object.keys(flags).every((flag) => reporting.includes(flag) || !parsed.has(flag));
-}
-
 export function readOptions(parsed: Parsed, host: Host): Options {
   const diff = parsed.has('diff');
   requireWith(parsed, 'unsafe-fixes', ['fix', 'diff']);

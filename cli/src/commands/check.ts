@@ -9,9 +9,10 @@ import { decode, slashed } from '../../../server/src/disk.node';
 import { applySuggestion, readChoice } from '../apply-suggestion';
 import type { Parsed } from '../arguments';
 import { readBaseline } from '../baseline';
-import { openCache } from '../cache';
-import { flags, help, isRepeatable, type Options, readOptions } from '../check/options';
-import { createDisk, type RunDisk } from '../disk';
+import { openCacheFiles } from '../cache/files';
+import { openCache } from '../cache/index';
+import { flags, help, type Options, readOptions } from '../check/options';
+import type { RunDisk } from '../disk';
 import { explainProject } from '../evidence';
 import { Failure } from '../failure';
 import { type Found, findTargets, type PlainTarget, type Target, targetOf } from '../files';
@@ -19,33 +20,25 @@ import { writeFixed } from '../fix';
 import { formats } from '../format/formats';
 import type { ExitStatus, Host } from '../host';
 import { byPath, type FixedFile, type LintRun, lintTargets } from '../lint';
-import { remembering } from '../memory';
 import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
 import { describeNote, describeSummary, type Findings, type Note, type Report } from '../report';
 import { compare, reportOf, statusOf, writeOutputs } from '../reporting';
 import { parseLevels } from '../settings';
-import { createSummaries } from '../summaries';
 import { coloursFor, oneLine, plain, printableLines } from '../terminal';
 import { createThreads } from '../threads';
 import { createTimings, noTimings } from '../timings';
 import { explainLine, readLine } from '../why';
-import { createWitness, type Witness } from '../witness';
 import { openWorkspace, type RunWorkspace } from '../workspace';
 import { removeLeftovers } from '../write';
 import { defineCommand } from './command';
 
 export const check = defineCommand({ summary: 'lint Elixir files (default: the working directory)', help, flags, run });
 
-function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
-  const checked = (own: Host, witness = createWitness()) => runParsed(parsed, own, witness);
-  return isRepeatable(parsed) ? remembering(parsed.args, host, checked) : checked(host);
-}
-
-async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<ExitStatus> {
+async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const start = performance.now();
   const options = readOptions(parsed, host);
-  const baseline = options.baseline === undefined ? undefined : readBaseline(options.baseline, host.cwd, witness);
+  const baseline = options.baseline === undefined ? undefined : readBaseline(options.baseline, host.cwd);
   const asked = { levels: parseLevels(parsed.values('rule'), rules), ...(parsed.has('strict') && { profile: 'strict' as const }) };
   const timings = parsed.has('timings') ? createTimings() : noTimings;
   const { paths } = options;
@@ -53,13 +46,12 @@ async function runParsed(parsed: Parsed, host: Host, witness: Witness): Promise<
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
   const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
-  // A fix may change a macro, and only files that were parsed say which macros they depend on.
-  const isCached = !parsed.has('no-cache') && options.fixing === 'none';
-  const summaries = isCached ? createSummaries(openCache(host, 'summaries')) : undefined;
-  const run = await openWorkspace(host.cwd, paths, { disk: createDisk(witness), configuration, timings, past, threads, summaries });
+  // A cache serves one state of a project, and fixes make many.
+  const cache = parsed.has('no-cache') || options.fixing !== 'none' ? undefined : openCache(openCacheFiles(host), host.cwd);
+  const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
   const { workspace, disk } = run;
   const suggesting = [options, ...options.outputs].some(({ format }) => ['pretty', 'json', 'jsonl'].includes(format));
-  const request = { ...run, asked, rules, suggesting, fixing: options.fixing, cwd: host.cwd, timings, threads, summaries };
+  const request = { ...run, asked, rules, suggesting, fixing: options.fixing, cwd: host.cwd, timings, threads, cache };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` already specifies the file. Remove the other paths.');
     const { file, line } = readLine(parsed.value('why') ?? '');

@@ -6,7 +6,6 @@ import type { DrillHistory, HistoryFile } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
 import { readRegularFile } from '../../../server/src/disk.node';
 import type { Parsed } from '../arguments';
-import { folderOf, removeOldest } from '../cache';
 import { Failure } from '../failure';
 import type { Host } from '../host';
 import type { Problem } from '../lab/command';

@@ -1,9 +1,9 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
 import type { LabOptions } from '../../../lab/lab';
 import type { Parsed } from '../arguments';
-import { folderOf } from '../cache';
 import { Failure } from '../failure';
 import type { Host } from '../host';
+import { folderOf } from '../user-cache';
 import { type LabEvent, type Narration, shownProgress, streamedProgress } from './progress';
 
 export async function runInLab<Event extends LabEvent, Result>(

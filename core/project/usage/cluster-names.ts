@@ -19,6 +19,7 @@ import {
   onceFor,
 } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { type Memo, memoIn } from '../../incremental/reads';
 import {
   argumentOf,
   functionsThat,
@@ -201,11 +202,7 @@ export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: P
 
 /** Where the process that runs the module gets a name in the whole cluster: it registers itself, or `start_link` names it. */
 export function ownRegistration(file: FileFacts, module: ModuleDef, project?: ProjectFacts): OwnRegistration | undefined {
-  const before = knownOwn.get(module);
-  if (before && before.project === project) return before.found;
-  const found = findOwnRegistration(file, module, project);
-  knownOwn.set(module, { project, found });
-  return found;
+  return memoIn(ownRegistrations(module), project ?? module, () => findOwnRegistration(file, module, project));
 }
 
 interface OwnRegistration {
@@ -213,7 +210,8 @@ interface OwnRegistration {
   readonly at: Expr;
 }
 
-const knownOwn = new WeakMap<ModuleDef, { readonly project: ProjectFacts | undefined; readonly found: OwnRegistration | undefined }>();
+/** By project; without one, by the module itself. */
+const ownRegistrations = onceFor((_: ModuleDef) => new WeakMap<object, Memo<OwnRegistration | undefined>>());
 
 function findOwnRegistration(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): OwnRegistration | undefined {
   for (const { call, registry, process } of registrationsIn(file, module, project)) {

@@ -1,7 +1,7 @@
 import { libraryOf, placeOf } from '../../analysis/linking';
 import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
 import { isDrawn } from '../../analysis/request-state';
-import { summaryOf } from '../../analysis/summary';
+import { summaryOf } from '../../analysis/summary-reads';
 import { definitionOf } from '../../analysis/values';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';

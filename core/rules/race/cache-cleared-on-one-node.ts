@@ -1,5 +1,5 @@
 import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
-import { summaryOf } from '../../analysis/summary';
+import { summaryOf } from '../../analysis/summary-reads';
 import { type FileFacts, onceFor } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import { argumentCodeOf, suggest } from '../../lint/edits/code';

@@ -1,0 +1,31 @@
+/** How a project differs from what its cache was written for. */
+
+import { hasMacro, type Use } from '../../../core/analysis/macros';
+import type { SourceFile, Sources } from '../../../core/analysis/sources';
+import { nothingStored, type Stored } from './stored';
+
+export interface Changes {
+  /** What is left of the cache: nothing if a `use` brings something else, and no result if a manifest has changed. */
+  readonly stored: Stored;
+  /** The Elixir files that are new, different or gone. */
+  readonly paths: ReadonlySet<string>;
+}
+
+/** The files of a project as they are now. */
+export interface Snapshot {
+  readonly sources: Sources;
+  readonly files: ReadonlyMap<string, SourceFile>;
+  /** Of the Elixir files, by path. */
+  readonly digests: ReadonlyMap<string, string>;
+  readonly manifests: string;
+}
+
+export const broughtBy = ({ macros }: Sources, use: Use): string => JSON.stringify(macros.broughtBy(...use) ?? null);
+
+export function changesSince(stored: Stored, { sources, files, digests, manifests }: Snapshot): Changes {
+  const paths = new Set([...digests.keys(), ...stored.files.keys()].filter((path) => digests.get(path) !== stored.files.get(path)?.digest));
+  const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || hasMacro(files.get(path)?.text ?? '');
+  if (stored.uses.length > 0 && [...paths].some(isMacro) && stored.uses.some(([use, brought]) => broughtBy(sources, use) !== brought))
+    return { stored: nothingStored, paths: new Set(digests.keys()) };
+  return { stored: stored.manifests === manifests ? stored : { ...stored, results: new Map() }, paths };
+}

@@ -1,0 +1,54 @@
+/** A file for each project in the user's cache folder. One that is damaged, or that another build wrote, counts as missing. */
+import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import { readRegularFile } from '../../../server/src/disk.node';
+import type { Host } from '../host';
+import { folderOf, removeOldest } from '../user-cache';
+import { writeFile } from '../write';
+import { digestLength, digestOf } from './digest';
+import type { Stored } from './stored';
+
+/** Neither throws: a home that is missing, full or read-only only means that the work is done again. */
+export interface CacheFiles {
+  read(key: string): Stored | undefined;
+  /** Replaces the file in one step, so of two runs at once the last one wins. */
+  write(key: string, stored: Stored): void;
+}
+
+const maxSize = 256 * 1024 * 1024;
+
+/** Folders that earlier versions filled. */
+const formerFolders = ['runs', 'summaries'];
+
+export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>): CacheFiles {
+  let build: string | undefined;
+  const sealOf = (key: string, content: Buffer): string =>
+    digestOf((build ??= digestOf(process.version, readFileSync(program))), key, content);
+  return {
+    read(key) {
+      try {
+        const bytes = readRegularFile(path.join(folderOf(env), 'check', digestOf(key)), digestLength + maxSize);
+        if ('kind' in bytes) return undefined;
+        const content = bytes.subarray(digestLength);
+        return bytes.toString('latin1', 0, digestLength) === sealOf(key, content) ? deserialize(content) : undefined;
+      } catch {
+        return undefined;
+      }
+    },
+    write(key, stored) {
+      try {
+        const content = serialize(stored);
+        if (content.length > maxSize) return;
+        const named = path.join(folderOf(env), 'check');
+        if (mkdirSync(named, { recursive: true, mode: 0o700 }) !== undefined)
+          for (const former of formerFolders) rmSync(path.join(folderOf(env), former), { recursive: true, force: true });
+        const folder = realpathSync(named);
+        writeFile(path.join(folder, digestOf(key)), Buffer.concat([Buffer.from(sealOf(key, content)), content]), 'anything', folder, 0o600);
+        removeOldest(folder, new RegExp(`^[0-9a-f]{${digestLength}}$`));
+      } catch {
+        // The next run does the work again.
+      }
+    },
+  };
+}

@@ -1,0 +1,68 @@
+/** Answers for the linter where the cache still holds its result. */
+import type { LintFinding, LintResult } from '../../../core/lint/linter';
+import type { Rule } from '../../../core/lint/rule';
+import type { ReadProblem } from '../../../core/text/problem';
+import type { FileLinter, Job, LintJob } from '../file-linter';
+import type { Cache } from './index';
+import type { Slot } from './project';
+
+type StoredFinding = Omit<LintFinding, 'rule'> & { readonly rule: string };
+
+interface StoredFindings {
+  readonly findings: readonly StoredFinding[];
+  readonly suppressed: readonly StoredFinding[];
+}
+
+export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cache): FileLinter {
+  const byId = new Map(rules.map((rule) => [rule.id, rule]));
+  const ruleOf = (id: string): Rule => byId.get(id) as Rule;
+  const restored = (findings: readonly StoredFinding[]): readonly LintFinding[] =>
+    findings.map((each) => ({ ...each, rule: ruleOf(each.rule) }));
+
+  function cached<Value>(job: Omit<Job, 'project'>, kind: string, key: string, work: () => Value): Value {
+    const [project, slot] = [cache.of(job.settings.root), slotOf(job, kind, key)];
+    return project.find<Value>(slot) ?? project.compute(slot, work, (value) => value);
+  }
+
+  /** What the other version of the project was asked is not recorded, so it may not have been asked anything. */
+  const findingsFor = (job: LintJob): StoredFindings | undefined =>
+    job.previous ? undefined : cache.of(job.settings.root).find(findingsSlot(job));
+
+  return {
+    candidates: (job) => cached(job, 'candidates', job.settings.identity(), () => linter.candidates(job).map(({ id }) => id)).map(ruleOf),
+    problemOf: (job, quickly) =>
+      cached<readonly [ReadProblem | undefined]>(job, quickly ? 'delimiters' : 'syntax', '', () => [linter.problemOf(job, quickly)])[0],
+    needsTree: (job) => linter.needsTree(job) && !findingsFor(job),
+    lint(job) {
+      const known = findingsFor(job);
+      if (!known)
+        return cache.of(job.settings.root).compute(
+          findingsSlot(job),
+          () => linter.lint(job),
+          ({ result }) => (job.previous ? undefined : toStored(result)),
+        );
+      const result = { findings: restored(known.findings), suppressed: restored(known.suppressed), failures: [], settled: [] };
+      return { ...linter.lint({ ...job, candidates: [] }), result };
+    },
+  };
+}
+
+const slotOf = ({ settings: { root, path, file }, text }: Omit<Job, 'project'>, kind: string, key: string): Slot => ({
+  path: root === undefined ? file : path,
+  text,
+  kind,
+  key,
+});
+
+const findingsSlot = (job: LintJob): Slot =>
+  slotOf(
+    job,
+    job.offering ? 'findings with suggestions' : 'findings',
+    [job.settings.identity(), job.offering?.width, ...job.candidates.map(({ id }) => id)].join(),
+  );
+
+/** Undefined where a rule has failed: that is reported in each run. */
+function toStored({ findings, suppressed, failures }: LintResult): StoredFindings | undefined {
+  const plain = ({ rule, suggestions: _, unless: __, ...rest }: LintFinding): StoredFinding => ({ ...rest, rule: rule.id });
+  return failures.length > 0 ? undefined : { findings: findings.map(plain), suppressed: suppressed.map(plain) };
+}

@@ -1,0 +1,217 @@
+/** Results about the files of one project, kept between runs with what they read. A result is returned only while all of that still holds. */
+
+import { deserialize, serialize } from 'node:v8';
+import { hasMacro } from '../../../core/analysis/macros';
+import { questionNamed, type Recorder } from '../../../core/analysis/questions';
+import type { Derive, SourceFile } from '../../../core/analysis/sources';
+import { onceFor } from '../../../core/elixir/facts';
+import { withBudget } from '../../../core/elixir/step-budget';
+import { type FileRead, memoOf, noteRead, type Read, type SearchRead, unrecorded } from '../../../core/incremental/reads';
+import { ruleBudget } from '../../../core/lint/linter';
+import { broughtBy, changesSince, type Snapshot } from './changes';
+import { digestOf, digestOfAnswer } from './digest';
+import type { Result, Stored, StoredFile } from './stored';
+import { createValidation } from './validation';
+
+/** Names a result. */
+export interface Slot {
+  readonly path: string;
+  readonly text: string;
+  /** A file has one result of each kind. */
+  readonly kind: string;
+  /** What it depends on beside its file and its project. */
+  readonly key: string;
+}
+
+export interface ProjectCache extends Recorder {
+  /** Undefined unless a result still holds. */
+  find<Value>(slot: Slot): Value | undefined;
+  /** Does the work. What `toKeep` makes of its answer, plain data or undefined, is what `find` returns in later runs. */
+  compute<Answer>(slot: Slot, work: () => Answer, toKeep: (answer: Answer) => unknown): Answer;
+  /** What the next run should start with; undefined where that is what this one did. */
+  toStore(): Stored | undefined;
+}
+
+const derivedData = 'derived';
+
+export function createProjectCache(before: Stored): ProjectCache {
+  /** Until a project is attached the files stand alone, and their results read nothing. */
+  let stored = before;
+  let snapshot: Snapshot | undefined;
+  let changed: ReadonlySet<string> = new Set();
+  let validation = createValidation(changed, new Map(), () => undefined);
+  let storedSearches = new Map<string, SearchRead>();
+  let isEnded = false;
+
+  const results = new Map<string, Map<string, Result>>();
+  const reads = new Map<string, Map<string, FileRead>>();
+  const searches = new Map<string, { readonly read: SearchRead; readonly found: readonly SourceFile[] }>();
+  /** What this run has derived, by path and name. */
+  const derived = new Map<string, Map<string, Uint8Array>>();
+
+  /** A stored read of derived data can be checked only once this run has met the function that derives it. */
+  const derives = new Map<string, Derive<unknown>>();
+  const nameOf = onceFor((derive: Derive<unknown>): string => {
+    const name = digestOf(String(derive));
+    derives.set(name, derive);
+    validation.reconsider();
+    return name;
+  });
+
+  const encodedOf = (path: string, name: string): Uint8Array | undefined =>
+    derived.get(path)?.get(name) ?? (changed.has(path) ? undefined : stored.files.get(path)?.derived.get(name));
+
+  const isOwn = (source: SourceFile): boolean => !isEnded && snapshot?.files.get(source.path) === source;
+
+  function answerTo({ path, question, argument }: FileRead): string | undefined {
+    const source = snapshot?.files.get(path);
+    if (!source) return 'no file';
+    if (question !== derivedData) return digestOfAnswer(questionNamed(question)?.ask(source, argument));
+    const derive = derives.get(argument);
+    if (derive) source.derived(derive);
+    const encoded = encodedOf(path, argument);
+    return encoded && digestOf(encoded);
+  }
+
+  /** A file that is too complex for a question, or makes it throw, has no answer. */
+  function safeAnswerTo(read: FileRead): string | undefined {
+    let answer: string | undefined;
+    try {
+      withBudget(ruleBudget, () => void (answer = unrecorded(() => answerTo(read))));
+    } catch {
+      return undefined;
+    }
+    return answer;
+  }
+
+  function note(path: string, question: string, argument: string): void {
+    const ofFile = tableAt(reads, path);
+    const key = `${question}:${argument}`;
+    let read = ofFile.get(key);
+    if (!read) ofFile.set(key, (read = { question, argument, path, answer: undefined }));
+    noteRead(read);
+  }
+
+  const digests = new Map<string, readonly [text: string, digest: string]>();
+  function digestOfText(path: string, text: string): string {
+    if (digests.get(path)?.[0] !== text) digests.set(path, [text, digestOf(text)]);
+    return digests.get(path)?.[1] as string;
+  }
+  const keyOf = ({ path, text, key }: Slot): string => digestOf(digestOfText(path, text), key);
+
+  /** The results of this run, and the stored ones that still hold. */
+  function currentResults(): Stored['results'] {
+    const all = new Map(results);
+    for (const [path, kinds] of stored.results) {
+      if (changed.has(path) || !digests.has(path)) continue;
+      const holding = [...kinds].filter(([kind, { read }]) => !results.get(path)?.has(kind) && validation.holds(read));
+      all.set(path, new Map([...holding, ...(results.get(path) ?? [])]));
+    }
+    return all;
+  }
+
+  /** Fills in the answers of new reads, and returns the searches among all. */
+  function complete(all: Stored['results']): readonly SearchRead[] {
+    const seen = new Set<Read>();
+    const found = new Map<string, SearchRead>();
+    const visit = (read: Read): void => {
+      if ('path' in read) read.answer ??= safeAnswerTo(read) ?? 'unknown';
+      else if (!seen.has(read)) {
+        seen.add(read);
+        if ('search' in read) found.set(read.search + read.argument, read);
+        else read.forEach(visit);
+      }
+    };
+    for (const kinds of all.values()) for (const { read } of kinds.values()) if (read) visit(read);
+    return [...found.values()];
+  }
+
+  function currentFile(path: string, { text }: SourceFile): StoredFile {
+    const old = changed.has(path) ? undefined : stored.files.get(path);
+    if (old && !derived.has(path)) return old;
+    return {
+      digest: digestOfText(path, text),
+      hasMacro: hasMacro(text),
+      derived: new Map([...(old?.derived ?? []), ...(derived.get(path) ?? [])]),
+    };
+  }
+
+  return {
+    attach(sources, texts) {
+      isEnded = snapshot !== undefined;
+      if (isEnded) return;
+      const files = new Map([...texts.keys()].flatMap((path) => sources.at(path) ?? []).map((source) => [source.path, source]));
+      const manifests = [...texts].flatMap(([path, text]) => (files.has(path) ? [] : `${path} ${digestOfText(path, text)}`));
+      snapshot = {
+        sources,
+        files,
+        digests: new Map([...files].map(([path, { text }]) => [path, digestOfText(path, text)])),
+        manifests: digestOf(manifests.sort().join('\n')),
+      };
+      ({ stored, paths: changed } = changesSince(before, snapshot));
+      validation = createValidation(changed, files, safeAnswerTo);
+      storedSearches = new Map(stored.searches.map((read) => [read.search + read.argument, read]));
+    },
+    note: (path, { name }, argument) => note(path, name, argument),
+    noteDerived: ({ path }, derive) => note(path, derivedData, nameOf(derive)),
+    search(search, argument, find) {
+      if (isEnded || !snapshot) return find();
+      const { files } = snapshot;
+      const key = search + argument;
+      let known = searches.get(key);
+      if (!known) {
+        const old = storedSearches.get(key);
+        const kept = old?.paths.flatMap((path) => (changed.has(path) ? [] : (files.get(path) ?? [])));
+        const found = kept ? [...kept, ...find([...changed].flatMap((path) => files.get(path) ?? []))].sort(byPath) : find();
+        searches.set(key, (known = { found, read: { search, argument, paths: found.map(({ path }) => path) } }));
+      }
+      noteRead(known.read);
+      return known.found;
+    },
+    derived(source, derive, make) {
+      if (!isOwn(source)) return make();
+      const name = nameOf(derive);
+      const encoded = encodedOf(source.path, name);
+      if (encoded) return deserialize(encoded);
+      const data = make();
+      try {
+        tableAt(derived, source.path).set(name, serialize(data));
+      } catch {
+        // It is not plain data, so each run derives it.
+      }
+      return data;
+    },
+    find<Value>(slot: Slot) {
+      const result = isEnded ? undefined : stored.results.get(slot.path)?.get(slot.kind);
+      return result?.key === keyOf(slot) && validation.holds(result.read) ? (result.value as Value) : undefined;
+    },
+    compute(slot, work, toKeep) {
+      const { answer, read } = memoOf(work);
+      const value = toKeep(answer);
+      if (value !== undefined) tableAt(results, slot.path).set(slot.kind, { key: keyOf(slot), value, read });
+      return answer;
+    },
+    toStore() {
+      if (isEnded || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
+      const all = currentResults();
+      const searched = complete(all);
+      const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
+      const asked = sources?.macros.uses().map((use) => [use, broughtBy(sources, use)] as const) ?? [];
+      return {
+        files: new Map([...files].map(([path, source]) => [path, currentFile(path, source)])),
+        manifests,
+        uses: [...new Map([...stored.uses, ...asked].map((each) => [each[0].join(' '), each])).values()],
+        results: all,
+        searches: searched,
+      };
+    },
+  };
+}
+
+function tableAt<Item>(tables: Map<string, Map<string, Item>>, path: string): Map<string, Item> {
+  let table = tables.get(path);
+  if (!table) tables.set(path, (table = new Map()));
+  return table;
+}
+
+const byPath = (a: SourceFile, b: SourceFile): number => (a.path < b.path ? -1 : 1);

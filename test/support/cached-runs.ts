@@ -1,0 +1,41 @@
+/** Runs of `netsplit check` in this process, with a cache on the disk or without one. */
+import path from 'node:path';
+import { openCacheFiles } from '../../cli/src/cache/files';
+import { openCache } from '../../cli/src/cache/index';
+import { findTargets } from '../../cli/src/files';
+import { lintTargets } from '../../cli/src/lint';
+import { openWorkspace } from '../../cli/src/workspace';
+import type { Rule } from '../../core/lint/rule';
+import { rules } from '../../core/rules/index';
+
+export interface Run {
+  readonly cwd: string;
+  /** The cache folder; absent: no cache. */
+  readonly home?: string;
+  readonly paths?: readonly string[];
+  readonly strict?: boolean;
+  readonly suggesting?: boolean;
+}
+
+/** All that a report is made of, and the files on which a rule ran. */
+export async function check({ cwd, home, paths = ['.'], strict = true, suggesting = true }: Run) {
+  const program = path.resolve('LICENSE');
+  const cache = home === undefined ? undefined : openCache(openCacheFiles({ env: { XDG_CACHE_HOME: home }, program }), cwd);
+  const linted = new Set<string>();
+  const watched = rules.map(
+    (rule): Rule => ({
+      ...rule,
+      check(file, context) {
+        linted.add(file.path);
+        return rule.check(file, context);
+      },
+    }),
+  );
+  const asked = { levels: new Map(), ...(strict && { profile: 'strict' as const }) };
+  const run = await openWorkspace(cwd, paths, { cache });
+  const { targets } = await findTargets(paths, run.workspace, asked, cwd);
+  const { before, after: _, old: __, ...rest } = await lintTargets({ ...run, targets, rules: watched, cwd, cache, suggesting });
+  const told = (key: string, value: unknown) =>
+    key === 'rule' ? (value as Rule).id : /^(?:unless|suggestions)$/.test(key) ? undefined : value;
+  return { report: JSON.parse(JSON.stringify({ results: before.results, ...rest }, told)), linted: [...linted].sort() };
+}

@@ -1,0 +1,23 @@
+/** Holds every rule to what the cache needs of derived data. */
+import assert from 'node:assert/strict';
+import type { Recorder } from '../../core/analysis/questions';
+
+const bySource = new Map<string, unknown>();
+
+/** Hands out copies, as a later run gets them: a rule that relies on the identity of derived data fails its examples. */
+export const copying: Recorder = {
+  attach: () => undefined,
+  note: () => undefined,
+  noteDerived: () => undefined,
+  search: (_name, _argument, find) => find(),
+  derived(_source, derive, make) {
+    const source = String(derive);
+    if (!bySource.has(source)) bySource.set(source, derive);
+    assert.equal(
+      bySource.get(source),
+      derive,
+      `The cache cannot tell apart two functions with this source. Define each at the top level:\n${source}`,
+    );
+    return structuredClone(make());
+  },
+};

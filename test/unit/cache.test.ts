@@ -1,0 +1,85 @@
+/** A run with the cache reports what a run without it does, and lints only what a change can affect. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { directory, mix, write } from '../cli/netsplit';
+import { check } from '../support/cached-runs';
+import { clearing, files, inTransaction } from '../support/cross-file';
+import { changingProject, randomFrom } from '../support/random-changes';
+
+function filesOf(folder: string): Record<string, string> {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => statSync(path.join(folder, file)).isFile());
+  return Object.fromEntries(paths.sort().map((file) => [file.replaceAll('\\', '/'), readFileSync(path.join(folder, file), 'utf8')]));
+}
+
+const macro = (quoted: string): string =>
+  `defmodule Shop.Base do\n  defmacro __using__(_) do\n    quote do\n      ${quoted}\n    end\n  end\nend\n`;
+
+const shop = {
+  ...files,
+  'lib/base.ex': macro('def expire(id), do: Cachex.del(:prices, id)'),
+  'lib/prices.ex': clearing,
+  'lib/updates.ex': inTransaction,
+  'lib/items.ex': inTransaction
+    .replace(/defmodule \S+ do/, 'defmodule Shop.Items do\n  use Shop.Base')
+    .replace(/Shop\.Prices\.\w+/, 'expire'),
+};
+
+for (const [name, original, rounds] of [
+  ['a small shop', shop, 120],
+  ['examples/inventory', filesOf('examples/inventory'), 15],
+  ['examples/tickets', filesOf('examples/tickets'), 25],
+] as const) {
+  test(`random changes to ${name}: each run with the cache is like one without`, async (t) => {
+    const [cwd, home, random] = [directory(t, {}), directory(t, {}), randomFrom(name.length)];
+    const change = changingProject(cwd, original, random);
+    const done: string[] = [];
+    const reports = new Set<string>();
+    let [withCache, without] = [0, 0];
+    for (let round = 0; round < rounds; round++) {
+      // A run of some files must leave nothing stale for the others.
+      const run = { cwd, paths: random(5) === 0 ? ['lib'] : ['.'], strict: random(10) > 0, suggesting: random(4) === 0 };
+      const [cached, cold] = [await check({ ...run, home }), await check(run)];
+      assert.deepEqual(cached.report, cold.report, done.join('\n'));
+      reports.add(JSON.stringify(cold.report));
+      withCache += cached.linted.length;
+      without += cold.linted.length;
+      for (let count = random(2); count >= 0; count--) done.push(change());
+    }
+    assert.ok(reports.size > rounds / 3, 'The changes change the findings.');
+    assert.ok(withCache < 0.8 * without, 'The cache is used.');
+  });
+}
+
+/** Returns the files that are linted after a change, and whether the cache is cleared before the commit. */
+async function editing(t: TestContext, texts: Record<string, string>) {
+  const [cwd, home] = [directory(t, { 'mix.exs': mix, ...texts }), directory(t, {})];
+  await check({ cwd, home });
+  return async (changed: Record<string, string>) => {
+    write(cwd, changed);
+    const { report, linted } = await check({ cwd, home });
+    assert.deepEqual(report, (await check({ cwd })).report);
+    return [linted.includes('lib/updates.ex'), JSON.stringify(report).includes('told-before-commit')];
+  };
+}
+
+test('a file is linted again only if something that it read has changed', async (t) => {
+  const after = await editing(t, { 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
+  const more = clearing.replace(/end\s*$/, '  def other, do: 1\nend\n');
+  assert.deepEqual(await after({}), [false, true]);
+  assert.deepEqual(await after({ 'lib/other.ex': 'defmodule Shop.Other do\n  def f, do: 1\nend\n' }), [false, true]);
+  await after({ 'lib/prices.ex': more });
+  assert.deepEqual(await after({ 'lib/prices.ex': more.replace('do: 1', 'do: Enum.sum([])') }), [false, true]);
+  // The finding points to a place that has moved.
+  assert.deepEqual(await after({ 'lib/prices.ex': `# Prices.\n${more}` }), [true, true]);
+  assert.equal((await after({ 'lib/prices.ex': clearing.replace('del', 'get') }))[1], false);
+});
+
+test('a change to a macro reaches the files that use it, if it changes what they get', async (t) => {
+  const prices = clearing.replace(/defmodule \S+ do/, '$&\n  use Shop.Base');
+  const after = await editing(t, { 'lib/base.ex': macro('import Enum'), 'lib/prices.ex': prices, 'lib/updates.ex': inTransaction });
+  assert.deepEqual(await after({ 'lib/base.ex': `# Shared.\n${macro('import Enum')}` }), [false, true]);
+  assert.equal((await after({ 'lib/base.ex': macro('alias Shop.Cachex') }))[1], false);
+  assert.deepEqual(await after({ 'lib/base.ex': macro('import Enum') }), [true, true]);
+});
