@@ -14,17 +14,13 @@ import {
 } from '../libraries/functions';
 import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
+import { defineCallIndex } from './call-index';
 import { type Code, onceInCode } from './code';
 import { lastPart } from './sources';
-import type { FileSummary, Step, Summary, Term } from './summary';
+import type { FileSummary, Spot, Step, Summary, Term } from './summary';
 import { summaryOf } from './summary-reads';
 
-/** A call in a function of the project. */
-export interface Spot {
-  readonly by: Summary;
-  /** Index of the step in `by`. */
-  readonly at: number;
-}
+export type { Spot };
 
 export const stepAt = ({ by, at }: Spot): Step => by.steps[at] as Step;
 
@@ -47,12 +43,9 @@ export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction 
 const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
 
 /** The calls in a file of which `libraryOf` may know something. */
-export const libraryCallsIn = onceFor(({ functions }: FileSummary): readonly Spot[] => {
-  const found: Spot[] = [];
-  for (const by of functions)
-    for (let at = 0; at < by.steps.length; at++) if (mayHaveRow((by.steps[at] as Step).calls)) found.push({ by, at });
-  return found;
-});
+export const libraryCallsIn = (file: FileSummary): readonly Spot[] => libraryCalls(file, '');
+
+const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayHaveRow(calls) ? [''] : []));
 
 /** Functions that a module of the project has from the library that it uses. */
 const ofUsers = onceInCode<string, LibraryFunction | undefined>();
@@ -138,7 +131,7 @@ function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): re
   const [name, takesAny] = [lastPart(full), isServer(callee)];
   const found: Spot[] = [];
   for (const file of files) {
-    for (const spot of callsByName(file).get(name) ?? []) {
+    for (const spot of callsByName(file, name)) {
       step();
       const call = stepAt(spot);
       if (takesAny || takes(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(spot);
@@ -148,29 +141,11 @@ function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): re
 }
 
 /** The calls in a file by the name, without its module, of each function that they may run. */
-const callsByName = onceFor((file: FileSummary) =>
-  indexCalls(file, ({ calls }) => {
-    const name = lastPart(calls);
-    const callbacks = callbacksRunBy.get(name);
-    return callbacks ? [name, ...callbacks] : [name];
-  }),
-);
-
-/** The calls in a file under each of their keys, in the order of the summary. */
-export function indexCalls({ functions }: FileSummary, keysOf: (call: Step) => readonly string[]): ReadonlyMap<string, readonly Spot[]> {
-  const index = new Map<string, Spot[]>();
-  for (const by of functions) {
-    for (let at = 0; at < by.steps.length; at++) {
-      const spot = { by, at };
-      for (const key of keysOf(stepAt(spot))) {
-        const before = index.get(key);
-        if (!before) index.set(key, [spot]);
-        else if (before.at(-1) !== spot) before.push(spot);
-      }
-    }
-  }
-  return index;
-}
+const callsByName = defineCallIndex('calls by name', ({ calls }) => {
+  const name = lastPart(calls);
+  const callbacks = callbacksRunBy.get(name);
+  return callbacks ? [name, ...callbacks] : [name];
+});
 
 /** Functions that a question looks through, from a call down: real answers are nearer. */
 export const depth = 3;

@@ -1,9 +1,9 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
 
-import { onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
 import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wordsFor } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
+import { defineCallIndex } from './call-index';
 import { type Code, onceInCode } from './code';
 import {
   type Answer,
@@ -11,7 +11,6 @@ import {
   callersInModule,
   callersOf,
   does,
-  indexCalls,
   keyOf,
   libraryCallsIn,
   libraryOf,
@@ -25,7 +24,7 @@ import {
 import { lifetimeOf } from './processes';
 import { isRouted } from './routed-caches';
 import { lastPart } from './sources';
-import type { FileSummary, Step, Summary, Term } from './summary';
+import type { Step, Summary, Term } from './summary';
 
 const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
 
@@ -49,7 +48,7 @@ export function cacheChangedBy(code: Code, spot: Spot): string | undefined {
 function cacheOf(code: Code, spot: Spot): string | undefined {
   const step = stepAt(spot);
   const library = libraryOf(code, step);
-  if (!library || !library.does.endsWith('cache')) return undefined;
+  if (!library?.does.endsWith('cache')) return undefined;
   const module = splitName(step.calls).module;
   if (library.store === undefined) return module;
   const given = step.args[library.store];
@@ -92,16 +91,14 @@ const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () =>
 const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.split(' ')[1] ?? name)]);
 
 /** The calls in a file by the constants that they are given, as an argument or as `name:`. */
-const callsByConstant = onceFor((file: FileSummary) =>
-  indexCalls(file, ({ args }) => {
-    const given: string[] = [];
-    for (const { constant, options } of args) {
-      if (constant !== undefined) given.push(constant);
-      if (options?.name !== undefined) given.push(options.name);
-    }
-    return given;
-  }),
-);
+const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {
+  const given: string[] = [];
+  for (const { constant, options } of args) {
+    if (constant !== undefined) given.push(constant);
+    if (options?.name !== undefined) given.push(options.name);
+  }
+  return given;
+});
 
 function findCache(code: Code, name: string): Cache {
   const files = filesNaming(code, name);
@@ -113,7 +110,7 @@ function findCache(code: Code, name: string): Cache {
     }
   }
   const constant = name.slice(name.indexOf(' ') + 1);
-  const naming = files.flatMap((file) => callsByConstant(file).get(constant) ?? []);
+  const naming = files.flatMap((file) => callsByConstant(file, constant));
   // A time that each use renews lets nothing expire that is in use.
   const slides = naming.some(
     (spot) => stepAt(spot).calls === ':ets.update_element' && stepAt(spot).args[0]?.constant === constant && keepsTime(code, spot),

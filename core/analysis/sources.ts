@@ -6,45 +6,11 @@ import { apart } from '../elixir/step-budget';
 import { type Memo, memoIn, unrecorded } from '../incremental/reads';
 import { fingerprintOf, mayHold } from '../text/fingerprint';
 import { type Macros, macrosIn } from './macros';
-import { defineQuestion, defineSearch, type Question, type Recorder, type Search, wholeText } from './questions';
-import { type Role, roleOf } from './role';
+import { defineQuestion, defineSearch, wholeText } from './questions';
+import { roleOf } from './role';
+import type { Derive, Recorder, SourceFile, Sources } from './source-file';
 
-export interface SourceFile {
-  /** Relative to the project. */
-  readonly path: string;
-  /** Whoever reads this of another file than the linted one has to `note` what for. The same holds for `has`. */
-  readonly text: string;
-  readonly role: Role;
-  /** Whether it stands in the text. */
-  has(word: string | RegExp): boolean;
-  /** The file before it was edited: the last text of it that parsed. */
-  readonly earlier: SourceFile | undefined;
-  /** The same object for as long as somebody holds it. */
-  facts(): FileFacts;
-  /** What a function makes of the file, made once. It must be plain data: an expression would keep the IR in memory. */
-  derived<Data>(derive: Derive<Data>): Data;
-  /** Records that the answer to a question was read. Absent where no cache needs to know. */
-  readonly note: ((question: Question, argument?: string) => void) | undefined;
-}
-
-/** The cache knows it by its source, so it must be defined at the top level of a module and not by another function. */
-export type Derive<Data> = (file: FileFacts) => Data;
-
-/** Lists are in the order of the paths. */
-export interface Sources {
-  readonly macros: Macros;
-  at(path: string): SourceFile | undefined;
-  /** The file with any text that could stand there. */
-  of(path: string, text: string): SourceFile;
-  /** The files that pass a test. After an edit only the changed files are tested again. */
-  where<Arguments extends readonly unknown[]>(search: Search<Arguments>, ...given: Arguments): readonly SourceFile[];
-  /** The files that may define a module. */
-  homesOf(module: string): readonly SourceFile[];
-  /** The same of all modules with this last part of which each part is named. */
-  homesEndingIn(last: string, isNamed: (part: string) => boolean): readonly SourceFile[];
-  /** The same project with other texts; undefined: the file is gone. */
-  with(changes: ReadonlyMap<string, string | undefined>): Sources;
-}
+export type { Derive, SourceFile, Sources };
 
 /** Characters of the files whose IR is kept because they were asked for last. */
 const keptText = 400_000;

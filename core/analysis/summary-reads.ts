@@ -30,7 +30,8 @@ const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): Fi
   return { ...summary, functions };
 });
 
-const partsIn = onceFor((source: SourceFile) => {
+/** Notes no read: the caller does. */
+export const partsIn = onceFor((source: SourceFile) => {
   const summary = withNotedPlaces(
     unrecorded(() => lastGoodSummary(source)),
     source,
@@ -43,7 +44,7 @@ const ofModule = (source: SourceFile, name: string): readonly Summary[] =>
   partsIn(source).summary.functions.filter(({ module }) => module === name);
 const moduleCalled = (source: SourceFile, name: string): ModuleSummary | undefined =>
   partsIn(source).summary.modules.find((each) => each.name === name);
-const withoutPlaces = (functions: readonly Summary[]) => functions.map(({ places: _, ...rest }) => rest);
+export const withoutPlaces = (functions: readonly Summary[]) => functions.map(({ places: _, ...rest }) => rest);
 
 const placesOfFunction = defineQuestion('places', (source, name) => called(source, name).map(({ places }) => places));
 const oneFunction = defineQuestion('function', (source, name) => withoutPlaces(called(source, name)));
@@ -68,13 +69,18 @@ export function moduleIn(source: SourceFile, name: string): ModuleSummary | unde
   return moduleCalled(source, name);
 }
 
+const owners = new WeakMap<FileSummary, SourceFile>();
+
+/** Of what `summaryIn` has returned. */
+export const sourceOfSummary = (file: FileSummary): SourceFile | undefined => owners.get(file);
+
 /** The file is parsed only if more than its path is read. */
 export const summaryIn = onceFor((source: SourceFile): FileSummary => {
   const after = (question: typeof allModules): FileSummary => {
     source.note?.(question);
     return partsIn(source).summary;
   };
-  return {
+  const summary = {
     path: source.path,
     get functions() {
       return after(allFunctions).functions;
@@ -86,6 +92,8 @@ export const summaryIn = onceFor((source: SourceFile): FileSummary => {
       return after(allModules).broken;
     },
   };
+  owners.set(summary, source);
+  return summary;
 });
 
 /** The summary of the file that is looked at, as it is now: also where it does not parse. */

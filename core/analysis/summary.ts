@@ -74,6 +74,13 @@ export interface Step {
   readonly clause: number;
 }
 
+/** A call in a function of the project. */
+export interface Spot {
+  readonly by: Summary;
+  /** Index of the step in `by`. */
+  readonly at: number;
+}
+
 /** A value, as far as it can be said without the code around it. */
 export interface Term {
   /** An atom, a module, a number or a text; of a tuple its first element. */

@@ -1,7 +1,7 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
-import type { Recorder } from '../analysis/questions';
 import { isFetchedOrBuilt } from '../analysis/role';
+import type { Recorder } from '../analysis/source-file';
 import { noSources, type SourceFile, type Sources } from '../analysis/sources';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';

@@ -66,7 +66,7 @@ async function editing(t: TestContext, texts: Record<string, string>) {
 
 test('a file is linted again only if something that it read has changed', async (t) => {
   const after = await editing(t, { 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
-  const more = clearing.replace(/end\s*$/, '  def other, do: 1\nend\n');
+  const more = `${clearing}defmodule Shop.Taxes do\n  def rate, do: 1\nend\n`;
   assert.deepEqual(await after({}), [false, true]);
   assert.deepEqual(await after({ 'lib/other.ex': 'defmodule Shop.Other do\n  def f, do: 1\nend\n' }), [false, true]);
   await after({ 'lib/prices.ex': more });
@@ -77,8 +77,7 @@ test('a file is linted again only if something that it read has changed', async 
 });
 
 test('a change to a macro reaches the files that use it, if it changes what they get', async (t) => {
-  const prices = clearing.replace(/defmodule \S+ do/, '$&\n  use Shop.Base');
-  const after = await editing(t, { 'lib/base.ex': macro('import Enum'), 'lib/prices.ex': prices, 'lib/updates.ex': inTransaction });
+  const after = await editing(t, { 'lib/base.ex': macro('import Enum'), 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
   assert.deepEqual(await after({ 'lib/base.ex': `# Shared.\n${macro('import Enum')}` }), [false, true]);
   assert.equal((await after({ 'lib/base.ex': macro('alias Shop.Cachex') }))[1], false);
   assert.deepEqual(await after({ 'lib/base.ex': macro('import Enum') }), [true, true]);

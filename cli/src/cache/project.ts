@@ -2,8 +2,8 @@
 
 import { deserialize, serialize } from 'node:v8';
 import { hasMacro } from '../../../core/analysis/macros';
-import { questionNamed, type Recorder } from '../../../core/analysis/questions';
-import type { Derive, SourceFile } from '../../../core/analysis/sources';
+import { questionNamed } from '../../../core/analysis/questions';
+import type { Derive, Recorder, SourceFile } from '../../../core/analysis/source-file';
 import { onceFor } from '../../../core/elixir/facts';
 import { withBudget } from '../../../core/elixir/step-budget';
 import { type FileRead, memoOf, noteRead, type Read, type SearchRead, unrecorded } from '../../../core/incremental/reads';

@@ -10,6 +10,7 @@ import { Failure } from '../failure';
 import type { Host } from '../host';
 import type { Problem } from '../lab/command';
 import { writing, writtenBy } from '../output-files';
+import { folderOf, removeOldest } from '../user-cache';
 import { writeFile } from '../write';
 
 /** Writes the file of a flag, if it is given. A file that cannot be written does not cost the report of the run. */
