@@ -1,18 +1,26 @@
-/** docs/cli.md: the help of the command line and of each command. */
+/** docs/cli.md: what the commands share, from `shared.md`, then the help of each. */
+import { readFileSync } from 'node:fs';
 import { commands, help } from '../../cli/src/commands/index';
+
+/** It stands once on the page, as `check` words it. */
+const sharedPart = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+\n\n/m;
 
 export function cliPage(): string {
   const names = Object.keys(commands).map((name) => `[${name}](#netsplit-${name})`);
-  const sections = Object.entries(commands).map(([name, command]) => `## netsplit ${name}\n\n${fenced(command.help)}`);
+  const sections = Object.entries(commands).map(([name, command]) => {
+    const link = sharedPart.test(command.help) ? '\n\nIt also takes [the shared flags](#shared-flags).' : '';
+    return `## netsplit ${name}\n\n${fenced(command.help.replace(sharedPart, ''))}${link}`;
+  });
+  const flags = fenced(sharedPart.exec(commands.check?.help ?? '')?.[0] ?? '');
   return `# Command line
 
-<!-- Written by \`npm run generate\` from the help in cli/src/commands. -->
+<!-- Written by \`npm run generate\` from the help in cli/src and from scripts/cli/shared.md. -->
 
-This page is the output of \`netsplit --help\` and \`netsplit COMMAND --help\`. For \`.netsplit.json\`, see [Configuration](configuration.md).
+The blocks on this page are the output of \`netsplit --help\` and \`netsplit COMMAND --help\`. For \`.netsplit.json\`, see [Configuration](configuration.md).
 
 ${names.join(' · ')}
 
-${[fenced(help), ...sections].join('\n\n')}
+${[fenced(help), '## Shared flags', flags, readFileSync('scripts/cli/shared.md', 'utf8').trimEnd(), ...sections].join('\n\n')}
 `;
 }
 

@@ -7,27 +7,14 @@ import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { drill } from '../../cli/src/commands/drill';
-import { Failure } from '../../cli/src/failure';
 import { drillFileOf } from '../../lab/drill/drill-file';
-import { bundle, directory, fixture, fixtures, netsplit, read, write } from './netsplit';
+import { directory, fixture, fixtures, inProcess, netsplit, read, write } from './netsplit';
 import { validSarif } from './sarif';
 
 const saved = read(fixtures, 'drill/history-1.json');
 const render = ['--render', 'history-1.json'];
 
-async function run(cwd: string, args: readonly string[], isTTY = false) {
-  const out = { stdout: '', stderr: '' };
-  const stream = (name: keyof typeof out) => ({ isTTY, write: (text: string) => (out[name] += text) });
-  const note = (message: string) => (out.stderr += `${message}\n`);
-  const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache') };
-  const host = { cwd, env, bundles: path.dirname(bundle), stdout: stream('stdout'), stderr: stream('stderr'), note };
-  const status = await drill.run(args, host as never).catch((error) => {
-    if (!(error instanceof Failure)) throw error;
-    note(error.message);
-    return 2;
-  });
-  return { status, ...out };
-}
+const run = (cwd: string, args: readonly string[], isTTY = false) => inProcess(drill, args, cwd, isTTY);
 
 /** The saved history, after `change` has been applied to its drill. */
 // biome-ignore lint/suspicious/noExplicitAny: a stored file, which the tests damage

@@ -1,10 +1,13 @@
 /** The built command line as a user has it: a process, files, and what it writes. */
+
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
+import type { Command } from '../../cli/src/commands/command';
+import { Failure } from '../../cli/src/failure';
 import { readableCommand } from './unprivileged';
 
 export const bundle = path.resolve('dist/cli.js');
@@ -49,6 +52,21 @@ export async function netsplit(args: readonly string[], run: Run): Promise<Outco
   const child = start(args, run);
   child.stdin?.end(run.input ?? '');
   return outcomeOf(child);
+}
+
+/** Calls a command in this process, where starting one would take longer than the case. Notes have no `netsplit: `. */
+export async function inProcess(command: Command, args: readonly string[], cwd: string, isTTY = false): Promise<Outcome> {
+  const out = { stdout: '', stderr: '' };
+  const stream = (name: keyof typeof out) => ({ isTTY, write: (text: string) => (out[name] += text) });
+  const note = (message: string) => (out.stderr += `${message}\n`);
+  const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache') };
+  const host = { cwd, env, bundles: path.dirname(bundle), stdout: stream('stdout'), stderr: stream('stderr'), note };
+  const status = await command.run(args, host as never).catch((error) => {
+    if (!(error instanceof Failure)) throw error;
+    note(error.message);
+    return 2;
+  });
+  return { status, ...out };
 }
 
 /** What a started process leaves. */

@@ -66,7 +66,7 @@ describe('the toolchain and the project', { concurrency: 2 }, () => {
   }
 
   test('no Mix project', () =>
-    refuses(temporaryDirectory(), {}, /there is no mix\.exs in .* Run this command in the directory of a Mix project/));
+    refuses(temporaryDirectory(), {}, /there is no Mix project at the working directory: .* Pass the directory of one/));
 
   test('MIX_ENV=prod', () => refuses(plain, { MIX_ENV: 'prod' }, /MIX_ENV=prod is refused: .* Unset MIX_ENV/));
 

@@ -1,0 +1,93 @@
+/** What `check`, `doctor`, `race` and `drill` share. None of these cases runs Elixir: `drill` renders a history, and `race` stops at the mistake. */
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import path from 'node:path';
+import test, { type TestContext } from 'node:test';
+import { commands } from '../../cli/src/commands/index';
+import { formatNames } from '../../cli/src/format/formats';
+import { directory, elapsed, fixtures, inProcess, read, write } from './netsplit';
+import { validSarif } from './sarif';
+
+const names = ['check', 'doctor', 'race', 'drill'] as const;
+
+const run = (name: string, args: string, cwd: string) => inProcess(commands[name]!, args.split(' '), cwd);
+
+/** A repository whose project is in `app`. */
+function repository(t: TestContext): string {
+  const cwd = directory(t, { 'app.log': 'boot\n** Hostname 10.0.1.5 is illegal **\n', 'bad.json': '{ "rules": 1 }', 'empty/a.txt': '' });
+  cpSync(path.join(fixtures, 'drill'), path.join(cwd, 'app'), { recursive: true });
+  write(cwd, { 'app/lib/elapsed.ex': elapsed });
+  return cwd;
+}
+
+test('the shared flags and the exit statuses have one help text, but for the formats and the defaults', () => {
+  const [first, ...others] = names.map((name) => {
+    const [section = ''] = /^Flags of check, doctor, race and drill:[\s\S]+^Exit status: .+\n\nExamples:/m.exec(commands[name]!.help) ?? [];
+    return section.replace(', events', '').replace(/\(default: (?:pretty.*|warning|info)\)/g, '');
+  });
+  assert.match(first ?? '', /--format.+--output-file.+--rule.+--baseline.+--fail-on.+--project.+--config.+--no-progress/s);
+  for (const other of others) assert.equal(other, first);
+});
+
+test('the same mistake gets the same error, exit status 2 and no report', async (t) => {
+  const cwd = repository(t);
+  const mistakes: readonly (readonly [string, RegExp, (readonly string[])?])[] = [
+    ['--fromat json', /^unknown flag `--fromat`\. Did you mean `--format`\?$/],
+    ['--format', /^`--format` needs a value: `--format FORMAT`\.$/],
+    ['--format jsn', /^`--format` must be one of pretty, concise, .+; got `jsn`\. Did you mean `json`\?$/],
+    ['--fail-on fatal', /^`--fail-on` must be one of error, warning, info, hint, never; got `fatal`\.$/],
+    ['--output-file out.json', /^`--output-file out\.json`: expected FORMAT:PATH/],
+    ['--output-file json:none/out', /^the report cannot be written to `none\/out`: does not exist\.$/],
+    ['--output-file json:out --write-baseline out', /^`--write-baseline` and `--output-file` name the same file, `out`\.$/],
+    ['app.log --output-file json:app.log', /^an argument and `--output-file` name the same file, `app\.log`\.$/],
+    ['--baseline a --write-baseline b', /^`--baseline` cannot be combined with `--write-baseline`\.$/],
+    ['--baseline none.json', /^the baseline `none\.json` cannot be read/],
+    ['--rule none=off', /^`--rule none=off`: there is no rule `none`\./],
+    ['--rule race-call-fails=off', /this command does not report `race-call-fails`; `netsplit race` does\.$/, ['check', 'doctor']],
+    ['app --config bad.json', /^the configuration is not valid\.\nbad\.json:1:12: /],
+    ['none', /^`none`: does not exist\.$/],
+    ['--project none', /^`none`: does not exist\.$/],
+    ['--project empty', /^there is no Mix project at `empty`: .+ Pass the directory of one\.$/, ['doctor', 'race', 'drill']],
+    // The directory of a project names it: these get as far as its files.
+    ['app', /^there are no race files \(\*\.race\.exs\) in test\/netsplit\./, ['race']],
+  ];
+  for (const [args, message, concerned = names] of mistakes) {
+    for (const name of concerned) {
+      const { status, stdout, stderr } = await run(name, args, cwd);
+      assert.deepEqual([status, stdout], [2, ''], `${name} ${args}`);
+      assert.match(stderr.trimEnd(), message, `${name} ${args}`);
+    }
+  }
+});
+
+const reports = [
+  { name: 'check', args: '--project app --no-cache', rule: 'clock-wall-elapsed', place: 'app/lib/elapsed.ex:5:5' },
+  { name: 'doctor', args: '--project app app.log', rule: 'short-name-dials-long', place: 'app.log:2:1' },
+  { name: 'drill', args: '--project app --render app/history-1.json', rule: 'drill-process-lost', place: 'app/lib/ledger/book.ex:8:5' },
+];
+
+for (const { name, args, rule, place } of reports) {
+  test(`${name} takes every format, --rule, --fail-on and a baseline`, async (t) => {
+    const cwd = repository(t);
+    const outputs = [...formatNames, 'text'].map((format) => `--output-file ${format}:out.${format}`).join(' ');
+    const all = await run(name, `${args} --format concise --write-baseline known.json`, cwd);
+    assert.equal(all.status, 0, all.stderr);
+    const found = await run(name, `${args} --format concise --rule ${rule}=error --fail-on error ${outputs}`, cwd);
+    assert.equal(found.status, 1);
+    assert.ok(found.stdout.includes(`${place}: error[${rule}] `), found.stdout);
+    assert.match(found.stderr, /^\d errors?[,. ]/);
+    for (const format of formatNames) assert.ok(read(cwd, `out.${format}`).includes(rule), format);
+    assert.equal(read(cwd, 'out.text'), read(cwd, 'out.pretty'));
+    assert.match(read(cwd, 'out.pretty'), /\n\d errors?[,. ].+\n$/);
+    validSarif(read(cwd, 'out.sarif'));
+    const { version, findings, summary } = JSON.parse(read(cwd, 'out.json'));
+    assert.deepEqual([version, findings.length], [1, summary.error + summary.warning + summary.info + summary.hint]);
+
+    const off = await run(name, `${args} --format pretty --rule ${rule}=off --fail-on never`, cwd);
+    assert.deepEqual([off.status, off.stdout.includes(`[${rule}]`), off.stderr], [0, false, '']);
+    const known = await run(name, `${args} --format pretty --baseline known.json`, cwd);
+    assert.equal(known.status, 0);
+    assert.match(known.stdout, /^No findings.* \(\d+ in the baseline\)\./m);
+    assert.match((await run('explain', rule, cwd)).stdout, new RegExp(`^# ${rule}\n`));
+  });
+}
