@@ -1,5 +1,6 @@
 /** Who may import what: the borders that docs/architecture.md describes. */
 import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
 
@@ -217,8 +218,12 @@ test('no files import each other in a circle, not even for types', () => {
 
 test('the product uses every value that it exports', () => {
   assert.deepEqual(unusedExportsIn(twoFiles), ['x/a: a']);
-  // The scripts' exports and these are called from JavaScript or by VS Code.
-  const isEntry = (unused: string) => /^(?:scripts\/|client\/src\/main(?:\.browser)?: (?:de)?activate$)/.test(unused);
+  const scripts = readdirSync('scripts').flatMap((name) => (name.endsWith('.mjs') ? [readFileSync(`scripts/${name}`, 'utf8')] : []));
+  // VS Code calls `activate`, and the scripts in JavaScript load TypeScript by its path.
+  const isEntry = (unused: string) => {
+    const [file, name = ''] = unused.split(': ');
+    return /^(?:de)?activate$/.test(name) || scripts.some((text) => text.includes(`'${file}.ts'`) && text.includes(name));
+  };
   assert.deepEqual(
     unusedExportsIn(files).filter((unused) => !isEntry(unused)),
     [],
