@@ -34,7 +34,7 @@ export interface Binding {
   readonly at: Variable;
   readonly source: Source;
   /** The clause whose pattern binds it, where it is a branch. */
-  readonly clause?: Clause;
+  readonly clause: Clause | undefined;
 }
 
 const bindingsBelow = onceFor((top: Expr, file: FileFacts) => new Bindings(top, file.owners.get(top.id)));
@@ -71,19 +71,20 @@ function bindingsAround(file: FileFacts, e: Expr): Bindings {
 }
 
 interface Env {
-  readonly names: Map<string, Binding>;
+  /** Most scopes bind nothing. */
+  names: Map<string, Binding> | undefined;
   readonly outer: Env | undefined;
 }
 
 function lookup(env: Env | undefined, name: string): Binding | undefined {
   for (let at = env; at; at = at.outer) {
-    const found = at.names.get(name);
+    const found = at.names?.get(name);
     if (found) return found;
   }
   return undefined;
 }
 
-const nested = (outer: Env): Env => ({ names: new Map(), outer });
+const nested = (outer: Env): Env => ({ names: undefined, outer });
 
 /** Functions that hand each element of their first argument to the function in the given position, as its first parameter. */
 const elementFunctions = /^(?:Enum|Stream|Map|MapSet|Keyword|List|Task|Task\.Supervisor)$/;
@@ -97,7 +98,7 @@ class Bindings {
   readonly made = new Map<number, Binding>();
 
   constructor(top: Expr, owner: FunctionClause | undefined) {
-    const root: Env = { names: new Map(), outer: undefined };
+    const root: Env = { names: undefined, outer: undefined };
     if (owner && top.kind === 'clause' && owner.clause === top) {
       for (const [index, pattern] of top.patterns.entries()) {
         this.bindPattern(pattern, (path) => ({ from: 'parameter', clause: owner, index, path }), [], root, undefined);
@@ -110,6 +111,9 @@ class Bindings {
   private walk(e: Expr, env: Env): void {
     step();
     switch (e.kind) {
+      case 'atom':
+      case 'alias':
+        return;
       case 'variable': {
         const binding = lookup(env, e.name);
         if (!binding) return;
@@ -207,8 +211,9 @@ class Bindings {
   /** A call whose arguments are anonymous functions: what it hands to them is known for the usual ones. */
   private walkCall(call: Call, env: Env): void {
     if (call.receiver) this.walk(call.receiver, env);
-    const [first] = call.args;
-    for (const [position, arg] of call.args.entries()) {
+    const first = call.args[0];
+    for (let position = 0; position < call.args.length; position++) {
+      const arg = call.args[position] as Expr;
       if (arg.kind !== 'fn') {
         this.walk(arg, env);
         continue;
@@ -236,8 +241,9 @@ class Bindings {
     switch (pattern.kind) {
       case 'variable': {
         // A name that stands twice in a pattern is one variable.
-        const binding: Binding = { name: pattern.name, at: pattern, source: source(path), ...(clause && { clause }) };
+        const binding: Binding = { name: pattern.name, at: pattern, source: source(path), clause };
         this.made.set(pattern.id, binding);
+        env.names ??= new Map();
         env.names.set(pattern.name, binding);
         return;
       }

@@ -1,11 +1,11 @@
 /** Where the fields of structs, of maps and of a process's state are set. */
 
-import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../elixir/facts';
+import { collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { children } from '../elixir/ir';
+import { step } from '../elixir/step-budget';
 import { functionsThat, namesOf } from '../libraries/functions';
 import type { Code } from './code';
-import { reachedFrom } from './values';
 
 /** Where a field of the module's process state (or of maps it builds) is set, by name: `%{s | f: v}`, `Map.put`, struct literals, `assign`. */
 export function fieldWrites(file: FileFacts, within: Expr, name: string): readonly Expr[] {
@@ -45,7 +45,7 @@ function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> 
   };
   const patterns = patternIds(file);
   for (const e of exprsIn(file, module)) {
-    if (patterns.has(e.id)) continue;
+    if ((e.kind !== 'map' && e.kind !== 'call') || patterns.has(e.id)) continue;
     if (e.kind === 'map') for (const pair of e.pairs) if (pair.key.kind === 'atom') add(pair.key.value, pair.value);
     if (e.kind !== 'call') continue;
     const [, key, value] = e.args;
@@ -69,10 +69,16 @@ function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> 
 
 /** Ids of every expression that is a pattern or part of one. */
 export const patternIds = onceFor((file: FileFacts): ReadonlySet<number> => {
-  const patterns = file.exprs.flatMap((e) => {
+  const pending = collect(file.exprs, (e) => {
     if (e.kind === 'match' || e.kind === 'arrow') return e.pattern;
     return e.kind === 'clause' && parentOf(file, e)?.kind !== 'cond' ? e.patterns : [];
   });
-  // What is pinned is read.
-  return new Set([...reachedFrom(patterns, (e) => (e.kind === 'unary' ? [] : children(e)))].map(({ id }) => id));
+  const ids = new Set<number>();
+  for (const e of pending) {
+    step();
+    // What is pinned is read.
+    if (!ids.has(e.id) && e.kind !== 'unary') for (const part of children(e)) pending.push(part);
+    ids.add(e.id);
+  }
+  return ids;
 });

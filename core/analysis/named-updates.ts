@@ -1,6 +1,6 @@
 /** Lost updates through stores that no library describes: a write whose value is computed from a read of the same module and arguments. */
 
-import { type FileFacts, functionClauseOf, parentOf } from '../elixir/facts';
+import { collect, type FileFacts, functionClauseOf, parentOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../elixir/ir';
 import { libraryFunctionOf } from '../libraries/functions';
 import { isArgumentOf, onlyClauseOf } from './agent-updates';
@@ -23,13 +23,16 @@ export interface NamedUpdate extends LostUpdate {
 export const isNamed = (update: LostUpdate): update is NamedUpdate => 'writing' in update;
 
 export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[] {
-  return [...file.calls.values()].flat().flatMap((call) => {
-    if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
-    const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
-    if (call.args[0] && isRebound(file, call, call.args[0])) return [];
-    const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
-    return update && !isGuarded(file, update) ? update : [];
-  });
+  return collect(
+    collect([...file.calls.values()], (calls) => calls),
+    (call) => {
+      if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
+      const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
+      if (writes.length === 0 || (call.args[0] && isRebound(file, call, call.args[0]))) return [];
+      const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
+      return update && !isGuarded(file, update) ? update : [];
+    },
+  );
 }
 
 function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] {

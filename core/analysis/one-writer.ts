@@ -1,6 +1,6 @@
 /** Whether only one process at a time gets to a write. */
 
-import { type FileFacts, functionClauseOf } from '../elixir/facts';
+import { collect, type FileFacts, functionClauseOf } from '../elixir/facts';
 import { knownBehaviours } from '../libraries/functions';
 import type { Code } from './code';
 import { type Answer, type Spot, stepAt } from './linking';
@@ -67,7 +67,7 @@ function dispatchersOf(code: Code, entry: Entry): readonly Entry[] {
 }
 
 const dynamicCalls = (file: FileFacts) =>
-  file.exprs.flatMap((e) => {
+  collect(file.exprs, (e) => {
     const def = e.kind === 'call' && e.receiver && e.module === undefined ? functionClauseOf(file, e)?.def : undefined;
     return def && e.kind === 'call'
       ? [{ name: e.name, arity: e.args.length, within: `${def.module.name}.${def.name}`, isElsewhere: isInTask(file, e) }]

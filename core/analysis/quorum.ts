@@ -3,7 +3,7 @@
  * `2 * votes >= n`, `votes / n >= 0.5` and a variable `quorum = trunc(n / 2)` that is compared later all need no more than half.
  */
 
-import { ancestorsOf, type FileFacts, groupBy, onceFor, textOf } from '../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, groupBy, onceFor, textOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { bindingAt, bindingOf, usesOf } from './bindings';
 import { isAboutVotes } from './counted-nodes';
@@ -57,7 +57,7 @@ interface Reading {
 
 /** Every comparison of a count with a half of a total, or with a majority of it, in the order of the text. */
 export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumComparison[] =>
-  file.exprs.some(halves) ? file.exprs.flatMap((e) => comparisonOf(file, e) ?? []) : [],
+  file.exprs.some(halves) ? collect(file.exprs, (e) => comparisonOf(file, e) ?? []) : [],
 );
 
 /** Whether something is halved or doubled here: without that nothing in the file is compared with a half. */

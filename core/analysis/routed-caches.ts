@@ -1,6 +1,6 @@
 /** Cachex caches that route each key to one owner node, so that a change on any node applies to all. */
 
-import { type FileFacts, textOf } from '../elixir/facts';
+import { collect, type FileFacts, textOf } from '../elixir/facts';
 import { type Expr, isAtom } from '../elixir/ir';
 import { cacheStart } from '../libraries/cachex';
 import type { Code } from './code';
@@ -15,7 +15,7 @@ export function isRouted(code: Code, cache: string): boolean {
 }
 
 function routedCachesIn(file: FileFacts): readonly { readonly name: string | undefined }[] {
-  return file.exprs.flatMap((e) => {
+  return collect(file.exprs, (e) => {
     const args = startArguments(e).map((arg) => evaluate(file, arg));
     // `{Cachex, [:users, [router: …]]}` has the arguments in a list.
     const values = args.flatMap((arg) => (arg.kind === 'list' ? [arg, ...arg.items] : arg));

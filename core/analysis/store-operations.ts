@@ -63,7 +63,7 @@ export function operationsOf(file: FileFacts, call: Call): readonly Operation[] 
     args: wrapped.args.map(given),
     isWrapped: true as const,
   };
-  return [operationOf(file, call), unwrapped].flatMap((operation) => operation ?? []);
+  return [operationOf(file, call), unwrapped].filter((operation) => operation !== undefined);
 }
 
 function operationOf(file: FileFacts, call: Call): Operation | undefined {

@@ -1,6 +1,6 @@
 /** What each function of a file does, as plain data: whom it calls, with what, and under what. Made once from the IR, which it does not hold. */
 
-import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../elixir/facts';
+import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../elixir/ir';
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import { knownBehaviours, libraryModuleOf, splitName } from '../libraries/functions';
@@ -145,10 +145,10 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
     walk(file, code.body, [], add);
     for (const e of exprsIn(file, def.clauses[clause] as FunctionClause)) {
       const name = e.kind === 'alias' ? e.name : e.kind === 'call' ? e.module : undefined;
-      if (name !== undefined && /^[A-Z]/.test(name) && !plain.has(name)) names.add(name);
+      if (name !== undefined && !plain.has(name) && /^[A-Z]/.test(name)) names.add(name);
     }
   }
-  const [result, ...others] = def.clauses.flatMap(({ clause }) => resultsOf(clause.body));
+  const [result, ...others] = collect(def.clauses, ({ clause }) => resultsOf(clause.body));
   const behaviour = def.clauses.map(behaviourOf).find((each) => each !== undefined);
   const answer = result && others.length === 0 ? termOf(file, result) : undefined;
   return {
@@ -222,10 +222,10 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
     case 'variable':
       return;
     case 'call': {
-      const name = nameOf(e);
       const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);
       const inVain = guardsNothing(file, e);
+      const name = isPlain ? '' : nameOf(e);
       const inside = isPlain || inVain ? under : [...under, name];
       for (const arg of e.args) {
         if (arg.kind === 'fn') for (const clause of arg.clauses) walk(file, clause.body, inside, add);
@@ -276,8 +276,9 @@ function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, 
 /** The function that a call is given by its name: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
 function functionGiven({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
   const at = args.findIndex((arg) => arg.kind === 'alias');
+  if (at < 0) return undefined;
   const [module, name, list] = args.slice(at);
-  if (at < 0 || module?.kind !== 'alias' || name?.kind !== 'atom' || list?.kind !== 'list') return undefined;
+  if (module?.kind !== 'alias' || name?.kind !== 'atom' || list?.kind !== 'list') return undefined;
   return { calls: `${module.name}.${name.value}`, arity: list.items.length, args: list.items };
 }
 
@@ -308,8 +309,9 @@ function termOf(file: FileFacts, e: Expr): Term {
   if (made.kind === 'call' && !made.local && made.module && !plain.has(made.module))
     return withSources(file, e, { answerOf: nameOf(made) });
   const parameter = parameterOf(file, e);
-  const template = parameter === undefined ? templateOf(file, made) : undefined;
-  return withSources(file, e, { ...(parameter !== undefined && { parameter }), ...(template !== undefined && { template }) });
+  if (parameter !== undefined) return { parameter, from: sourcesOf(file, e) };
+  const template = templateOf(file, made);
+  return template === undefined ? { from: sourcesOf(file, e) } : { template, from: sourcesOf(file, e) };
 }
 
 /** The index of the parameter that a variable is. */
@@ -343,8 +345,8 @@ function onlyNames(message: Expr): boolean {
 }
 
 function partsOf(e: Expr): readonly Expr[] {
-  if (e.kind === 'tuple') return e.items.flatMap(partsOf);
-  return e.kind === 'map' && !e.struct ? e.pairs.flatMap(({ value }) => partsOf(value)) : [e];
+  if (e.kind === 'tuple') return collect(e.items, partsOf);
+  return e.kind === 'map' && !e.struct ? collect(e.pairs, ({ value }) => partsOf(value)) : [e];
 }
 
 const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field') && /(?:^|_)u?u?id$/.test(e.name);
@@ -360,9 +362,8 @@ function leadingConstant(file: FileFacts, e: Expr, hops = 4): string | undefined
 function optionsOf(file: FileFacts, e: Expr | undefined): Options {
   // `expiration(default: :timer.hours(24))`
   const inside = (value: Expr) => (value.kind === 'call' ? keywordValue(value.args.at(-1), 'default') : undefined);
-  const pairs = pairsOf(e).flatMap(({ key, value }) =>
-    key.kind === 'atom' ? [[key.value, leadingConstant(file, inside(value) ?? value)] as const] : [],
-  );
+  const pairs: [string, string | undefined][] = [];
+  for (const { key, value } of pairsOf(e)) if (key.kind === 'atom') pairs.push([key.value, leadingConstant(file, inside(value) ?? value)]);
   return Object.fromEntries(pairs);
 }
 

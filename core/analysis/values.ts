@@ -1,6 +1,6 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
-import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, findFunction, findModule, onceFor } from '../elixir/facts';
+import { ancestorsOf, callsTo, collect, type FileFacts, type FunctionDef, findFunction, findModule, onceFor } from '../elixir/facts';
 import { type Call, type Clause, children, type Expr, keywordValue } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { type Binding, bindingOf, type Path, type Step } from './bindings';
@@ -8,31 +8,51 @@ import { writtenTo } from './evaluation/attributes';
 
 /** The expressions whose value can be the value of `e`: the ends of its branches. */
 export function resultsOf(e: Expr): readonly Expr[] {
+  const results: Expr[] = [];
+  addResults(e, results);
+  return results;
+}
+
+function addResults(e: Expr | undefined, results: Expr[]): void {
+  if (!e) return;
   step();
   switch (e.kind) {
-    case 'block': {
-      const last = e.body.at(-1);
-      return last ? resultsOf(last) : [e];
-    }
+    case 'block':
+      if (e.body.length > 0) addResults(e.body.at(-1), results);
+      else results.push(e);
+      break;
     case 'match':
-      return resultsOf(e.value);
+      addResults(e.value, results);
+      break;
     case 'if':
-      return [...(e.consequent ? resultsOf(e.consequent) : []), ...(e.alternative ? resultsOf(e.alternative) : [])];
+      addResults(e.consequent, results);
+      addResults(e.alternative, results);
+      break;
     case 'case':
     case 'cond':
-      return e.clauses.flatMap((c) => resultsOf(c.body));
+      addResultsOfClauses(e.clauses, results);
+      break;
     case 'with':
-      return [...resultsOf(e.body), ...e.otherwise.flatMap((c) => resultsOf(c.body))];
+      addResults(e.body, results);
+      addResultsOfClauses(e.otherwise, results);
+      break;
     case 'receive':
-      return [...e.clauses.flatMap((c) => resultsOf(c.body)), ...(e.after ? resultsOf(e.after.body) : [])];
+      addResultsOfClauses(e.clauses, results);
+      addResults(e.after?.body, results);
+      break;
     case 'try':
-      return [
-        ...(e.otherwise.length > 0 ? e.otherwise.flatMap((c) => resultsOf(c.body)) : resultsOf(e.body)),
-        ...[...e.rescue, ...e.catch].flatMap((c) => resultsOf(c.body)),
-      ];
+      if (e.otherwise.length > 0) addResultsOfClauses(e.otherwise, results);
+      else addResults(e.body, results);
+      addResultsOfClauses(e.rescue, results);
+      addResultsOfClauses(e.catch, results);
+      break;
     default:
-      return [e];
+      results.push(e);
   }
+}
+
+function addResultsOfClauses(clauses: readonly Clause[], results: Expr[]): void {
+  for (const { body } of clauses) addResults(body, results);
 }
 
 /** The same, but undefined for an expression that is its own result. */
@@ -56,9 +76,10 @@ const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: F
 
 /** Without the clauses that ask for another atom than the call gives. */
 export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
-  if (e.kind !== 'call') return [];
+  const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
+  if (e.kind !== 'call' || !def) return [];
   const differs = (pattern: Expr, given?: Expr) => pattern.kind === 'atom' && given?.kind === 'atom' && pattern.value !== given.value;
-  const clauses = calledFunction(file, e)?.clauses.map(({ clause }) => clause) ?? [];
+  const clauses = def.clauses.map(({ clause }) => clause);
   return clauses.filter(({ patterns }) => patterns.length !== e.args.length || !patterns.some((each, at) => differs(each, e.args[at])));
 }
 
@@ -79,9 +100,10 @@ export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
 function defining(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'match') return e.value;
   if (e.kind === 'block') return e.body.at(-1);
-  const [only, other] = definitionsOf(file, e);
-  if (!only || other) return undefined;
-  const results = e.kind === 'call' ? resultsOf(only) : [only];
+  const definitions = definitionsOf(file, e);
+  const only = definitions.length === 1 ? definitions[0] : undefined;
+  if (!only || e.kind !== 'call') return only;
+  const results = resultsOf(only);
   return results.length === 1 ? results[0] : undefined;
 }
 
@@ -213,7 +235,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
     case 'clause':
       return resultsOf(e.body);
     case 'fn':
-      return e.clauses.flatMap((c) => resultsOf(c.body));
+      return collect(e.clauses, (c) => resultsOf(c.body));
     case 'for':
       return [
         ...resultsOf(e.body),

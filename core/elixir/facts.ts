@@ -219,12 +219,15 @@ export const atomsIn = onceFor(
     new Set(exprsIn(file, module).flatMap((e) => (e.kind === 'atom' ? [e.value] : []))),
 );
 
-/** Expressions by the text that they cover, as `start end`. */
-const byRange = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => `${range.start} ${range.end}`));
+const byStart = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.start));
 
 /** The expressions that cover exactly this text. */
 export function exprsAt(file: FileFacts, { start, end }: Range): readonly Expr[] {
-  return byRange(file).get(`${start} ${end}`) ?? [];
+  return (
+    byStart(file)
+      .get(start)
+      ?.filter(({ range }) => range.end === end) ?? []
+  );
 }
 
 /** Lists of the items with the same key, in their order. */
@@ -237,6 +240,17 @@ export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) =
     else groups.set(key, [item]);
   }
   return groups;
+}
+
+/** `items.flatMap(find)`, for long lists and hot paths: in Node 20 that takes several times as long. */
+export function collect<Item, Found>(items: readonly Item[], find: (item: Item) => Found | readonly Found[]): Found[] {
+  const all: Found[] = [];
+  for (let at = 0; at < items.length; at++) {
+    const found = find(items[at] as Item);
+    if (!Array.isArray(found)) all.push(found as Found);
+    else for (let each = 0; each < found.length; each++) all.push(found[each]);
+  }
+  return all;
 }
 
 /** The text that `range` covers. */

@@ -79,7 +79,8 @@ export function addImport(scope: Scope, module: string, only?: ReadonlySet<strin
 /** The module of a call written without one, or undefined where it may come from anywhere. */
 export function resolveLocal(scope: Scope, name: string, arity: number): string | undefined {
   if (scope.locals.get(name)?.has(arity)) return scope.module;
-  const imported = scope.imports.find((i) => i.only?.has(`${name}/${arity}`));
+  const full = `${name}/${arity}`;
+  const imported = scope.imports.find((i) => i.only?.has(full));
   if (imported) return imported.module;
   if (kernelFunctions.has(name)) return 'Kernel';
   const whole = scope.imports.filter((i) => !i.only);

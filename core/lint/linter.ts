@@ -68,7 +68,7 @@ export const ruleBudget = 2_500_000;
 export function lint(file: FileFacts, options: LintOptions): LintResult {
   const candidates = new Set(options.candidates ?? options.rules);
   const raising = callsTo(file, ['?.assert_raise', 'ExUnit.Assertions.assert_raise']);
-  return judged(file, options, (rule, context) => {
+  return judged(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
     const watched = watchProject(context);
     // What a test expects to raise is there to be wrong.
@@ -124,7 +124,7 @@ export function lintManifest(manifest: Manifest, project: ProjectResult | undefi
   const file = manifestFacts(manifest.path, manifest.text);
   const made = project?.findings.get(manifest.path);
   const failed = new Set(project?.failures.map(({ rule }) => rule));
-  return judged(file, options, (rule, context) => {
+  return judged(file, options, new Set(made?.keys()), (rule, context) => {
     const decided = project !== undefined && !failed.has(rule);
     if (!rule.last) return { findings: made?.get(rule) ?? [], decided };
     const { found, failure } = answersOf(rule, () => rule.check(file, context));
@@ -152,8 +152,13 @@ interface Said {
   readonly decided: boolean;
 }
 
-/** What holds of all that the rules say about a file, after levels and comments. */
-function judged(file: FileFacts, options: LintOptions, ask: (rule: Rule, context: Context) => Said): LintResult {
+/** What holds of all that the rules say about a file, after levels and comments. Only the `speaking` rules may have findings without a comment. */
+function judged(
+  file: FileFacts,
+  options: LintOptions,
+  speaking: ReadonlySet<Rule>,
+  ask: (rule: Rule, context: Context) => Said,
+): LintResult {
   const findings: LintFinding[] = [];
   const suppressed: (LintFinding & { readonly reason?: string })[] = [];
   const failures: Failure[] = [];
@@ -166,11 +171,13 @@ function judged(file: FileFacts, options: LintOptions, ask: (rule: Rule, context
   const said = new Map<string, Finding[]>();
 
   function run(rule: Rule, context: Context): void {
-    if (!isEnabled(rule, options)) return;
+    // That a rule is silent matters only to a comment that names it.
+    if ((directives.length === 0 && !speaking.has(rule)) || !isEnabled(rule, options)) return;
     const own = { level: options.levelOf(rule), isConfigured: options.isConfigured?.(rule) ?? false };
     const answer = ask(rule, context);
     if (answer.failure) failures.push(answer.failure);
     if (answer.decided && own.level !== 'off') decided.add(rule.id);
+    if (answer.findings.length === 0) return;
     const circumstances = {
       cluster: options.cluster,
       project: context.project,

@@ -3,7 +3,7 @@
 import { type Code, partsOf } from '../analysis/code';
 import { isLocalLock } from '../analysis/otp-locks';
 import { roleOf } from '../analysis/role';
-import { callsTo, type FileFacts } from '../elixir/facts';
+import { callsTo, collect, type FileFacts } from '../elixir/facts';
 import { type Expr, isAtom } from '../elixir/ir';
 import { libraryFunctionOf, splitName } from '../libraries/functions';
 import { declaredKinds } from '../libraries/kinds';
@@ -125,7 +125,7 @@ function namesOf(registry: string, around: Around): readonly Site[] {
 }
 
 const givenNamesIn = (file: FileFacts): readonly Site[] =>
-  file.exprs.flatMap((e) => nameGivenBy(file, e) ?? []).map(({ registry, at, term }) => siteOf(file, registry, at.range, [term]));
+  collect(file.exprs, (e) => nameGivenBy(file, e) ?? []).map(({ registry, at, term }) => siteOf(file, registry, at.range, [term]));
 
 /** `name: …` of a start or a child, `Keyword.put(options, :name, …)`, the first argument of `:gen_server.start_link/4`. */
 function nameGivenBy(file: FileFacts, e: Expr): ClusterName | undefined {

@@ -6,7 +6,7 @@ import { originsOf } from '../analysis/origins';
 import { sourceOf } from '../analysis/sources';
 import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values';
 import { visibleNodesBehind } from '../analysis/visible-nodes';
-import { type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
+import { collect, type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
 import { type Expr, isAtom, keywordValue, pairsOf } from '../elixir/ir';
 import { cacheStart } from '../libraries/cachex';
 import { code } from '../text/markdown';
@@ -27,7 +27,7 @@ export interface Start {
 }
 
 export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
-  file.exprs.flatMap((whole): Start[] => {
+  collect(file.exprs, (whole): Start[] => {
     const start = (module: string, at: Range, args: readonly Expr[], callback?: string): Start[] =>
       args[0] ? [{ module, whole, at, args, options: args[1] ?? args[0], callback }] : [];
     if (whole.kind === 'call' && whole.module !== undefined && /^(?:start_link|child_spec|init)$/.test(whole.name)) {

@@ -3,7 +3,7 @@
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { entriesOf, type ListValue, optionsOf, type Value } from '../analysis/evaluation/value';
 import { roleOf } from '../analysis/role';
-import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
@@ -287,7 +287,7 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
 
 /** For each child spec of libcluster's supervisor in a file, whether it is listed without a condition, so that every deployment starts it. */
 export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
-  file.exprs.flatMap((e) => {
+  collect(file.exprs, (e) => {
     const [module] = e.kind === 'tuple' ? e.items : [];
     if (module?.kind !== 'alias' || module.name !== libcluster.supervisor) return [];
     return parentOf(file, e)?.kind === 'list' && ![...ancestorsOf(file, e)].some(({ kind }) => /^(?:if|case|cond)$/.test(kind));

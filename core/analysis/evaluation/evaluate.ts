@@ -40,7 +40,8 @@ interface State {
   readonly file: FileFacts;
   /** By the id of the expression. */
   readonly values: Map<number, Value>;
-  readonly taken?: Taken;
+  readonly at: (e: Expr) => Value;
+  readonly taken: Taken | undefined;
   depth: number;
 }
 
@@ -56,7 +57,7 @@ export function evaluate(file: FileFacts, e: Expr): Value {
 
 /** The atom, module, number or text that an expression comes to: `:users`, `Shop.Cache`, `5000`. */
 export function constantOf(file: FileFacts, e: Expr | undefined): string | undefined {
-  const value = e && evaluate(file, e);
+  const value = !e || e.kind === 'map' || e.kind === 'list' || e.kind === 'fn' ? undefined : evaluate(file, e);
   return value?.kind === 'atom' ? `:${value.value}` : value?.kind === 'number' ? String(value.value) : textOf(value);
 }
 
@@ -78,12 +79,12 @@ export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyM
 
 /** Evaluates expressions of the file as they are when some of its branches are taken. */
 export function evaluatorWhere(file: FileFacts, taken: Taken): (e: Expr) => Value {
-  const state = newState(file, taken);
-  return (e) => valueIn(state, e);
+  return newState(file, taken).at;
 }
 
 function newState(file: FileFacts, taken?: Taken): State {
-  return { file, values: new Map(), depth: 0, ...(taken && { taken }) };
+  const state: State = { file, values: new Map(), at: (e) => valueIn(state, e), taken, depth: 0 };
+  return state;
 }
 
 function valueIn(state: State, e: Expr): Value {
@@ -105,7 +106,7 @@ function valueIn(state: State, e: Expr): Value {
 }
 
 function compute(state: State, e: Expr): Value {
-  const at = (inside: Expr): Value => valueIn(state, inside);
+  const { at } = state;
   const taken = state.taken?.(e);
   if (taken !== undefined) return taken ? at(taken) : nil(e);
   const operation = operationOf(e);
@@ -249,6 +250,6 @@ function variable(state: State, e: Variable): Value {
 
 /** A function of the same file is what its clauses come to; parameters are unknown. */
 function defined(state: State, e: Expr): Value {
-  const values = definitionsOf(state.file, e).map((each) => valueIn(state, each));
+  const values = definitionsOf(state.file, e).map(state.at);
   return values.length === 1 ? (values[0] as Value) : join(e, values);
 }

@@ -26,6 +26,7 @@ type Argument = (index: number) => Value;
 
 /** The value of a call, or undefined for functions that are not known. */
 export function callValue(e: Call, at: (e: Expr) => Value): Value | undefined {
+  if (!shortNames.has(e.name)) return undefined;
   const name = e.module === undefined || e.module === 'Kernel' || e.module === 'Config' ? e.name : `${e.module}.${e.name}`;
   const function_ = functions.get(name);
   if (!function_) return undefined;
@@ -40,8 +41,16 @@ type LibraryFunction = (e: Call, argument: Argument, at: (e: Expr) => Value) => 
 
 const functions = new Map<string, LibraryFunction>();
 
+/** Most calls are told by these to be unknown, before a full name is made. */
+const shortNames = new Set<string>();
+
+const withoutModule = (name: string): string => name.slice(name.lastIndexOf('.') + 1);
+
 function define(names: string, function_: LibraryFunction): void {
-  for (const name of names.split(' ')) functions.set(name, function_);
+  for (const name of names.split(' ')) {
+    functions.set(name, function_);
+    shortNames.add(withoutModule(name));
+  }
 }
 
 // --- where values come from
@@ -210,10 +219,13 @@ const arithmetic: Readonly<Record<string, (a: number, b: number) => number>> = {
   'Float.round': (a) => Math.round(a),
 };
 
+const arithmeticNames = new Set(Object.keys(arithmetic).map(withoutModule));
+
 /** The arithmetic that an operator or a call does. */
 export function operationOf(e: Expr) {
+  if (e.kind !== 'binary' && (e.kind !== 'call' || !arithmeticNames.has(e.name))) return undefined;
   // `Kernel.+(a, b)` is `a + b`.
-  const name = e.kind === 'binary' ? e.operator : e.kind === 'call' ? (/^\w/.test(e.name) ? `${e.module}.${e.name}` : e.name) : '';
+  const name = e.kind === 'binary' ? e.operator : /^\w/.test(e.name) ? `${e.module}.${e.name}` : e.name;
   const compute = arithmetic[name];
   return compute && children(e).length === compute.length ? { name, operands: children(e), compute } : undefined;
 }

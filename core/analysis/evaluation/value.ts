@@ -154,6 +154,7 @@ export function listOf(value: Value): ListValue {
 // --- making
 
 export function unknown(expr: Expr, source?: Source, fallback?: Value): UnknownValue {
+  if (!source && !fallback) return { kind: 'unknown', expr };
   return { kind: 'unknown', expr, ...(source && { source }), ...(fallback && { fallback }) };
 }
 
@@ -195,7 +196,9 @@ export function fromTemplate(expr: Expr, template: string): Value {
 
 /** One of several values. Lists become one open list, so that what a condition adds is not lost. */
 export function join(expr: Expr, values: readonly Value[]): Value {
-  const options = new Set(values.flatMap((v) => optionsOf(v)));
+  if (values.length === 0) return unknown(expr);
+  const options = new Set<Value>();
+  for (const value of values) for (const option of optionsOf(value)) options.add(option);
   const [first] = options;
   if (!first) return unknown(expr);
   if (options.size === 1) return first;

@@ -15,8 +15,13 @@ const schemaMacros = new Set(namesOf(functionsThat('declares rows')));
 export function lowerCall(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope, piped: Expr | undefined): Expr | undefined {
   const target = node.kids[0];
   if (!target) return ir.unknown(node);
-  const argsNode = node.kids.find((kid) => kid.kind === 'arguments' && kid !== target);
-  const doNode = node.kids.find((kid) => kid.kind === 'do_block' && kid !== target);
+  let argsNode: SyntaxNode | undefined;
+  let doNode: SyntaxNode | undefined;
+  for (let at = node.kids.length - 1; at > 0; at--) {
+    const kid = node.kids[at] as SyntaxNode;
+    if (kid.kind === 'arguments') argsNode = kid;
+    else if (kid.kind === 'do_block') doNode = kid;
+  }
   if (target.kind === 'identifier') {
     const special = specialForm(ir, ir.source(target), { node, range, argsNode, doNode, piped }, scope);
     if (special !== notSpecial) return special;

@@ -139,11 +139,9 @@ export class IrBuilder {
       return this.unknown(node);
     }
     this.depth++;
-    try {
-      return this.lower(this, node, scope);
-    } finally {
-      this.depth--;
-    }
+    const expr = this.lower(this, node, scope);
+    this.depth--;
+    return expr;
   }
 
   value(node: SyntaxNode, scope: Scope): Expr {

@@ -1,4 +1,4 @@
-import { type FileFacts, onceFor, textOf } from '../../elixir/facts';
+import { collect, type FileFacts, onceFor, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../../text/positions';
 import { insertAt, replace } from '../fix';
@@ -20,7 +20,7 @@ export function elixir(parts: TemplateStringsArray, ...values: readonly string[]
 
 /** Strings that span lines and are no heredocs: their indentation is part of their value. */
 const multilineLiteralsIn = onceFor((file: FileFacts): readonly Range[] =>
-  file.exprs.flatMap(({ kind, range }) => {
+  collect(file.exprs, ({ kind, range }) => {
     const literal = kind === 'string' || kind === 'charlist' || kind === 'sigil' ? textOf(file, range) : '';
     return literal.includes('\n') && !/^(?:~\w+)?(?:"""|''')/.test(literal) ? range : [];
   }),

@@ -4,7 +4,7 @@ import { evaluate } from '../../analysis/evaluation/evaluate';
 import { textOf as literalOf, type Value } from '../../analysis/evaluation/value';
 import { isBeside } from '../../analysis/role';
 import { callSitesOf, definitionsOf } from '../../analysis/values';
-import { ancestorsOf, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { code } from '../../text/markdown';
@@ -126,7 +126,7 @@ function variableIn(file: FileFacts, subject: Expr): { readonly name: string; re
 
 /** For each child spec of libcluster's supervisor, the condition under which it starts a configured topology. */
 export const startConditionsIn = (file: FileFacts): readonly { readonly condition?: Condition }[] =>
-  file.exprs.flatMap((e) => {
+  collect(file.exprs, (e) => {
     const [module, argument] = e.kind === 'tuple' ? e.items : [];
     if (module?.kind !== 'alias' || module.name !== supervisor || isBeside(file.path)) return [];
     if (!(environmentsAt(file, e) & bitOf('prod'))) return [];

@@ -2,7 +2,7 @@
 import { evaluate } from '../../analysis/evaluation/evaluate';
 import { entriesOf, isNil, optionsOf, textOf, type Value } from '../../analysis/evaluation/value';
 import { roleOf } from '../../analysis/role';
-import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { dnsCluster, flame } from '../../libraries/discovery';
 import { application } from '../../libraries/libcluster';
@@ -174,7 +174,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
 /** `config :flame, :backend, Backend`, or `backend: Backend` of a pool. */
 function flameSites(file: FileFacts): readonly DiscoverySite[] {
   if (!file.text.includes('FlyBackend') || !/^(?:production|setting)$/.test(roleOf(file.path))) return [];
-  return file.exprs.flatMap((e) => {
+  return collect(file.exprs, (e) => {
     if (e.kind !== 'alias' || e.name !== flame.flyBackend) return [];
     const parent = parentOf(file, e);
     const holder = parent?.kind === 'tuple' ? parentOf(file, parent) : parent;

@@ -5,7 +5,7 @@ import { acrossFiles, makeupOf } from '../../analysis/makeup';
 import { roleOf } from '../../analysis/role';
 import type { Step, Summary } from '../../analysis/summary';
 import { definitionOf, precedes } from '../../analysis/values';
-import { callsTo, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
+import { callsTo, collect, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf, packageOf, splitName } from '../../libraries/functions';
 import { codeOf, replaceCode, spliceArguments, suggest } from '../../lint/edits/code';
@@ -162,7 +162,7 @@ function isNodeSetup(project: ProjectFacts, spot: Spot): boolean {
 }
 
 const closuresIn = (file: FileFacts) =>
-  file.exprs.flatMap((e) => (parentOf(file, e)?.kind === 'tuple' && (e.kind === 'fn' || e.kind === 'capture') ? [e.range] : []));
+  collect(file.exprs, (e) => (parentOf(file, e)?.kind === 'tuple' && (e.kind === 'fn' || e.kind === 'capture') ? [e.range] : []));
 
 /** Whether a call in `start/2` runs before the supervision tree starts: not after it, and not in a `{Task, fun}` child. */
 function precedesChildren(code: Code, spot: Spot): boolean {
@@ -193,7 +193,7 @@ function dialElsewhere(code: Code, spot: Spot): Spot | undefined {
 }
 
 const loopsIn = (file: FileFacts) =>
-  file.exprs.flatMap((e) => {
+  collect(file.exprs, (e) => {
     const isLoop = e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? ''));
     return isLoop ? [e.range] : [];
   });

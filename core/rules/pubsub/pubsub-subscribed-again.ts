@@ -2,7 +2,7 @@ import type { Code } from '../../analysis/code';
 import { calleesOf, does, findIn, isCall, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
 import { messagesToItself } from '../../analysis/local-caches';
 import { branchesAround } from '../../analysis/values';
-import { callsIn, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
+import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { functionsThat, knownBehaviours, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
@@ -350,6 +350,6 @@ function isAsked(file: FileFacts, e: Expr): boolean {
   return false;
 }
 
-const unaskedCallsIn = (file: FileFacts) => file.exprs.flatMap((e) => (e.kind === 'call' && !isAsked(file, e) ? e.callee.start : []));
+const unaskedCallsIn = (file: FileFacts) => collect(file.exprs, (e) => (e.kind === 'call' && !isAsked(file, e) ? e.callee.start : []));
 
 const isConnected = (condition: Expr): boolean => condition.kind === 'call' && condition.name === 'connected?';

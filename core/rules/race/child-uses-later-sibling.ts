@@ -181,11 +181,9 @@ function startAfter(file: FileFacts, child: Range, other: Child): readonly Sugge
 
 /** The children by the function that lists them. */
 function listsOf(file: FileFacts): readonly (readonly Child[])[] {
-  const keyOf = ({ start, end }: Range): string => `${start} ${end}`;
-  const exprs = new Map(file.exprs.map((e) => [keyOf(e.range), e]));
   return [
     ...groupBy(childrenIn(file), ({ range }) => {
-      const e = exprs.get(keyOf(range));
+      const e = exprsAt(file, range).at(-1);
       return e && functionClauseOf(file, e);
     }).values(),
   ];

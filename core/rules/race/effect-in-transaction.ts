@@ -1,7 +1,7 @@
 import { codeAround } from '../../analysis/code';
 import { requests } from '../../analysis/effects';
 import { findIn, isCall, placeOf } from '../../analysis/linking';
-import { ancestorsOf } from '../../elixir/facts';
+import { ancestorsOf, collect } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { afterCommitSuggestions } from './shared/after-commit-suggestion';
@@ -118,7 +118,7 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    for (const { body, steps } of file.exprs.flatMap((e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
+    for (const { body, steps } of collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
       // Rows can only be streamed in a transaction, and are often streamed to somebody. Whoever takes a lock means to hold it.
       if (holdsRowLock(body) || [...descendants(body)].some((e) => e.kind === 'call' && isRepo(e) && e.name === 'stream')) continue;
       // Before the first write there are no locks to keep, and nothing to roll back.

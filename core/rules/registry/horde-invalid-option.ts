@@ -1,5 +1,5 @@
 import { codeAround } from '../../analysis/code';
-import type { FileFacts } from '../../elixir/facts';
+import { collect, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { basisOf, forVersion } from '../../lint/coverage';
@@ -197,7 +197,7 @@ function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
   if (codeAround(file, project).moduleNamed(old)) return;
   const places: Range[] = file.exprs.filter((e) => e.kind === 'alias' && e.name === old).map((e) => e.range);
-  places.push(...file.exprs.flatMap((e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
+  places.push(...collect(file.exprs, (e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);
   for (const range of places.sort((a, b) => a.start - b.start)) {
     const at = range.start + file.text.slice(range.start, range.end).indexOf(old);

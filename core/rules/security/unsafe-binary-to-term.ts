@@ -1,5 +1,5 @@
 import { originsOf } from '../../analysis/origins';
-import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
+import { callsTo, collect, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import { insertAt, replace } from '../../lint/fix';
@@ -235,7 +235,7 @@ export default {
 
 /** Where the values come from that a file calls or enumerates: a function among them runs. */
 const runIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
-  const run = file.exprs.flatMap((e) => {
+  const run = collect(file.exprs, (e) => {
     if (e.kind === 'apply') return e.fun;
     if (e.kind === 'for') return e.steps.flatMap((step) => (step.kind === 'arrow' ? step.value : []));
     return e.kind === 'call' && (e.module === 'Enum' || e.module === 'Stream' || e.name === 'apply') ? e.args.slice(0, 1) : [];

@@ -5,6 +5,7 @@ import { nounOfWrite } from '../../../analysis/store-operations';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
 import {
   callsTo,
+  collect,
   type FileFacts,
   type FunctionClause,
   type FunctionDef,
@@ -44,12 +45,12 @@ function passedOutBy(file: FileFacts, e: Expr): readonly Expr[] {
 /** The readings that are sent, persisted, or passed to another module or to a dynamic call. */
 export const passedOutReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   const patterns = patternIds(file);
-  const passed = file.exprs.flatMap((e) => (patterns.has(e.id) ? [] : passedOutBy(file, e)));
+  const passed = collect(file.exprs, (e) => (patterns.has(e.id) ? [] : passedOutBy(file, e)));
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...passed]);
 });
 
 const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
-  const written = file.exprs.flatMap((e) =>
+  const written = collect(file.exprs, (e) =>
     e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? passedOutBy(file, e) : [],
   );
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);

@@ -31,9 +31,9 @@ export const placesIn = onceFor((module: ModuleDef, file: FileFacts): ReadonlyMa
     for (const { place, way, value } of storedBy(file, e)) add(place, (path) => within(way, value, path));
   }
   for (const name of names) {
-    for (const value of [...fieldWritesIn(file, module, name), module.struct?.get(name) ?? []].flat()) {
-      add(`.${name}`, (path) => [[value, path]]);
-    }
+    for (const value of fieldWritesIn(file, module, name)) add(`.${name}`, (path) => [[value, path]]);
+    const initial = module.struct?.get(name);
+    if (initial) add(`.${name}`, (path) => [[initial, path]]);
   }
   for (const { clause } of module.functions.flatMap((def) => (def.callback === undefined ? [] : def.clauses))) {
     add('state', (path) => statesReturnedBy(file, clause.body, path));

@@ -2,7 +2,7 @@
 
 import { patternIds } from '../../../analysis/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
-import { exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
@@ -31,7 +31,7 @@ export interface TimeCheck extends Operation {
 export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
   ...differencesIn(file).map((difference) => ({ ...difference, isDifference: true })),
   ...comparisonsIn(file).map((comparison) => ({ ...comparison, isDifference: false })),
-  ...file.exprs.flatMap((expr) => {
+  ...collect(file.exprs, (expr) => {
     const [, left, right] = expr.kind === 'tuple' && /^(?:<|>|=<|>=)$/.test(tagOf(expr) ?? '') ? expr.items : [];
     return left && right ? [{ expr, left, right, isDifference: false }] : [];
   }),

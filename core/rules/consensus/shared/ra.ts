@@ -1,7 +1,7 @@
 /** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
 
 import { definitionOf, exprsRunBy } from '../../../analysis/values';
-import { ancestorsOf, callsTo, type FileFacts, findFunction, groupBy, type ModuleDef } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
 import { machineTags } from '../../../libraries/ra';
@@ -66,7 +66,7 @@ export function machineArguments(file: FileFacts): readonly Expr[] {
 export function firstMembers(file: FileFacts): readonly Expr[] {
   const given = raStarts(file).map(({ members }) => members);
   if (!file.calls.has(':ra.start_server') && !file.calls.has(':ra.start_cluster')) return given;
-  const configured = file.exprs.flatMap((e) =>
+  const configured = collect(file.exprs, (e) =>
     e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === 'initial_members' ? [e.value] : [],
   );
   return [...given, ...configured];

@@ -1,7 +1,7 @@
 /** Whether a repo connects through a transaction pooler, as far as the project shows it. */
 
 import { type Makeup, makeupOf, merged } from '../../../analysis/makeup';
-import { type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { type Expr, isAtom } from '../../../elixir/ir';
 import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
 import { makeupInProject } from '../../../project/child-arguments';
@@ -34,7 +34,7 @@ function listensThrough(project: ProjectFacts, repo: string): boolean {
 }
 
 const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string | undefined; readonly options: Makeup }[] =>
-  file.exprs.flatMap((e) => {
+  collect(file.exprs, (e) => {
     const options = listenerOptionsOf(e);
     if (!options) return [];
     const module = moduleOf(file, e);
@@ -56,7 +56,7 @@ function listenerOptionsOf(e: Expr): readonly Expr[] | undefined {
 
 /** Whether each value of an option in the file is put together from the settings of a repo, as a URL may be. */
 function isBuiltFromRepo(file: FileFacts, key: string): boolean {
-  const values = file.exprs.flatMap((e) => {
+  const values = collect(file.exprs, (e) => {
     const [name, value] = e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
     return isAtom(name, key) && value ? makeupOf(file, [value]) : [];
   });

@@ -3,7 +3,7 @@
 import { evaluate } from '../../../analysis/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../../analysis/evaluation/value';
 import { resultsOf } from '../../../analysis/values';
-import { type FileFacts, findFunction } from '../../../elixir/facts';
+import { collect, type FileFacts, findFunction } from '../../../elixir/facts';
 import { descendants, keywordPair, keywordValue } from '../../../elixir/ir';
 import { groupsWithExecuting, type Plugin } from '../../../libraries/oban';
 import { environmentsAt, environmentsOfPath } from '../../../project/environment';
@@ -51,7 +51,7 @@ export function isProduction(path: string): boolean {
 /** Every keyword list of the file that gives Oban its plugins in production: of `config`, of a child, of a function. */
 export function obanOptionsIn(file: FileFacts): readonly Value[] {
   if (!isProduction(file.path)) return [];
-  return file.exprs.flatMap((e): Value[] => {
+  return collect(file.exprs, (e): Value[] => {
     const gives = e.kind === 'list' && (keywordPair(e, 'plugins') ?? keywordPair(e, 'lifeline') ?? keywordPair(e, 'cron'));
     return gives && (environmentsAt(file, e) & production) !== 0 ? [evaluate(file, e)] : [];
   });

@@ -1,7 +1,7 @@
 /** Redis commands in a file, as the lists in which clients take them: `["SET", key, value, "NX"]`. */
 
 import { sameValue } from '../../../analysis/values';
-import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { collect, type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Expr, type List, stringValue } from '../../../elixir/ir';
 
 export interface RedisCommand {
@@ -31,7 +31,7 @@ const verbs: ReadonlySet<string> = new Set([
 
 /** Every command of the file that reads, sets, deletes, expires or runs a script, in the order of the text. */
 export function redisCommandsIn(file: FileFacts): readonly RedisCommand[] {
-  return file.exprs.flatMap(commandOf);
+  return collect(file.exprs, commandOf);
 }
 
 function commandOf(list: Expr): readonly RedisCommand[] {

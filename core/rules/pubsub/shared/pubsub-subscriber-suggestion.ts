@@ -2,7 +2,16 @@
 
 import { placeOf, type Spot } from '../../../analysis/linking';
 import { resultsOf } from '../../../analysis/values';
-import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import {
+  collect,
+  type FileFacts,
+  type FunctionDef,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
 import { type Call, descendants, tagOf } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunctionClause } from '../../../lint/edits/definitions';
@@ -84,7 +93,7 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
 
 /** For each `subscribe` the edit that makes it idempotent: `unsubscribe` removes every subscription of the process to the topic. */
 function unsubscribeFirstIn(file: FileFacts) {
-  return file.exprs.flatMap((call) => {
+  return collect(file.exprs, (call) => {
     if (call.kind !== 'call' || call.name !== 'subscribe' || call.applied || call.local) return [];
     const statement = statementOf(file, call);
     const isPlain = statement === call || (statement.kind === 'match' && statement.value === call);

@@ -4,7 +4,7 @@ import type { Code } from '../../../analysis/code';
 import { calleesOf, depth, isClauseFor, libraryOf, placeOf, type Search, type Spot, stepAt } from '../../../analysis/linking';
 import { acrossFiles, type Makeup, makeupOf, merged } from '../../../analysis/makeup';
 import type { Summary } from '../../../analysis/summary';
-import { exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
+import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { environmentOf, environmentsAt } from '../../../project/environment';
 import { contains, type Range } from '../../../text/positions';
@@ -45,7 +45,7 @@ function branchesOf(e: Expr): readonly (readonly [branch: Expr | undefined, test
 const maxTests = 20;
 
 const guardsIn = (file: FileFacts): readonly Guard[] =>
-  file.exprs.flatMap(branchesOf).flatMap(([branch, tested]) => {
+  collect(file.exprs, branchesOf).flatMap(([branch, tested]) => {
     if (!branch) return [];
     const environment = environmentOf(environmentsAt(file, branch));
     return { range: branch.range, tested: makeupOf(file, tested), skipsProduction: environment === 'dev' || environment === 'test' };

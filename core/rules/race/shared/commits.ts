@@ -8,7 +8,7 @@ import { sourceOf } from '../../../analysis/sources';
 import type { Step } from '../../../analysis/summary';
 import { behaviourTaking } from '../../../analysis/summary';
 import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values';
-import { type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { collect, type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, children, type Expr } from '../../../elixir/ir';
 import {
   broadcastWords,
@@ -170,7 +170,7 @@ function transactionsIn(file: FileFacts): Iterable<Transaction> {
     return module && module.name === fun.module ? findFunction(module, fun.name, fun.arity)?.clauses.at(-1)?.clause.body : undefined;
   };
   return new Map(
-    file.exprs.flatMap((e) => (e.kind === 'call' ? transactionOf(file, e, bodyOf) : [])).map((each) => [each.body, each]),
+    collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e, bodyOf) : [])).map((each) => [each.body, each]),
   ).values();
 }
 

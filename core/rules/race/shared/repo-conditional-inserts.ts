@@ -5,7 +5,7 @@ import { optionsIn } from '../../../analysis/evaluation/evaluate';
 import { notFoundBranches } from '../../../analysis/not-found-branches';
 import { sourceOf } from '../../../analysis/sources';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values';
-import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, keywordPair, pairsOf, stringValue } from '../../../elixir/ir';
 import { functionsWhere, namesOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
@@ -42,7 +42,7 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
     const isWorthReading = calledFunction(file, call) || project?.code.mayReach(`${call.module}.${call.name}`, word, 0);
     return isWorthReading ? described(file, project?.code, calleeOf(call), accessesIn) : undefined;
   };
-  return file.exprs.flatMap((asked): ConditionalInsert[] => {
+  return collect(file.exprs, (asked): ConditionalInsert[] => {
     if (asked.kind !== 'call' || !testing.has(parentOf(file, asked)?.kind)) return [];
     const def = functionClauseOf(file, asked)?.def;
     if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, insertText, 1)) return [];

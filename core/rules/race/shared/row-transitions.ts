@@ -3,7 +3,7 @@
 import { bindingOf } from '../../../analysis/bindings';
 import { type Callee, calleeOf, described, perFunction } from '../../../analysis/descriptions';
 import { branchesAround, dependenciesOf, precedes, resultsOf } from '../../../analysis/values';
-import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
@@ -24,7 +24,7 @@ export interface Transition {
 }
 
 export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined): readonly Transition[] {
-  return file.exprs.flatMap((update): readonly Transition[] => {
+  return collect(file.exprs, (update): readonly Transition[] => {
     if (update.kind !== 'call' || !functionClauseOf(file, update)) return [];
     for (const { row, changes } of updatesBy(file, update, project)) {
       if (!row) continue;

@@ -7,7 +7,7 @@ import { rowsRead } from '../../../analysis/local-caches';
 import { allOrigins, originsOf } from '../../../analysis/origins';
 import { parameterOf, plain } from '../../../analysis/summary';
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values';
-import { callsIn, type FileFacts, findModule } from '../../../elixir/facts';
+import { callsIn, collect, type FileFacts, findModule } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
@@ -67,7 +67,7 @@ export interface FieldUpdate extends Addition {
 
 /** Every field that an update in this file sets to a number computed from what the row held. */
 export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined): readonly FieldUpdate[] {
-  return file.exprs.flatMap((update): readonly FieldUpdate[] => {
+  return collect(file.exprs, (update): readonly FieldUpdate[] => {
     if (update.kind !== 'call') return [];
     return updatesBy(file, update, project, 0).flatMap(({ row, changes }) =>
       changes.flatMap(({ field, value, written = -1 }) => {
@@ -153,9 +153,9 @@ const givenTo = (call: Passing, args: readonly Operand[]): Passing => ({ ...call
 /** What each function hands to others, and the changeset that it may answer with. */
 const passingsIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => {
-    const [result, other] = clauses.flatMap(({ clause }) => resultsOf(clause.body));
-    const calls = clauses.length > 3 ? [] : clauses.flatMap((clause) => callsIn(file, clause));
-    return { calls: calls.flatMap((call) => passingOf(file, call)), result: result && !other ? operandOf(file, result) : undefined };
+    const [result, other] = collect(clauses, ({ clause }) => resultsOf(clause.body));
+    const calls = clauses.length > 3 ? [] : collect(clauses, (clause) => callsIn(file, clause));
+    return { calls: collect(calls, (call) => passingOf(file, call)), result: result && !other ? operandOf(file, result) : undefined };
   });
 
 function changesetOf(call: Call): Expr | undefined {
@@ -184,7 +184,7 @@ function operandOf(file: FileFacts, written: Expr, hops = longestChain): Operand
   if (made) return operandOf(file, made, hops - 1);
   // Many of these are kept, and an object that is spread together takes several times the memory.
   const { id, parameter } = referenceTo(file, e);
-  const fields = hops > 0 ? pairsOf(e).flatMap(({ key, value }) => changeOf(file, key, value)) : [];
+  const fields = hops > 0 ? collect(pairsOf(e), ({ key, value }) => changeOf(file, key, value)) : [];
   return {
     id,
     parameter,

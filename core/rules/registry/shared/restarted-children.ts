@@ -2,7 +2,7 @@
 
 import { callersOf, type Spot, someWayTo, spotOf, stepAt } from '../../../analysis/linking';
 import { type Makeup, makeupOf } from '../../../analysis/makeup';
-import { callsTo, type FileFacts, moduleOf } from '../../../elixir/facts';
+import { callsTo, collect, type FileFacts, moduleOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
 import { makeupInProject } from '../../../project/child-arguments';
 import type { ProjectFacts } from '../../../project/project';
@@ -38,7 +38,7 @@ function childIdsIn(file: FileFacts): readonly { readonly id: string; readonly m
     const id = keywordValue(options, 'id');
     return id ? makeupOf(file, [id]).atoms : [];
   };
-  const written = file.exprs.flatMap((e) => {
+  const written = collect(file.exprs, (e) => {
     const isOverride = e.kind === 'call' && e.name === 'child_spec';
     const [spec, options] = isOverride ? e.args : [keywordValue(e, 'start'), e];
     return spec ? idsOf(options).map((id) => ({ id, modules: makeupOf(file, [spec]).modules })) : [];
