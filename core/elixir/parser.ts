@@ -22,6 +22,9 @@ interface Parsed {
 
 type Change = ReturnType<typeof changeBetween>;
 
+/** Characters at the end of a text that are always parsed anew: a missing `end` shows there. */
+const tailLength = 200;
+
 const trailingComma = /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*)?\})/g;
 
 let loading: Promise<ElixirParser> | undefined;
@@ -51,7 +54,7 @@ async function load(): Promise<ElixirParser> {
   /** The last text that had no error: after a keystroke most of its tree still holds. */
   let last: Parsed | undefined;
 
-  /** Parses a text with the nodes of `old` that stand outside of the change. Undefined if `options` ended that. */
+  /** Parses a text with the nodes of `old` that stand outside of the change and of the text's tail. Undefined if `options` ended that. */
   function reparse(old: Parsed, text: string, { start, oldEnd, newEnd }: Change, options?: ParseOptions): Tree | undefined {
     const edited = old.tree.copy();
     const points = {
@@ -60,6 +63,10 @@ async function load(): Promise<ElixirParser> {
       newEndPosition: pointAt(text, newEnd),
     };
     edited.edit(new Edit({ startIndex: start, oldEndIndex: oldEnd, newEndIndex: newEnd, ...points }));
+    const tail = Math.max(0, text.length - tailLength);
+    const [from, to] = [pointAt(text, tail), pointAt(text, text.length)];
+    const same = { oldEndIndex: text.length, newEndIndex: text.length, oldEndPosition: to, newEndPosition: to };
+    edited.edit(new Edit({ startIndex: tail, startPosition: from, ...same }));
     const tree = parser.parse(text, edited, options);
     edited.delete();
     if (!tree) parser.reset();
@@ -75,13 +82,17 @@ async function load(): Promise<ElixirParser> {
     const change = changeBetween(last.text, text);
     if (change.newEnd - change.start > text.length / 4) return undefined;
     const start = definitionBefore(text, change.start);
-    const next = definitionAfter(text, change.newEnd);
-    const end = definitionAfter(text, next);
     const upTo = (newEnd: number): Change => ({ start, oldEnd: newEnd + change.oldEnd - change.newEnd, newEnd });
-    // The offset is in bytes of UTF-16.
-    const tree = reparse(last, text, upTo(end), { progressCallback: ({ hasError, currentOffset }) => hasError && currentOffset > 2 * end });
-    if (tree && (end === text.length || endOfErrors(tree.rootNode) < next)) return tree;
-    tree?.delete();
+    for (let [attempt, reach] = [0, change.newEnd]; attempt < 2; attempt++) {
+      const next = definitionAfter(text, reach);
+      const end = definitionAfter(text, next);
+      if (end === text.length) break;
+      const tree = reparse(last, text, upTo(end), whileReusing(end, text.length));
+      if (!tree) break;
+      reach = endOfErrors(tree.rootNode, text.trimEnd().length);
+      if (reach < next) return tree;
+      tree.delete();
+    }
     return reparse(last, text, upTo(text.length));
   }
 
@@ -106,14 +117,28 @@ async function load(): Promise<ElixirParser> {
   return { parse, pack, read: (text) => unpack(pack(text)) };
 }
 
-/** 0 without errors. */
-function endOfErrors(node: Node): number {
-  if (!node.hasError) return 0;
-  for (let outer = node; ; ) {
-    const inner = outer.isError ? undefined : outer.children.filter((child) => child.hasError).at(-1);
-    if (!inner) return outer.endIndex;
-    outer = inner;
+/** Ends a parse that hardly reuses the nodes between these offsets: then an error reaches far. */
+function whileReusing(start: number, end: number): ParseOptions {
+  let steps = 0;
+  return {
+    // It is called once in 100 steps of the parser, which without reuse is every 200 characters. Its offset is in bytes of UTF-16.
+    progressCallback({ currentOffset }) {
+      const offset = currentOffset / 2;
+      return offset > start && offset < end && ++steps > 15 + (offset - start) / 800;
+    },
+  };
+}
+
+/** 0 without errors. A token that is missing at the end of the code does not count. */
+function endOfErrors(root: Node, endOfCode: number): number {
+  let end = 0;
+  const pending = root.hasError ? [root] : [];
+  for (const node of pending) {
+    const inner = node.isError ? [] : node.children.filter((child) => child.hasError);
+    if (inner.length === 0 && !(node.isMissing && node.startIndex >= endOfCode)) end = Math.max(end, node.endIndex);
+    for (const child of inner) pending.push(child);
   }
+  return end;
 }
 
 const definition = / {0,40}defp? /y;
