@@ -12,6 +12,7 @@ import { filesHolding, filesThatMayCall, namingAsValue, namingModule, partsOf, r
 import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from './sources';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 import { functionsCalled, functionsOfModule, moduleIn, summaryIn } from './summary-reads';
+import { noteFleeting, type Table, type Typing } from './typing';
 
 export { partsOf, type Words };
 
@@ -31,6 +32,7 @@ type Plain<Data> = Data extends Expr | Part | ((...args: never) => unknown)
 export interface Code {
   /** Of its dependencies, to choose among the rows of a library. */
   readonly versions: Versions | undefined;
+  readonly typing: Typing;
   moduleNamed(name: string): ModuleSummary | undefined;
   functionsOf(module: string): readonly Summary[];
   /** The functions of that name: one, or several with different arities. */
@@ -79,8 +81,9 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
   const holding = (words: Words): readonly SourceFile[] => filesHolding(sources, words);
   const naming = (name: string): readonly SourceFile[] => filesThatMayCall(sources, splitName(name).module, lastPart(name));
   const reaches = outlined(sources);
+  const { typing } = sources;
 
-  const modules = new Map<string, Memo<Module | undefined>>();
+  const modules = typing.table<string, Module | undefined>('module');
   const find = (name: string): Module | undefined =>
     memoIn(modules, name, () => {
       for (const home of homesOf(name)) {
@@ -90,7 +93,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
       return undefined;
     });
 
-  const expanded = new Map<string, Memo<readonly FileSummary[]>>();
+  const expanded = typing.table<string, readonly FileSummary[]>('expansions');
   /** What macros of the project define in a module. */
   const expansionsIn = (name: string): readonly FileSummary[] =>
     memoIn(expanded, name, () => {
@@ -99,7 +102,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     });
   const inheritedBy = (module: string): readonly Summary[] => expansionsIn(module).flatMap(({ functions }) => functions);
 
-  const byName = new Map<string, Memo<readonly Summary[]>>();
+  const byName = typing.table<string, readonly Summary[]>('functions by name');
   const functionsNamed = (full: string): readonly Summary[] =>
     memoIn(byName, full, () => {
       const [{ module }, name] = [splitName(full), lastPart(full)];
@@ -107,10 +110,17 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
       return found ? [...functionsCalled(found.home, `${module}.${name}`), ...inheritedBy(module).filter((by) => by.name === name)] : [];
     });
 
-  const byModule = new Map<string, Memo<readonly Summary[]>>();
+  const byModule = typing.table<string, readonly Summary[]>('functions by module');
 
   return {
-    versions,
+    versions:
+      versions &&
+      ((name, version) => {
+        // They can change while the sources stay.
+        noteFleeting();
+        return versions(name, version);
+      }),
+    typing,
     moduleNamed: (name) => find(name)?.module,
     functionsOf: (module) =>
       memoIn(byModule, module, () => {
@@ -198,6 +208,28 @@ export function onceInCode<About, Answer>(): (code: Code, about: About, answer: 
   const answersFor = onceFor((_: Code) => new Map<About, Memo<Answer>>());
   return (code, about, answer) => memoIn(answersFor(code), about, answer);
 }
+
+/**
+ * The same for answers that follow from the name and the code alone. These are kept while another file is edited than those that they read, so they
+ * must not hold `code`.
+ */
+export function onceForName<Answer>(): (code: Code, name: string, answer: () => Answer) => Answer {
+  const answersFor = onceFor((code: Code): Table<string, Answer> => code.typing.table(answersFor));
+  return (code, name, answer) => memoIn(answersFor(code), name, answer);
+}
+
+/** The same for answers about a function or a file; `detail` names all else that they depend on. */
+export function onceForSummary<Answer>(): (code: Code, by: Summary | FileSummary, detail: string, answer: () => Answer) => Answer {
+  const known = onceForName<Answer>();
+  return (code, by, detail, answer) =>
+    known(code, `${numberOf(by)} ${detail}`, () => {
+      if (by.path === code.typing.path) noteFleeting();
+      return answer();
+    });
+}
+
+let numbered = 0;
+const numberOf = onceFor((_: object) => numbered++);
 
 const alone = onceFor((file: FileFacts) => codeOf(aloneIn(file)));
 

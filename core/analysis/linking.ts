@@ -15,7 +15,7 @@ import {
 import type { Doing, LibraryFunction } from '../libraries/library';
 import type { Place, Range } from '../text/positions';
 import { defineCallIndex } from './call-index';
-import { type Code, onceInCode } from './code';
+import { type Code, onceForName, onceForSummary } from './code';
 import { lastPart } from './sources';
 import type { FileSummary, Spot, Step, Summary, Term } from './summary';
 import { summaryOf } from './summary-reads';
@@ -48,7 +48,7 @@ export const libraryCallsIn = (file: FileSummary): readonly Spot[] => libraryCal
 const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayHaveRow(calls) ? [''] : []));
 
 /** Functions that a module of the project has from the library that it uses. */
-const ofUsers = onceInCode<string, LibraryFunction | undefined>();
+const ofUsers = onceForName<LibraryFunction | undefined>();
 
 function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
   const { module, name } = splitName(calls);
@@ -99,7 +99,7 @@ const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefin
 
 const isServer = ({ name, callback }: Summary): boolean => callback !== undefined && /^handle_(?:call|cast)$/.test(name);
 
-const callers = onceInCode<Summary, readonly Spot[]>();
+const callers = onceForSummary<readonly Spot[]>();
 
 /** Every call in the project that runs this one: those that are written with the name of its function, or send the message of its clause. */
 export function callersOf(code: Code, { by: callee, at }: Spot): readonly Spot[] {
@@ -118,7 +118,7 @@ export function callersInModule(code: Code, spot: Spot): readonly Spot[] {
 
 /** Every call in the project that runs the function. */
 export function callersOfFunction(code: Code, callee: Summary): readonly Spot[] {
-  const found = callers(code, callee, () => apart(() => findCallers(code, callee)));
+  const found = callers(code, callee, '', () => apart(() => findCallers(code, callee)));
   step(1 + found.length);
   return found;
 }
@@ -164,14 +164,14 @@ export interface Search {
  * has such a call.
  */
 export function searchFor(word: RegExp, is: (code: Code, step: Step, at: Spot) => boolean): Search {
-  const inFunctions = onceInCode<string, Spot | undefined>();
+  const inFunctions = onceForSummary<Spot | undefined>();
   const search = (code: Code, at: Spot, hops = depth): Spot | undefined => {
     const call = stepAt(at);
     if (is(code, call, at)) return at;
     if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
     for (const callee of calleesOf(code, call)) {
       const sent = isServer(callee) ? messageOf(callee, call.args) : undefined;
-      const found = inFunctions(code, `${keyOf(callee)} ${hops} ${sent ?? ''}`, () => apart(() => inside(code, callee, call, hops - 1)));
+      const found = inFunctions(code, callee, `${hops} ${sent ?? ''}`, () => apart(() => inside(code, callee, call, hops - 1)));
       if (found) return found;
     }
     return undefined;
@@ -322,24 +322,24 @@ export function does(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops =
   return hops > 0 && calleesOf(code, call).some((callee) => doesWithin(code, callee, call, wanted, hops - 1));
 }
 
-const answers = onceInCode<string, boolean>();
+const answers = onceForSummary<boolean>();
 
 function doesWithin(code: Code, callee: Summary, call: Asked, wanted: ReadonlySet<Doing>, hops: number): boolean {
   step();
   const sent = isServer(callee) ? messageOf(callee, call.args ?? []) : undefined;
-  return answers(code, `${keyOf(callee)} ${hops} ${[...wanted].join()} ${sent ?? ''}`, () =>
+  return answers(code, callee, `${hops} ${[...wanted].join()} ${sent ?? ''}`, () =>
     apart(() => callee.steps.some((each) => mayTake(callee, each.clause, call) && does(code, each, wanted, hops))),
   );
 }
 
 export const keyOf = ({ path, module, name, arity }: Summary): string => `${path} ${module}.${name}/${arity}`;
 
-const schemas = onceInCode<string, ReadonlySet<string>>();
+const schemas = onceForSummary<ReadonlySet<string>>();
 const none: ReadonlySet<string> = new Set();
 
 /** The schemas whose rows a function reads or writes: those named where that is done, in it or in the functions that it calls. */
 export function schemasIn(code: Code, by: Summary, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
-  return schemas(code, `${keyOf(by)} ${hops} ${[...wanted].join()}`, () =>
+  return schemas(code, by, `${hops} ${[...wanted].join()}`, () =>
     apart(() => {
       const isHere = by.steps.some((step) => isOneOf(wanted, libraryOf(code, step)));
       const own = isHere ? schemasNamed(code, by.names) : [];

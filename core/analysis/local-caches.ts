@@ -1,10 +1,11 @@
 /** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
 
+import { collect, groupBy } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
 import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wordsFor } from '../libraries/functions';
 import type { Doing } from '../libraries/library';
 import { defineCallIndex } from './call-index';
-import { type Code, onceInCode } from './code';
+import { type Code, onceForName, onceForSummary } from './code';
 import {
   type Answer,
   calleesOf,
@@ -24,7 +25,7 @@ import {
 import { lifetimeOf } from './processes';
 import { isRouted } from './routed-caches';
 import { lastPart } from './sources';
-import type { Step, Summary, Term } from './summary';
+import type { FileSummary, Step, Summary, Term } from './summary';
 
 const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
 
@@ -73,8 +74,8 @@ interface Cache {
 
 /** What a cache has of the database. To tell, the callers of all who fill it are read. */
 interface Contents extends Cache {
-  /** Those whose rows are read where it is filled. */
-  schemas(): ReadonlySet<string>;
+  /** The functions that fill it, or read the rows for that. */
+  readonly fillers: readonly Summary[];
   /** The functions that look into it, themselves or through another one. */
   readonly readers: ReadonlySet<Summary>;
   /** Those of any module that look into it, and read the rows that are put there. */
@@ -84,7 +85,7 @@ interface Contents extends Cache {
   readonly refills: boolean;
 }
 
-const caches = onceInCode<string, Cache>();
+const caches = onceForName<Cache>();
 
 const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => apart(() => findCache(code, name)));
 
@@ -100,28 +101,36 @@ const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {
   return given;
 });
 
+const knownTouches = onceForSummary<ReadonlyMap<string | undefined, readonly Touch[]>>();
+
+/** By the name of their cache. */
+const touchesIn = (code: Code, file: FileSummary) =>
+  knownTouches(code, file, '', () => {
+    const touches = collect(libraryCallsIn(file), (spot): Touch | readonly Touch[] => {
+      const does = libraryOf(code, stepAt(spot))?.does;
+      return does?.endsWith('cache') ? { by: spot.by, at: spot.at, does } : [];
+    });
+    return groupBy(touches, (touch) => cacheOf(code, touch));
+  });
+
 function findCache(code: Code, name: string): Cache {
   const files = filesNaming(code, name);
-  const touches: Touch[] = [];
-  for (const file of files) {
-    for (const spot of libraryCallsIn(file)) {
-      const library = cacheOf(code, spot) === name ? libraryOf(code, stepAt(spot)) : undefined;
-      if (library) touches.push({ by: spot.by, at: spot.at, does: library.does });
-    }
-  }
+  const touches = collect(files, (file) => touchesIn(code, file).get(name) ?? []);
   const constant = name.slice(name.indexOf(' ') + 1);
-  const naming = files.flatMap((file) => callsByConstant(file, constant));
+  const naming = collect(files, (file) => callsByConstant(file, constant));
   // A time that each use renews lets nothing expire that is in use.
   const slides = naming.some(
     (spot) => stepAt(spot).calls === ':ets.update_element' && stepAt(spot).args[0]?.constant === constant && keepsTime(code, spot),
   );
   const expiring =
-    naming.find((spot) => hasLimit(spot) || isChildSpec(code, spot, name)) ??
+    naming.find((spot) => limits(code, spot.by, `${spot.at} ${name}`, () => hasLimit(spot) || isChildSpec(code, spot, name))) ??
     touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
   return { touches, expiring };
 }
 
-const contents = onceInCode<string, Contents>();
+const limits = onceForSummary<boolean>();
+
+const contents = onceForName<Contents>();
 
 export const contentsOf = (code: Code, name: string): Contents =>
   contents(code, name, () => apart(() => findContents(code, cacheNamed(code, name))));
@@ -129,18 +138,26 @@ export const contentsOf = (code: Code, name: string): Contents =>
 function findContents(code: Code, { touches, expiring }: Cache): Contents {
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const reads = touches.filter((touch) => touch.does === 'reads cache');
-  const readers = new Set(reads.flatMap((touch) => nearCallers(code, touch)));
+  const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
   // What is computed from its own entry counts something, and has at most its key from the rows of a caller.
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
-  const rows = fills
-    .flatMap((fill) => sourcesOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], counts ? 0 : 3))
-    .filter(({ calls }) => does(code, { calls }, rowsRead, 2));
+  const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
   const loading = new Set(rows.map(({ by }) => by));
   const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ by }) => (loading.has(by) ? by : [])) : []);
   const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((by) => readers.has(by)));
-  const schemas = () => new Set([...fills, ...rows].flatMap(({ by }) => [...schemasIn(code, by, rowsRead)]));
-  return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, schemas };
+  const fillers = [...new Set([...fills, ...rows].map(({ by }) => by))];
+  return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
 }
+
+const knownRows = onceForSummary<readonly { calls: string; by: Summary }[]>();
+
+/** The calls that read the rows which a call puts into a cache. */
+const rowsPutBy = (code: Code, fill: Spot, hops: number) =>
+  knownRows(code, fill.by, `${fill.at} ${hops}`, () =>
+    sourcesOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
+      does(code, { calls }, rowsRead, 2),
+    ),
+  );
 
 export const clauseOf = (spot: Spot): string => `${keyOf(spot.by)} ${stepAt(spot).clause}`;
 
@@ -168,11 +185,15 @@ function isChildSpec(code: Code, spot: Spot, name: string): boolean {
 
 const fillsByItself = (touch: Touch): boolean => libraryFunctions.get(stepAt(touch).calls)?.onMiss === true;
 
+const knownNear = onceForSummary<readonly Summary[]>();
+
 /** The function, and those of its module that get to it in one or two calls. */
 function nearCallers(code: Code, spot: Spot): readonly Summary[] {
-  const callers = (each: Spot) => callersInModule(code, each);
-  const near = callers(spot);
-  return [spot, ...near, ...near.flatMap(callers)].map(({ by }) => by);
+  return knownNear(code, spot.by, `${stepAt(spot).clause}`, () => {
+    const callers = (each: Spot) => callersInModule(code, each);
+    const near = callers(spot);
+    return [spot, ...near, ...near.flatMap(callers)].map(({ by }) => by);
+  });
 }
 
 const changes = ({ touches }: Cache): readonly Touch[] =>
@@ -190,7 +211,11 @@ const hasLimit = (spot: Spot): boolean =>
 
 const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.get(calls)?.does.endsWith(' clock') === true;
 
-function keepsTime(code: Code, spot: Spot): boolean {
+const knownTimes = onceForSummary<boolean>();
+
+const keepsTime = (code: Code, spot: Spot): boolean => knownTimes(code, spot.by, `${spot.at}`, () => storesTime(code, spot));
+
+function storesTime(code: Code, spot: Spot): boolean {
   const { module, names, steps } = spot.by;
   const used = [...names.map((name) => `${name}.__struct__`), ...steps.map(({ calls }) => calls)];
   if (used.some((name) => libraryFunctions.get(name)?.does === 'sets expiry')) return true;
@@ -277,7 +302,7 @@ function hears(code: Code, by: Summary, message: string | undefined, onlyClears:
   return !sent || (sent.has('repeats') && !onlyClears);
 }
 
-const ownMessages = onceInCode<string, ReadonlyMap<string, ReadonlySet<Doing>>>();
+const ownMessages = onceForName<ReadonlyMap<string, ReadonlySet<Doing>>>();
 
 /** What the functions of a module send themselves, at once or by a timer. */
 export const messagesToItself = (code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> =>
@@ -302,7 +327,7 @@ interface Write extends Spot {
   readonly onlyInserts: boolean;
 }
 
-const writes = onceInCode<Summary, readonly Write[]>();
+const writes = onceForSummary<readonly Write[]>();
 
 /** The calls in a function that write rows, themselves or through other functions. */
 function writesIn(code: Code, by: Summary): readonly Write[] {
@@ -318,8 +343,8 @@ function writesIn(code: Code, by: Summary): readonly Write[] {
 
 /** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
 export function changesAlone(code: Code, name: string, change: Spot): Answer {
-  const { touches, readers, loaders, refills, schemas } = contentsOf(code, name);
-  const cached = schemas();
+  const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
+  const cached = new Set(fillers.flatMap((by) => [...schemasIn(code, by, rowsRead)]));
   const fills = touches.some((touch) => touch.by === change.by && touch.at === change.at && touch.does === 'fills cache');
   const seen = new Set<Summary>();
   let spots: readonly Spot[] = [change];
@@ -327,7 +352,7 @@ export function changesAlone(code: Code, name: string, change: Spot): Answer {
     // What fills the cache after a search in it keeps what it has just read.
     if (fills) spots = spots.filter(({ by }) => !readers.has(by) && !loaders.has(by));
     for (const spot of spots) {
-      const at = writes(code, spot.by, () => writesIn(code, spot.by)).find((write) => {
+      const at = writes(code, spot.by, '', () => writesIn(code, spot.by)).find((write) => {
         // An entry that is new is on no other node; where they search in vain they look into the database.
         if (write.at === spot.at || (fills && refills && write.onlyInserts)) return false;
         if (stepAt(write).clause !== stepAt(spot).clause) return false;

@@ -5,6 +5,8 @@ import type { FileFacts, FunctionClause, ModuleDef } from '../elixir/facts';
 import type { Brought } from '../elixir/scope';
 
 export interface Macros {
+  /** Whether the file has such a macro, or has had one. */
+  standIn(path: string): boolean;
   /** Every `use` that `broughtBy` has been asked about. */
   uses(): readonly Use[];
   /** `which` is the atom of `use AppWeb, :controller`. */
@@ -52,6 +54,7 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
   const known = new Map<string, { readonly use: Use; readonly brought: Brought | undefined }>();
   const expansions = new Map<string, unknown>();
   const macros: Macros = {
+    standIn: (path) => texts.has(path),
     uses: () => [...known.values()].map(({ use }) => use),
     broughtBy(...use) {
       const key = use.join(' ');

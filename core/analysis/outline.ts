@@ -3,11 +3,12 @@
  * and their files need not be parsed.
  */
 
-import { onceFor } from '../elixir/facts';
-import { type Memo, memoIn, unrecorded } from '../incremental/reads';
+import { collect, onceFor } from '../elixir/facts';
+import { answerOf, type Memo, memoIn, unrecorded } from '../incremental/reads';
 import { hasMacro } from './macros';
 import { defineQuestion } from './questions';
 import type { SourceFile, Sources } from './sources';
+import { noteFleeting, type Table } from './typing';
 
 /** Whether the word stands in a function of the file, or in one at most `hops` calls away. */
 export type MayReach = (source: SourceFile, name: string, word: RegExp, hops: number) => boolean;
@@ -21,6 +22,8 @@ interface Piece {
 }
 
 interface Outline {
+  /** Of no other outline. */
+  readonly id: number;
   readonly source: SourceFile;
   readonly pieces: ReadonlyMap<string, Piece>;
   /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
@@ -48,6 +51,8 @@ const prose =
 /** Without documentation, templates and lines of comment, in which no call stands. What is addressed to Netsplit stays. */
 export const withoutProse = (text: string): string => text.replace(prose, '');
 
+let outlines = 0;
+
 const outlineOf = onceFor((source: SourceFile): Outline => {
   const pieces = new Map<string, Piece>();
   const { text } = source;
@@ -59,6 +64,7 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
   }
   const shared = text.match(sharing)?.join('\n') ?? '';
   return {
+    id: outlines++,
     source,
     pieces,
     shared,
@@ -107,10 +113,21 @@ function holds(piece: Piece, word: RegExp): boolean {
 }
 
 export function outlined(sources: Sources): MayReach {
-  const around = new Map<SourceFile, Memo<readonly Outline[]>>();
+  const { typing } = sources;
+  /** The answer about a file, or a piece of it. */
+  const known = <Key, Answer>(table: Table<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
+    const memo = table.get(key);
+    if (memo) return answerOf(memo);
+    return memoIn(table, key, () => {
+      if (path === typing.path) noteFleeting();
+      return work();
+    });
+  };
+
+  const around = typing.table<SourceFile, readonly Outline[]>('outlines around');
   /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
   const outlinesAround = (source: SourceFile): readonly Outline[] =>
-    memoIn(around, source, () => {
+    known(around, source, source, () => {
       const found = new Set([source]);
       for (const each of found) {
         const outline = outlineOf(each);
@@ -122,27 +139,34 @@ export function outlined(sources: Sources): MayReach {
       return [...found].map(outlineOf);
     });
 
-  const namedIn = onceFor((_: SourceFile) => new Map<string, Memo<readonly Piece[]>>());
+  const named = typing.table<string, readonly Piece[]>('pieces');
   const piecesOf = (source: SourceFile, name: string): readonly Piece[] =>
-    memoIn(namedIn(source), name, () => outlinesAround(source).flatMap((outline) => pieceIn(outline, name) ?? []));
+    known(named, `${outlineOf(source).id} ${name}`, source, () =>
+      collect(outlinesAround(source), (outline) => pieceIn(outline, name) ?? []),
+    );
 
-  const homesIn = onceFor((_: SourceFile) => new Map<string, Memo<readonly SourceFile[]>>());
+  const homes = typing.table<string, readonly SourceFile[]>('homes in a file');
   /** The files that `Users` may mean in this one. */
   const homesFor = (source: SourceFile, last: string): readonly SourceFile[] =>
-    memoIn(homesIn(source), last, () => {
+    known(homes, `${outlineOf(source).id} ${last}`, source, () => {
       const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);
       const isHere = last === '__MODULE__' || naming.some(({ renamed }) => renamed.includes(last));
       return isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some((outline) => hasPart(outline, part)));
     });
 
-  const callees = new Map<Piece, Memo<readonly Piece[]>>();
+  /** By the text of a clause of the edited file: a keystroke changes one of them. */
+  const typed = typing.table<string, readonly string[]>('calls in a clause');
+  const callsInClause = (text: string, { path }: SourceFile): readonly string[] =>
+    path === typing.path ? memoIn(typed, text, () => callsIn(withoutProse(text))) : callsIn(withoutProse(text));
+
+  const callees = typing.table<Piece, readonly Piece[]>('callees');
   const calleesOf = (piece: Piece): readonly Piece[] =>
-    memoIn(callees, piece, () => {
-      piece.calls ??= [...new Set(piece.texts.map(withoutProse).flatMap(callsIn))];
-      return piece.calls.flatMap((written) => {
+    known(callees, piece, piece.source, () => {
+      piece.calls ??= [...new Set(collect(piece.texts, (text) => callsInClause(text, piece.source)))];
+      return collect(piece.calls, (written) => {
         const dot = written.indexOf('.');
-        const homes = dot < 0 ? [piece.source] : homesFor(piece.source, written.slice(0, dot));
-        return homes.flatMap((home) => piecesOf(home, written.slice(dot + 1)));
+        if (dot < 0) return piecesOf(piece.source, written);
+        return collect(homesFor(piece.source, written.slice(0, dot)), (home) => piecesOf(home, written.slice(dot + 1)));
       });
     });
 
@@ -156,15 +180,18 @@ export function outlined(sources: Sources): MayReach {
     });
   }
 
-  /** By word and hops. */
-  const answers = new Map<RegExp, Map<Piece, boolean>[]>();
+  /** By hops. */
+  const answersFor = onceFor((_: RegExp): Table<Piece, boolean>[] => []);
   function reaches(piece: Piece, word: RegExp, hops: number): boolean {
-    if (!answers.has(word)) answers.set(word, []);
-    const known = ((answers.get(word) as Map<Piece, boolean>[])[hops] ??= new Map());
-    const answer =
-      known.get(piece) ??
-      (hops === 0 ? holds(piece, word) : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1)));
-    known.set(piece, answer);
+    const answers = (answersFor(word)[hops] ??= typing.table(`reaches ${hops} ${word}`));
+    const memo = answers.get(piece);
+    if (memo) return answerOf(memo);
+    const work = (): boolean =>
+      hops === 0 ? holds(piece, word) : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1));
+    if (typing.path !== undefined || !piece.source.note) return known(answers, piece, piece.source, work);
+    // `readAround` has noted what it reads.
+    const answer = work();
+    answers.set(piece, answer ? yes : no);
     return answer;
   }
 
@@ -177,3 +204,6 @@ export function outlined(sources: Sources): MayReach {
     return unrecorded(() => pieces.some((piece) => reaches(piece, word, hops)));
   };
 }
+
+const yes: Memo<boolean> = { answer: true, read: undefined };
+const no: Memo<boolean> = { answer: false, read: undefined };

@@ -7,7 +7,7 @@ import { isAtom } from '../elixir/ir';
 import { apart } from '../elixir/step-budget';
 import { knownBehaviours } from '../libraries/functions';
 import type { Place } from '../text/positions';
-import { type Code, codeAround, onceInCode } from './code';
+import { type Code, codeAround, onceForSummary } from './code';
 import { callersOfFunction, maxFunctions, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from './linking';
 import type { Summary } from './summary';
 
@@ -20,7 +20,7 @@ export interface Entry {
   readonly through: readonly Spot[];
 }
 
-const known = onceInCode<Summary, readonly Entry[]>();
+const known = onceForSummary<readonly Entry[]>();
 
 /** The nearest first. */
 export function entriesOf(code: Code, spot: Spot | undefined): readonly Entry[] {
@@ -36,7 +36,7 @@ export function isInTask(file: FileFacts, call: Call | Capture): boolean {
 }
 
 export const entriesOfFunction = (code: Code, by: Summary): readonly Entry[] =>
-  known(code, by, () => apart(() => [...findEntries(code, by)]));
+  known(code, by, '', () => apart(() => [...findEntries(code, by)]));
 
 function* findEntries(code: Code, start: Summary): Iterable<Entry> {
   const ways = new Map<Summary, readonly Spot[]>([[start, []]]);
@@ -73,7 +73,8 @@ export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
 /** Whether only the callbacks of its own module's process run an expression: no other code can get there. */
 export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   const start = summaryAround(file, e);
-  const entries = start ? entriesOfFunction(codeAround(file, undefined), start) : [];
+  const mayBeOwn = start && (start.isPrivate || start.callback !== undefined);
+  const entries = mayBeOwn ? entriesOfFunction(codeAround(file, undefined), start) : [];
   const isOwn = ({ kind, by, through }: Entry): boolean =>
     kind === 'callback' &&
     by.callback !== undefined &&

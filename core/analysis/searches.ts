@@ -39,7 +39,9 @@ const calling = defineSearch('calls', (module: string, name: string, isInMacro: 
   const [parts, renamed, word] = [partsOf(module), renamingOf(module), new RegExp(String.raw`\b${called}`)];
   return (source) => {
     if (!runs(source) || !source.has(name) || !(isInMacro || parts.every(source.has))) return false;
-    return source.has(directly) || ((isEverywhere || isHomeOf(source, module) || source.has(renamed)) && source.has(word));
+    const isNamed = source.has(parts[0]);
+    if (isNamed && source.has(directly)) return true;
+    return (isEverywhere || isHomeOf(source, module) || (isNamed && source.has(renamed))) && source.has(word);
   };
 });
 

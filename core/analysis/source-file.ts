@@ -3,6 +3,7 @@
 import type { FileFacts } from '../elixir/facts';
 import type { Macros } from './macros';
 import type { Role } from './role';
+import type { Typing } from './typing';
 
 export interface SourceFile {
   /** Relative to the project. */
@@ -28,6 +29,7 @@ export type Derive<Data> = (file: FileFacts) => Data;
 /** Lists are in the order of the paths. */
 export interface Sources {
   readonly macros: Macros;
+  readonly typing: Typing;
   at(path: string): SourceFile | undefined;
   /** The file with any text that could stand there. */
   of(path: string, text: string): SourceFile;

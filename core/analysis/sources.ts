@@ -3,12 +3,13 @@
 import type { Extract } from '../elixir/extract';
 import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
-import { type Memo, memoIn, unrecorded } from '../incremental/reads';
+import { memoIn, unrecorded } from '../incremental/reads';
 import { fingerprintOf, mayHold } from '../text/fingerprint';
 import { type Macros, macrosIn } from './macros';
 import { defineQuestion, defineSearch, wholeText } from './questions';
 import { roleOf } from './role';
 import type { Derive, Recorder, SourceFile, Sources } from './source-file';
+import { type EditRun, editRun, noteFleeting, typingIn } from './typing';
 
 export type { Derive, SourceFile, Sources };
 
@@ -17,6 +18,12 @@ const keptText = 400_000;
 
 /** Edits after which a test that nobody made again is forgotten: each name that is typed makes one, and it holds the files of its time. */
 const keptEdits = 100;
+
+interface Tested {
+  readonly at: number;
+  readonly test: (source: SourceFile) => boolean;
+  readonly passed: readonly SourceFile[];
+}
 
 const origins = new WeakMap<FileFacts, SourceFile>();
 
@@ -35,13 +42,18 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
   const open = opener(extract, recorder);
   /** All states of the project share these: when each file was last changed, and when each test was last made. */
   const changedAt = new Map<string, number>();
-  const tested = new Map<string, { readonly at: number; readonly passed: readonly SourceFile[] }>();
+  const tested = new Map<string, Tested>();
   let clock = 0;
 
-  function stateOf(files: ReadonlyMap<string, SourceFile>, macros: Macros, now: number, known?: Homes): Sources {
+  function stateOf(files: ReadonlyMap<string, SourceFile>, macros: Macros, now: number, run: EditRun<Tested>, known?: Homes): Sources {
     let homes = known;
-    const filesOf = (modules: readonly Defined[]) => [...new Set(modules.map(({ path }) => files.get(path) as SourceFile))];
-    const byLastPart = new Map<string, Memo<readonly Defined[]>>();
+    const typing = typingIn(run, now);
+    function fileAt(path: string): SourceFile | undefined {
+      if (path === run.path) noteFleeting();
+      return files.get(path);
+    }
+    const filesOf = (modules: readonly Defined[]) => [...new Set(modules.map(({ path }) => fileAt(path) as SourceFile))];
+    const byLastPart = typing.table<string, readonly Defined[]>('last part');
     const ending = (last: string): readonly Defined[] =>
       memoIn(byLastPart, last, () => {
         homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
@@ -54,29 +66,51 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
         for (const holder of holders ?? []) holder.note?.(moduleNames, last);
         return found;
       });
-    const byModule = new Map<string, Memo<readonly SourceFile[]>>();
+    const byModule = typing.table<string, readonly SourceFile[]>('homes');
 
-    function passing(key: string, testOf: () => (source: SourceFile) => boolean): readonly SourceFile[] {
+    function testedNow(key: string, testOf: () => Tested['test']): Tested {
       const before = tested.get(key);
-      if (before?.at === now) return before.passed;
+      if (before?.at === now) return before;
+      const test = before?.test ?? testOf();
       const isStale = (path: string): boolean => (changedAt.get(path) ?? 0) > Math.min(before?.at ?? 0, now);
       const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : [...files.values()];
-      const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(testOf())].sort(byPath);
-      tested.set(key, { at: now, passed });
-      return passed;
+      const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(test)].sort(byPath);
+      const after = { at: now, test, passed };
+      tested.set(key, after);
+      return after;
+    }
+
+    function passing(key: string, testOf: () => Tested['test']): readonly SourceFile[] {
+      const search = testedNow(key, testOf);
+      if (run.path === undefined || run.last !== now || run.failed.has(key)) return search.passed;
+      if (search.passed.includes(files.get(run.path) as SourceFile)) noteFleeting();
+      else run.failed.set(key, search);
+      return search.passed;
+    }
+
+    /** The run of edits of the next state, in which only this file is another one. */
+    function runWith(edited: SourceFile, nextMacros: Macros): EditRun<Tested> {
+      const { path } = edited;
+      if (nextMacros !== macros || macros.standIn(path)) return editRun(undefined, clock);
+      const isSame = path === run.path && run.last === now && clock - run.first < keptEdits && namesIn(files.get(path)) === namesIn(edited);
+      if (!isSame || [...run.failed.values()].some(({ test }) => test(edited))) return editRun(path, clock);
+      for (const [key, { test, passed }] of run.failed) tested.set(key, { at: clock, test, passed });
+      run.last = clock;
+      return run;
     }
 
     /** A text that is not the file's is often asked about again at once. */
     let tried: SourceFile | undefined;
     return {
       macros,
+      typing,
       at(path) {
-        const source = files.get(path);
+        const source = fileAt(path);
         if (!source) recorder?.note(path, wholeText, '');
         return source;
       },
       of(path, text) {
-        const same = [files.get(path), tried].find((source) => source?.path === path && source.text === text);
+        const same = [fileAt(path), tried].find((source) => source?.path === path && source.text === text);
         return same ?? (tried = open(path, text, macros));
       },
       where({ name, testFor }, ...given) {
@@ -103,11 +137,12 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
           if (tested.size > 0 || files.size > 0) changedAt.set(path, clock);
           if (kept && namesIn(files.get(path)) !== namesIn(next.get(path))) kept = undefined;
         }
-        return stateOf(next, nextMacros, clock, kept);
+        const edited = changes.size === 1 ? next.get([...changes.keys()][0] as string) : undefined;
+        return stateOf(next, nextMacros, clock, edited ? runWith(edited, nextMacros) : editRun(undefined, clock), kept);
       },
     };
   }
-  return stateOf(new Map(), macrosIn(new Map(), extract), clock);
+  return stateOf(new Map(), macrosIn(new Map(), extract), clock, editRun(undefined, clock));
 }
 
 function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {
@@ -146,8 +181,10 @@ function opener(extract: Extract, recorder?: Recorder): (path: string, text: str
       text,
       earlier,
       role: roleOf(path),
-      has: (word) =>
-        typeof word === 'string' ? mayHold((fingerprint ??= fingerprintOf(text)), word) && text.includes(word) : word.test(text),
+      has: earlier
+        ? remembering(text)
+        : (word) =>
+            typeof word === 'string' ? mayHold((fingerprint ??= fingerprintOf(text)), word) && text.includes(word) : word.test(text),
       note: recorder && ((question, argument = '') => recorder.note(path, question, argument)),
       facts() {
         source.note?.(wholeText);
@@ -170,6 +207,19 @@ function opener(extract: Extract, recorder?: Recorder): (path: string, text: str
       },
     };
     return source;
+  };
+}
+
+/** `has` of an edited file, which all searches test again. Many of them ask for the same words. */
+function remembering(text: string): SourceFile['has'] {
+  const [words, patterns] = [new Map<string, boolean>(), new Map<string, boolean>()];
+  let fingerprint: Uint8Array | undefined;
+  return (word) => {
+    const isWord = typeof word === 'string';
+    if (isWord && !mayHold((fingerprint ??= fingerprintOf(text)), word)) return false;
+    const [known, key] = [isWord ? words : patterns, String(word)];
+    if (!known.has(key)) known.set(key, isWord ? text.includes(word) : word.test(text));
+    return known.get(key) === true;
   };
 }
 

@@ -144,11 +144,19 @@ function rootsOf(mixes: readonly MixFile[]): readonly { readonly directory: stri
   return mixes[0]?.directory === '' ? mixes : [{ directory: '' }, ...mixes];
 }
 
+let lastLock: { readonly text: string; readonly versions: ReturnType<typeof readLock> } | undefined;
+
+/** The project is rebuilt after every edit, mostly with the same lock. */
+function lockedIn(text: string): ReturnType<typeof readLock> {
+  if (lastLock?.text !== text) lastLock = { text, versions: readLock(text) };
+  return lastLock.versions;
+}
+
 function dependenciesOf(mixes: readonly MixFile[], texts: readonly TextFile[]): ReadonlyMap<string, Dependency> {
   const locked = new Map<string, string | undefined>();
   const locks = new Set(['mix.lock', ...mixes.map(({ directory }) => (directory === '' ? 'mix.lock' : `${directory}/mix.lock`))]);
   const inOrder = texts.filter((t) => t.kind === 'lock' && locks.has(t.path)).sort((a, b) => a.path.length - b.path.length);
-  for (const { text } of inOrder) for (const [name, version] of readLock(text)) if (!locked.has(name)) locked.set(name, version);
+  for (const { text } of inOrder) for (const [name, version] of lockedIn(text)) if (!locked.has(name)) locked.set(name, version);
   const found = new Map<string, Dependency>();
   for (const { mix, path } of mixes) {
     for (const { name, requirement, isElsewhere, only, range } of mix.dependencies) {

@@ -261,6 +261,60 @@ for (const name of ['board', 'inventory', 'tickets']) {
   });
 }
 
+test('while one file is typed in, each state has the findings of a fresh run, also when it is asked after a later one', () => {
+  const texts: Record<string, string | undefined> = {
+    ...changing('Shop.Stock.drop(item.id)'),
+    'lib/stock.ex': 'defmodule Shop.Stock do\n  def drop(id), do: Shop.Typed.drop(id)\nend',
+    'lib/rates.ex': `defmodule Shop.Rates do
+  def get(id), do: Cachex.fetch(:rates, id, fn -> Shop.Repo.get(Shop.Rate, id) end)
+  def change(rate, changeset) do
+    Shop.Repo.update!(Shop.Rate.changeset(rate, changeset))
+    Cachex.del(:rates, rate.id)
+  end
+end
+defmodule Shop.Rate do
+  use Ecto.Schema
+  def nodes, do: :erpc.multicall(Node.list(), Shop.Rate, :nodes, [])
+end`,
+  };
+  const told = (sources: Sources) => findingsIn(sources, Object.keys(texts)).map((finding) => JSON.stringify(finding));
+  const typedAs = (body: string, name = 'Shop.Typed'): Texts => ({
+    'lib/typed.ex': `defmodule ${name} do\n  def drop(id), do: ${body}\nend`,
+  });
+  const [idle, clearing, expiring] = [typedAs('id'), typedAs('Cachex.del(:prices, id)'), typedAs('Cachex.put(:rates, id, 1, ttl: 5)')];
+  // The file gets a call, loses it, begins and ceases to name a cache, and defines another module.
+  const typed = [
+    idle,
+    typedAs('id + 1'),
+    clearing,
+    idle,
+    idle,
+    expiring,
+    idle,
+    clearing,
+    typedAs('Cachex.del(:prices, id)', 'Other'),
+    clearing,
+  ];
+  const expected = typed.map((file) => told(fresh({ ...texts, ...file })));
+  assert.equal(new Set(expected.map(String)).size, 3);
+  for (const isLate of [false, true]) {
+    let before: Sources | undefined;
+    for (const [at, file] of typed.entries()) {
+      const sources = edited(before ?? fresh(texts), file);
+      if (before && isLate) assert.deepEqual(told(before), expected[at - 1]);
+      if (!isLate || at % 2 === 1) assert.deepEqual(told(sources), expected[at]);
+      before = sources;
+    }
+  }
+});
+
+test('what was found out without the file that is typed in is kept for the next keystroke', () => {
+  const first = edited(fresh(shop), { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 1\nend' });
+  const before = codeOf(first).functionsOf('Shop.Prices');
+  const second = edited(first, { 'lib/typed.ex': 'defmodule Typed do\n  def f, do: 12\nend' });
+  assert.equal(codeOf(second).functionsOf('Shop.Prices'), before);
+});
+
 test('a text has the same syntax after a keystroke as when it is read alone', async () => {
   const { read } = await loadParser();
   const random = randomFrom(1);

@@ -1,6 +1,6 @@
 /** Who is told what through PubSub: the topics that a process subscribes to, and the messages that are broadcast to them. */
 
-import { type Code, onceInCode } from '../../../analysis/code';
+import { type Code, onceForName } from '../../../analysis/code';
 import {
   calleesOf,
   callersOfFunction,
@@ -85,7 +85,7 @@ const subscribeWords = new RegExp(`\\b(?:${namesOf(functionsWhere(subscribing)).
 
 export const subscribes = searchFor(subscribeWords, (code, call) => subscribing(libraryOf(code, call)));
 
-const byTopic = onceInCode<'all', ReadonlyMap<string, readonly Broadcast[]>>();
+const byTopic = onceForName<ReadonlyMap<string, readonly Broadcast[]>>();
 
 /** All messages that the project broadcasts to a topic, as far as it is written what they are. */
 export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
