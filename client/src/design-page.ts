@@ -1,5 +1,5 @@
 /** The design page and the simulator: panels that work everything out themselves; what touches files is done here. */
-import { type ExtensionContext, env, Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
+import { type ExtensionContext, ViewColumn, type WebviewPanel, window } from 'vscode';
 import { decide } from '../../design/decide/decide';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
@@ -7,13 +7,13 @@ import { toFile } from '../../design/simulate/file/format';
 import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 import type { Scenario } from '../../design/simulate/types';
 import { createOutbox, isAcknowledgement } from '../webview/delivery';
-import { documentOf } from '../webview/html';
 import { isToExtension, type ToExtension, type ToPage } from '../webview/messages';
 import { createFiles } from './design/code';
 import { tell } from './design/outcome';
 import { projectOf } from './design/project';
 import { saveDecision } from './design/save';
 import type { Outcome } from './knowledge-base';
+import { copy, loadPage } from './panels';
 
 type PageKind = 'design' | 'simulator';
 
@@ -55,7 +55,6 @@ function newPage(context: ExtensionContext, kind: PageKind): Page {
 
 function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPanel): Page {
   const { webview } = panel;
-  const dist = Uri.joinPath(context.extensionUri, 'dist');
   const post = (message: ToPage) => void webview.postMessage(message);
   const outbox = createOutbox(post);
   const page: Page = { panel, tell: outbox.send };
@@ -83,9 +82,7 @@ function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPan
   ];
   if (kind === 'simulator') simulator = page;
   panel.title = titles[kind];
-  webview.options = { enableScripts: true, localResourceRoots: [dist] };
-  const script = webview.asWebviewUri(Uri.joinPath(dist, 'webview.js')).toString();
-  webview.html = documentOf({ kind, script, nonce: crypto.randomUUID() });
+  loadPage(context, webview, kind);
   return page;
 }
 
@@ -94,8 +91,7 @@ async function perform(message: Exclude<ToExtension, { type: 'ready' }>, context
   try {
     switch (message.type) {
       case 'copy':
-        await env.clipboard.writeText(message.text);
-        window.setStatusBarMessage('Copied.', 3000);
+        await copy(message.text);
         return undefined;
       case 'create-files':
         return await createFiles(decide(readSituation(message.answers).situation));

@@ -1,5 +1,5 @@
-/** What the panels of the diagnosis page and the race page share. */
-import { commands, type ExtensionContext, Range, Uri, ViewColumn, type Webview, type WebviewPanel } from 'vscode';
+/** What the panels of the pages share. */
+import { commands, type ExtensionContext, env, Range, Uri, ViewColumn, type Webview, type WebviewPanel, window } from 'vscode';
 import { documentOf, type PageKind } from '../webview/html';
 
 export function loadPage({ extensionUri }: ExtensionContext, webview: Webview, kind: PageKind): void {
@@ -7,6 +7,11 @@ export function loadPage({ extensionUri }: ExtensionContext, webview: Webview, k
   webview.options = { enableScripts: true, localResourceRoots: [dist] };
   const script = webview.asWebviewUri(Uri.joinPath(dist, 'webview.js')).toString();
   webview.html = documentOf({ kind, script, nonce: crypto.randomUUID() });
+}
+
+export async function copy(text: string): Promise<void> {
+  await env.clipboard.writeText(text);
+  window.setStatusBarMessage('Copied.', 3000);
 }
 
 /** Where a link opens, so that the page stays in view. */

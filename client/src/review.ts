@@ -13,7 +13,7 @@ import {
 } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand, type FileParams, type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
-import { reviewPage } from '../webview/review-page';
+import { reviewPage } from '../webview/review/page';
 import { chooseFolder } from './folders';
 
 /** Opens a file at a line, which counts from 1: what the links of the page run. */

@@ -5,32 +5,37 @@ import '@vscode-elements/elements/dist/vscode-label/index.js';
 import '@vscode-elements/elements/dist/vscode-option/index.js';
 import '@vscode-elements/elements/dist/vscode-single-select/index.js';
 import '@vscode-elements/elements/dist/vscode-textfield/index.js';
+import { lookStyle } from '../../core/picture/look';
 import { pictureStyle } from '../../core/picture/page';
+import controlsStyle from './controls.css';
+import designStyle from './design/design.css';
+import evaluationStyle from './design/evaluation.css';
+import figuresStyle from './design/figures.css';
 import { runDesign } from './design/page';
-import { designStyle } from './design/styles';
+import questionsStyle from './design/questions.css';
 import diagnosisStyle from './diagnosis/diagnosis.css';
 import { runDiagnosis } from './diagnosis/page';
-import drillStyle from './drill/drill.css';
 import { runDrill } from './drill/page';
 import type { PageKind } from './html';
 import { runRace } from './race/page';
 import raceStyle from './race/race.css';
-import { runSimulator } from './simulator-page';
-import style from './style.css';
+import { runSimulator } from './simulator/page';
+import simulatorStyle from './simulator/simulator.css';
 
+/** A page has the shared look and its own style, never that of another page. */
 const pages: Readonly<Record<PageKind, { readonly style: string; run(root: HTMLElement): void }>> = {
-  simulator: { style, run: runSimulator },
-  design: { style: style + designStyle, run: runDesign },
-  diagnosis: { style: style + designStyle + diagnosisStyle, run: runDiagnosis },
-  race: { style: style + designStyle + diagnosisStyle + raceStyle, run: runRace },
-  drill: { style: style + pictureStyle + drillStyle, run: runDrill },
+  simulator: { style: simulatorStyle, run: runSimulator },
+  design: { style: designStyle + questionsStyle + figuresStyle + evaluationStyle, run: runDesign },
+  diagnosis: { style: diagnosisStyle, run: runDiagnosis },
+  race: { style: raceStyle, run: runRace },
+  drill: { style: pictureStyle, run: runDrill },
 };
 
 const root = document.getElementById('page') ?? document.body;
 const page = pages[root.dataset.kind as PageKind];
 
 const sheet = new CSSStyleSheet();
-sheet.replaceSync(page.style);
+sheet.replaceSync(lookStyle + controlsStyle + page.style);
 document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
 
 page.run(root);

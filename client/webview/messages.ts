@@ -1,4 +1,5 @@
 /** What the pages and the extension say to each other: plain data, which either side checks before it uses it. */
+import type { Place } from '../../core/picture/types';
 import type { ProjectFacts } from '../../design/code/types';
 
 /** What a page asks of the extension. Answers are read like those of a file. */
@@ -17,12 +18,21 @@ export type ToPage =
   | { readonly type: 'answers'; readonly answers: unknown }
   /** A scenario in the form of a file for the simulator. */
   | { readonly type: 'simulation'; readonly scenario: unknown }
-  /** For the diagnosis page: a `ShownInvestigation`. */
-  | { readonly type: 'investigation'; readonly shown: unknown }
-  /** For the race page: a `ShownRace`. */
-  | { readonly type: 'race'; readonly shown: unknown }
-  /** For the drill page: a `ShownDrill`. */
-  | { readonly type: 'drill'; readonly shown: unknown };
+  | { readonly type: ResultType; readonly shown: unknown };
+
+/** What is shown is a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
+export type ResultType = 'investigation' | 'race' | 'drill';
+
+/** What a link to the source asks. */
+export type OpenPlace = { readonly type: 'open-place' } & Place;
+
+export function isOpenPlace(value: unknown): value is OpenPlace {
+  return isRecord(value) && value.type === 'open-place' && typeof value.path === 'string' && isLine(value.line);
+}
+
+export function isLine(value: unknown): value is number {
+  return typeof value === 'number' && Number.isInteger(value) && value >= 1;
+}
 
 const toExtension: Readonly<Record<ToExtension['type'], 'text' | 'answers' | undefined>> = {
   ready: undefined,

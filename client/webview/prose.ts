@@ -18,7 +18,7 @@ export function steps(items: readonly string[]): TemplateResult {
 
 /** A table with a caption for screen readers; the first cell of a row is its header. On narrow pages rows become cards. */
 export function table(caption: string, head: readonly string[], rows: readonly (readonly unknown[])[]): TemplateResult {
-  return html`<table>
+  return html`<table class="stacking">
     <caption class="quiet-caption">${caption}</caption>
     <thead><tr>${head.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
     <tbody>${rows.map(

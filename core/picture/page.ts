@@ -3,10 +3,10 @@ import { escaped } from '../text/svg';
 import { counted, seconds } from '../text/words';
 import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
+import { heading, prose, sign } from './look';
 import style from './picture.css';
 import type { Failure, Picture, Place, Scenario, Status, Step } from './types';
 
-/** It expects the colours `--ink`, `--paper`, `--quiet`, `--line`, `--good`, `--bad`, `--caution` and `--cp`. */
 export const pictureStyle: string = style;
 
 /** What differs between the editor and the file. Each returns HTML. */
@@ -16,11 +16,11 @@ export interface Host {
 }
 
 const statuses: Readonly<Record<Status, { readonly sign: string; readonly word: string }>> = {
-  failed: { sign: '✕', word: 'failed' },
-  passed: { sign: '✓', word: 'passed' },
-  survived: { sign: '?', word: 'survived, unchecked' },
-  inconclusive: { sign: '!', word: 'inconclusive' },
-  'not-run': { sign: '–', word: 'not run' },
+  failed: { sign: sign('bad'), word: 'failed' },
+  passed: { sign: sign('good'), word: 'passed' },
+  survived: { sign: sign('caution', '?'), word: 'survived, unchecked' },
+  inconclusive: { sign: sign('caution'), word: 'inconclusive' },
+  'not-run': { sign: sign('neutral'), word: 'not run' },
 };
 
 /** Further failures have their drawing folded. */
@@ -28,7 +28,7 @@ const openScenes = 3;
 const openDetails = 3;
 
 export function signOf(status: Status): string {
-  return `<span class="status ${status}" aria-hidden="true">${statuses[status].sign}</span>`;
+  return statuses[status].sign;
 }
 
 export function verdictOf({ status, failures, scenarios }: Picture): string {
@@ -53,10 +53,13 @@ function findingsIn(failures: readonly Failure[]): string {
 
 export function headerOf(picture: Picture, host: Host): string {
   const { name, status, nodes, place, stopped } = picture;
-  const facts = [`<strong>${verdictOf(picture)}</strong>`, counted(nodes, 'node'), ...(place ? [host.place(place)] : [])];
-  return `<h1 tabindex="-1">${signOf(status)}<span>${escaped(name)}</span></h1><p class="verdict ${status}">${facts.join(' · ')}</p>${
-    stopped === undefined ? '' : `<p class="warning">${prose(stopped)}</p>`
-  }`;
+  const facts = ['Drill', counted(nodes, 'node'), ...(place ? [host.place(place)] : [])];
+  const isOpen = status === 'survived' || status === 'inconclusive';
+  return [
+    heading('Prove', facts, escaped(name), signOf(status)),
+    `<p class="verdict${isOpen ? ' callout caution' : ''}"><strong>${verdictOf(picture)}</strong></p>`,
+    stopped === undefined ? '' : `<p class="callout caution">${prose(stopped)}</p>`,
+  ].join('');
 }
 
 export function bodyOf(picture: Picture, host: Host): string {
@@ -97,13 +100,13 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen:
   return `<section class="failure">${failures.map((failure) => headlineOf(failure, host)).join('')}${isOpen ? story : fold('Timeline and steps', story)}</section>`;
 }
 
-function headlineOf({ message, place, source, rule, scenario, runs, details, possibleCauses = [] }: Failure, host: Host): string {
+function headlineOf({ message, place, source, rule, severity, scenario, runs, details, possibleCauses = [] }: Failure, host: Host): string {
   const facts = [host.place(place), `scenario ${escaped(scenario)}`, `${runs.failed} of ${counted(runs.of, 'run')}`, host.rule(rule)];
   const list = (lines: readonly string[]) =>
     lines.length > 0 ? `<ul class="details">${lines.map((line) => `<li>${prose(line)}</li>`).join('')}</ul>` : '';
   const shown = details.length > openDetails + 1 ? openDetails : details.length;
   return [
-    `<div class="headline"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>`,
+    `<div class="headline callout ${severity === 'warning' ? 'caution' : 'bad'}"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>`,
     sourceView(place, source),
     list(details.slice(0, shown)),
     shown < details.length ? `<details><summary>${details.length - shown} more</summary>${list(details.slice(shown))}</details>` : '',
@@ -116,7 +119,7 @@ function headlineOf({ message, place, source, rule, scenario, runs, details, pos
 }
 
 function sourceView({ line }: Place, source: string | undefined): string {
-  return source === undefined ? '' : `<p class="source"><span>${Number(line)}</span><samp>${escaped(source)}</samp></p>`;
+  return source === undefined ? '' : `<p class="listing source"><span>${Number(line)}</span><samp>${escaped(source)}</samp></p>`;
 }
 
 /** The steps of all these failures in the order of time, each once. */
@@ -149,10 +152,4 @@ function fold(summary: string, content: string): string {
 
 function bullets(items: readonly string[]): string {
   return `<ul>${items.map((item) => `<li>${prose(item)}</li>`).join('')}</ul>`;
-}
-
-/** What stands between backticks is code. */
-function prose(sentence: string): string {
-  const parts = escaped(sentence).split('`');
-  return parts.length % 2 === 0 ? parts.join('`') : parts.map((part, index) => (index % 2 === 1 ? `<code>${part}</code>` : part)).join('');
 }

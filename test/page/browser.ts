@@ -40,7 +40,8 @@ export interface DesignPage {
 
 export interface Opening {
   readonly kind?: PageKind;
-  readonly theme?: ThemeName;
+  /** `none` is a browser outside VS Code. */
+  readonly theme?: ThemeName | 'none';
   readonly width?: number;
   readonly height?: number;
   /** What VS Code kept of the page. */
@@ -115,7 +116,7 @@ async function newPage(html: string, { theme = 'Dark Modern', width = 1280, heig
     return route.abort();
   });
   const page = await context.newPage();
-  await page.addInitScript(dress, themes[theme]);
+  if (theme !== 'none') await page.addInitScript(dress, themes[theme]);
   return page;
 }
 

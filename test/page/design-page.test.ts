@@ -328,6 +328,18 @@ test('what it is gives the answer; each reply may change it, can be given with t
   await page.page.locator('.answered', { hasText: 'None of these' }).waitFor();
 });
 
+test('the empty page offers every use case, and the keyboard continues at the decision', async () => {
+  const page = await openPage(editor);
+  await page.page.getByText('Reading the project…').waitFor();
+  await show(page, {});
+  assert.deepEqual(
+    await page.page.locator('.use-cases strong').allInnerTexts(),
+    kindChoices.map(({ text }) => text),
+  );
+  await page.page.getByRole('button', { name: 'Shopping cart' }).press('Enter');
+  assert.equal(await page.page.locator('h1:focus').innerText(), shown(reportFor({ kind: 'cart' }).selected.sentence));
+});
+
 test('a number is read as people write it, and one that is none is named in its field', async () => {
   const page = await openPage({ state: { answers: { ...cart, nodes: 3 } } });
   await page.page.locator('.answered', { hasText: '3 nodes' }).click();

@@ -86,7 +86,7 @@ test('at any width a span has at most one label, which stays inside it', async (
 });
 
 test('the file has no script, loads nothing, follows the colour scheme, and is accessible', async () => {
-  const page = await openStatic(htmlOf([twoLeaders(), staysSplit()].map((story) => draw(story))));
+  const page = await openStatic(htmlOf([twoLeaders(), staysSplit()].map((story) => draw(story))), { theme: 'none' });
   assert.equal(await page.locator('script, link, [src], [href]:not([href^="#"])').count(), 0);
   const backgrounds = new Set<string>();
   for (const colorScheme of ['light', 'dark'] as const) {

@@ -1,39 +1,11 @@
 /** The page of a race as it was built, used as a person does. */
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
-import { type Failure, isRaceRequest, type ShownRace, type Step, shownFormat } from '../../client/webview/race/messages';
+import { isRaceRequest } from '../../client/webview/race/messages';
 import { closeBrowser, type Opening, openPage, themeNames, violations } from './browser';
+import { raceFailure as failure, shownRace as shown } from './samples';
 
 after(closeBrowser);
-
-const step = (side: Step['side'], label: string, line: number): Step => ({ side, node: side, label, path: 'lib/shop.ex', line });
-
-const failure: Failure = {
-  rule: 'race-not-serializable',
-  message: 'Shop.buy/2 races with itself: both calls succeed, but in any serial order one is refused.',
-  path: 'lib/shop.ex',
-  line: 29,
-  nodes: 2,
-  calls: { a: 'Shop.buy/2', b: 'Shop.buy/2' },
-  steps: [
-    step('a', 'SELECT items', 28),
-    step('b', 'SELECT items', 28),
-    step('b', 'UPDATE items', 29),
-    { side: 'b', node: 'a', label: ':ets.insert :stock', process: 'Shop.Cache' },
-    step('a', 'UPDATE items', 29),
-  ],
-  differences: ['items.stock: -1; in a serial order: 0', 'call b: :ok; in a serial order: {:error, :sold_out}'],
-  raceFile: { name: 'shop_buy.race.exs', text: 'version 1\n' },
-};
-
-const shown: ShownRace = {
-  format: shownFormat,
-  root: 'file:///shop',
-  item: 'scenario',
-  scenario: { name: 'Shop.buy/2 with itself', path: 'test/shop_test.exs', line: 12, notes: ['Not compared: orders.token.'] },
-  failure,
-  isSaved: false,
-};
 
 const open = (state: unknown, opening: Opening = {}) => openPage({ kind: 'race', state, ...opening });
 
@@ -50,13 +22,14 @@ test('each step is in the column of its call, and the keyboard reaches every but
     ['5', 'UPDATE items lib/shop.ex:29 ✕ Reported here', ''],
   ]);
   assert.deepEqual(await page.locator('.evidence li').allTextContents(), failure.differences);
-  for (let control = 0; control < 8; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  for (let control = 0; control < 9; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await asked('explain-race');
   await page.evaluate('say({ type: "ready" })');
   const place = (line: number, path = 'lib/shop.ex') => ({ type: 'open-place', path, line });
   assert.deepEqual(said.filter(isRaceRequest), [
     place(12, 'test/shop_test.exs'),
-    ...['save-race', 'run-race', 'explain-race'].map((type) => ({ type })),
+    place(29),
+    ...['explain-race', 'save-race', 'run-race'].map((type) => ({ type })),
     ...[28, 28, 29, 29].map((line) => place(line)),
   ]);
   assert.deepEqual(complaints, []);

@@ -1,23 +1,10 @@
 /** The page that shows a review of a cluster. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import test, { after } from 'node:test';
-import { reviewPage } from '../../client/webview/review-page';
-import { documentOf, type ReviewDocument } from '../../core/review/document';
 import { closeBrowser, openStatic, picture, themeNames, violations } from './browser';
+import { reviewHtml as pageOf, reviewOf } from './samples';
 
 after(closeBrowser);
-
-function reviewOf(project: string): ReviewDocument {
-  return documentOf(
-    JSON.parse(execFileSync(process.execPath, ['dist/cli.js', 'review', '--format', 'json', project], { encoding: 'utf8' })),
-  );
-}
-
-function pageOf(review: ReviewDocument): string {
-  const commands = { open: 'netsplit.openPlace', explain: 'netsplit.explainRule' };
-  return reviewPage(review, { nonce: 'test', commands, uriOf: (path) => `file:///project/${path}` });
-}
 
 const inventory = reviewOf('examples/inventory');
 

@@ -54,7 +54,7 @@ test('network, play button, verdict and timeline are seen at once, and no label 
 test('another kind and way can be chosen, links be cut and healed, and clients ask', async () => {
   const page = await openPage(editor);
   const button = (name: string | RegExp) => page.page.getByRole('button', { name });
-  await page.choose('What it is', 'Shopping cart');
+  await page.choose('What is it?', 'Shopping cart');
   await page.choose('Kept or run with', 'CRDT with delta_crdt');
   await page.page.getByRole('heading', { name: /^Safe: Whatever Ann puts into her cart/ }).waitFor();
   await page.picture('simulator cart');
@@ -67,7 +67,7 @@ test('another kind and way can be chosen, links be cut and healed, and clients a
   await page.reload();
   await page.page.getByRole('listitem').filter({ hasText: 'Ann adds gloves (n1): yes' }).first().waitFor();
   await button('Reset').click();
-  await page.choose('What it is', 'Stock, seats, quotas');
+  await page.choose('What is it?', 'Stock, seats, quotas');
   await page.page.getByRole('heading', { name: /^Unsafe: \w+ and \w+ both bought the last socks/ }).waitFor();
   assert.equal(await page.page.getByRole('combobox', { name: 'Kept or run with' }).innerText(), 'CRDT with delta_crdt');
   await page.picture('simulator broken');
@@ -99,11 +99,11 @@ for (const theme of themeNames) {
 
 test('a story is picked, and stays when the way changes', async () => {
   const page = await openPage(editor);
-  await page.choose('What happens', 'One-way cut');
+  await page.choose('What happens?', 'One-way cut');
   await page.page.getByText('Only Bob bought the last socks: the request (n1, 1.5 s) got no answer, but was applied.').waitFor();
   await page.picture('simulator one-way');
-  await page.choose('What happens', 'Clock drift: fast');
-  await page.choose('What it is', kindTitle('leader'));
+  await page.choose('What happens?', 'Clock drift: fast');
+  await page.choose('What is it?', kindTitle('leader'));
   await page.page.getByRole('heading', { name: /^Safe: One node at a time/ }).waitFor();
   await page.choose('Kept or run with', 'A lease that ends by the wall clock');
   await page.page.getByRole('heading', { name: 'Unsafe: n1 and n5 both held the clean-up role.' }).waitFor();
@@ -119,7 +119,7 @@ test('a scenario file is shown, can be changed, and is still there after a reloa
   await page.reload();
   await page.page.getByRole('listitem').filter({ hasText: '3. read x (n2): yes, 1' }).waitFor();
   await page.picture('simulator file');
-  await page.choose('What it is', kindTitle('cart'));
+  await page.choose('What is it?', kindTitle('cart'));
   await page.page.getByRole('heading', { name: /^Safe: Whatever Ann puts/ }).waitFor();
   assert.deepEqual(page.complaints, []);
 });

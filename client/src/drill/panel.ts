@@ -2,14 +2,14 @@
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/drill/messages';
-import { createResultPanel, type ResultPanel } from '../lab/panel';
+import { createRunPanel, type RunPanel } from '../lab/panel';
 import { openLine } from '../panels';
 
-export type DrillPanel = ResultPanel<ShownDrill>;
+export type DrillPanel = RunPanel<ShownDrill>;
 
 export function createDrillPanel(context: ExtensionContext, runAgain: (shown: ShownDrill) => Promise<void>): DrillPanel {
-  return createResultPanel(context, {
-    kind: 'drill',
+  return createRunPanel(context, {
+    tool: 'drill',
     title: 'Drill',
     isShown: isShownDrill,
     async receive(message, shown, column) {

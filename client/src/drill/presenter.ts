@@ -1,7 +1,7 @@
 /** The results of `netsplit drill` as texts and as the picture page. See docs/drill.md. */
 import type { ExtensionContext } from 'vscode';
 import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
-import type { Place } from '../../webview/race/messages';
+import type { Place } from '../../../core/picture/types';
 import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
 import type { Origin, Presenter, RunAgain } from '../lab/presenter';
 import { createDrillPanel } from './panel';

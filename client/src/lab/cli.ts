@@ -1,6 +1,6 @@
 /** `--format events` of `netsplit race` and `netsplit drill`, as far as the editor reads both alike. See docs/lab.md. */
 import type { CancellationToken } from 'vscode';
-import type { Place } from '../../webview/race/messages';
+import type { Place } from '../../../core/picture/types';
 import type { ToolName } from './tools';
 
 /** A pair of calls, or a drill. */

@@ -1,6 +1,6 @@
 /** Turns the events of one run of the CLI into test states, messages, output and squiggles. */
 import { Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
-import type { Place } from '../../webview/race/messages';
+import type { Place } from '../../../core/picture/types';
 import type { LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
 import type { FailureOf, Origin, Presenter } from './presenter';

@@ -2,15 +2,15 @@
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
-import { createResultPanel, type ResultPanel } from '../lab/panel';
+import { createRunPanel, type RunPanel } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
 import { openLine } from '../panels';
 
-export type RacePanel = ResultPanel<ShownRace>;
+export type RacePanel = RunPanel<ShownRace>;
 
 export function createRacePanel(context: ExtensionContext, runAgain: (shown: ShownRace) => Promise<void>): RacePanel {
-  return createResultPanel(context, {
-    kind: 'race',
+  return createRunPanel(context, {
+    tool: 'race',
     title: 'Race',
     isShown: isShownRace,
     async receive(message, shown, column) {

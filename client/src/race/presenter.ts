@@ -1,6 +1,7 @@
 /** The results of `netsplit race` as texts and as the race page. See docs/lab.md. */
 import type { ExtensionContext } from 'vscode';
-import { type Failure, isShownRace, type Place, type ShownRace, shownFormat } from '../../webview/race/messages';
+import type { Place } from '../../../core/picture/types';
+import { type Failure, isShownRace, type ShownRace, shownFormat } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';
 import type { Presenter, RunAgain } from '../lab/presenter';
 import { kindOf } from '../lab/tree';

@@ -5,12 +5,13 @@ import { sidesOf } from '../../../design/evaluate/guarantee';
 import { keptExplanation, keptTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
 import { scenarioOfDecision } from '../../../design/simulate/scenario-for';
+import { eyebrow, listSection, section, title } from '../parts';
 import { prose, steps } from '../prose';
 import { codeView } from './code';
 import { evaluationTabs } from './evaluation';
 import type { DecidedPage } from './model';
 import { partitionFigure } from './partition';
-import { capBadge, definitions, listSection, section } from './parts';
+import { capBadge, definitions } from './parts';
 import { tabsView } from './tabs';
 import { tradeOffFigure } from './trade-off';
 
@@ -18,24 +19,26 @@ export function answerView(page: DecidedPage): TemplateResult {
   const { decision, selected } = page;
   const tabs = [{ id: 'decision', title: 'Decision', content: () => firstScreen(page) }, ...evaluationTabs(page)];
   return html`
-    <section class="verdict" aria-live="polite">
-      <div class="eyebrow"><p class="quiet">${titleOf(decision.situation)}</p>${standing(page)}</div>
-      <h1>${prose(selected.sentence)}</h1>
-      <p class="guarantee">${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>
-    </section>
-    ${actions(page)}
+    <header>
+      <div class="verdict" aria-live="polite">
+        <div class="first-line">${eyebrow('Design', titleOf(decision.situation))}${standing(page)}</div>
+        ${title(prose(selected.sentence))}
+        <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>
+      </div>
+      ${actions(page)}
+    </header>
     ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}
   `;
 }
 
 /** Says whether the option that is shown is the recommended one, and offers the way back. */
 function standing({ selected, recommended, pick, focus }: DecidedPage): TemplateResult {
-  if (selected.option === recommended.option) return html`<p class="standing">Recommended</p>`;
+  if (selected.option === recommended.option) return html`<p class="standing badge good">Recommended</p>`;
   const back = () => {
     pick(recommended.option);
     focus('.parts [role="tab"][aria-selected="true"]');
   };
-  return html`<p class="standing picked">
+  return html`<p class="standing picked callout caution">
     <strong>${selected.ruledOut ? 'Not recommended: ruled out.' : 'Not the recommended option.'}</strong>
     <button type="button" class="link" @click=${back}>Back to ${prose(recommended.name)}</button>
   </p>`;
@@ -74,7 +77,7 @@ function firstScreen(page: DecidedPage): TemplateResult {
         ${isCrowded ? scores : nothing}
       </div>
     </div>
-    ${risk === undefined ? nothing : html`<p class="risk"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
+    ${risk === undefined ? nothing : html`<p class="callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
     <div class="columns">
       ${section('Steps', steps(selected.steps))}
       ${section('Each side of a partition', definitions(sidesOf(selected).map(([label, text]) => ({ label, text }))))}

@@ -2,9 +2,9 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { startText } from '../../../design/code/code';
 import type { CodeFile } from '../../../design/code/types';
+import { listing, section, sign } from '../parts';
 import { bullets, prose } from '../prose';
 import type { DecidedPage } from './model';
-import { listing, section, sign } from './parts';
 import { tabsView } from './tabs';
 
 export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
@@ -15,7 +15,7 @@ export function codeView(page: DecidedPage): TemplateResult | typeof nothing {
   const tabs = files.map((file) => ({ id: file.path, title: shortName(file, files), content: () => fileView(page, file) }));
   return html`<section class="code">
     <h2>Code</h2>
-    ${tested ? html`<p class="tested">${sign(tested.level === 'compiled' ? 'degraded' : 'works')} ${prose(tested.text)}</p>` : nothing}
+    ${tested ? html`<p class="tested">${sign(tested.level === 'compiled' ? 'caution' : 'good')} ${prose(tested.text)}</p>` : nothing}
     ${notes.length > 0 || start ? bullets([...(start ? [start] : []), ...notes]) : nothing}
     ${tabsView({ name: 'files', label: 'Files', open: page.view.file, select: (file) => page.setView({ file }) }, tabs)}
   </section>`;
@@ -30,7 +30,7 @@ function shortName({ path }: CodeFile, files: readonly CodeFile[]): string {
 function fileView({ ask }: DecidedPage, { path, text, what, edit }: CodeFile): TemplateResult {
   return html`<div class="file-head">
       <p><code>${path}</code> ${edit ? html`<strong>Your file, after the edit.</strong>` : nothing} ${prose(what)}</p>
-      <button type="button" class="link" @click=${() => ask({ type: 'copy', text })}>Copy</button>
+      <button type="button" class="small" @click=${() => ask({ type: 'copy', text })}>Copy</button>
     </div>
     ${listing(path, text)}`;
 }

@@ -2,9 +2,10 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import type { AlgorithmVerdict, ComparedOption } from '../../../design/evaluate/types';
+import { sign } from '../parts';
 import { bullets, prose } from '../prose';
 import type { DecidedPage } from './model';
-import { capBadge, sign } from './parts';
+import { capBadge } from './parts';
 
 export function optionCards(page: DecidedPage): TemplateResult {
   return html`<div class="comparison">${repeat(
@@ -18,17 +19,17 @@ function optionCard(page: DecidedPage, compared: ComparedOption): TemplateResult
   const { option, name, score, why, ruledOut, pros, cons } = compared;
   return html`<section class="card ${option === page.selected.option ? 'current' : ''}">
     <div class="card-head">
-      <h2>${prose(name)}${option === page.recommended.option ? html` <span class="quiet">★ Recommended</span>` : nothing}</h2>
+      <h2>${prose(name)}${option === page.recommended.option ? html` <span class="badge good">★ Recommended</span>` : nothing}</h2>
       ${capBadge(compared.guarantee)}
       <p class="fit">
-        ${ruledOut ? html`${sign('fails')} <strong>Ruled out</strong>` : html`<span class="bar" .style=${`--score: ${score}`}></span><span class="score"><strong>${score}</strong>/10</span>`}
+        ${ruledOut ? html`${sign('bad')} <strong>Ruled out</strong>` : html`<span class="bar" .style=${`--score: ${score}`}></span><span class="score"><strong>${score}</strong>/10</span>`}
       </p>
       ${pickButton(page, option)}
     </div>
     <p>${prose(why)}</p>
     <div class="cards">
-      <div><h3>Pros</h3>${bullets(pros)}</div>
-      <div><h3>Cons</h3>${bullets(cons)}</div>
+      <div><h3>${sign('good')} Pros</h3>${bullets(pros)}</div>
+      <div><h3>${sign('bad')} Cons</h3>${bullets(cons)}</div>
     </div>
   </section>`;
 }
@@ -41,7 +42,7 @@ export function algorithmCards(page: DecidedPage): TemplateResult {
     verdict,
     option,
   }: AlgorithmVerdict) => html`<section class="card ${option === page.selected.option ? 'current' : ''}">
-    <div class="card-head"><h2>${prose(name)}</h2><p>${sign(fits ? 'works' : 'fails')} ${fits ? 'Fits' : 'Does not fit'}</p></div>
+    <div class="card-head"><h2>${prose(name)}</h2><p>${sign(fits ? 'good' : 'bad')} ${fits ? 'Fits' : 'Does not fit'}</p></div>
     <p class="quiet">${prose(summary)}</p>
     <p>${prose(verdict)}</p>
     ${option === undefined ? nothing : html`<p>${pickButton(page, option)}</p>`}

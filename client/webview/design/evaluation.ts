@@ -1,10 +1,11 @@
 /** The full evaluation, as the tabs behind the first screen. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { ConsistencyModel, Listing, Quorum } from '../../../design/evaluate/types';
+import { listing, listSection, section } from '../parts';
 import { bullets, prose, steps, table } from '../prose';
 import { algorithmCards, optionCards } from './comparison';
 import type { DecidedPage } from './model';
-import { definitions, listing, listSection, section } from './parts';
+import { definitions } from './parts';
 import type { Tab } from './tabs';
 
 export function evaluationTabs(page: DecidedPage): readonly Tab[] {
@@ -43,7 +44,7 @@ function consistencyView({ evaluation }: DecidedPage): TemplateResult {
     useWhen,
     given,
   }: ConsistencyModel) => html`<section class="card ${given ? 'current' : ''}">
-    <h3><span class="level">${level}</span> ${given ? html`<span class="quiet">✓ This design</span>` : nothing}</h3>
+    <h3><span class="level">${level}</span> ${given ? html`<span class="badge good">✓ This design</span>` : nothing}</h3>
     <p>${prose(meaning)}</p>
     ${definitions([
       { label: 'Built with', text: implementation },
@@ -73,7 +74,7 @@ function quorumView({ text, voters, majority, tolerated }: Quorum): TemplateResu
     ['Failures tolerated', tolerated],
   ] as const;
   return html`
-    ${voters === undefined ? nothing : html`<dl class="numbers">${figures.map(([label, value]) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`}
+    ${voters === undefined ? nothing : html`<dl class="numbers">${figures.map(([label, value]) => html`<div class="card"><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`}
     <p>${prose(text)}</p>
   `;
 }

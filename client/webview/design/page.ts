@@ -11,6 +11,7 @@ import { isRecord, type ProjectView } from '../messages';
 import { answerView } from './answer';
 import type { Page, ViewState } from './model';
 import { questionsView } from './questions';
+import { startView } from './start';
 
 export function runDesign(root: HTMLElement): void {
   const line = openLine((message) => {
@@ -19,10 +20,15 @@ export function runDesign(root: HTMLElement): void {
       fromProject = situationOf(project);
       update(situation, {});
     }
-    if (message.type === 'answers') update(readSituation(message.answers).situation, {});
+    if (message.type === 'answers') {
+      isLoading = false;
+      update(readSituation(message.answers).situation, {});
+    }
   });
   const state = line.kept();
   const kept = isRecord(state) ? state : {};
+  // A new page gets its answers once the extension has read the project.
+  let isLoading = state === undefined;
   // A page that was kept with answers format 1 may hold several classes. It shows the current one, and the others get a page each.
   const { situations } = readAnswers(kept.answers ?? {});
   let situation: Situation = situations[Number(kept.current)] ?? situations[0] ?? {};
@@ -66,7 +72,7 @@ export function runDesign(root: HTMLElement): void {
     render(
       html`<div class="design">
         <aside aria-label="Questions">${questionsView(page)}</aside>
-        <main>${mainView(page, project)}</main>
+        <main class="page">${mainView(page, project, isLoading)}</main>
       </div>`,
       root,
     );
@@ -83,13 +89,10 @@ export function runDesign(root: HTMLElement): void {
   for (const answers of otherClasses) line.say({ type: 'open', answers });
 }
 
-function mainView(page: Page, project: ProjectView): TemplateResult {
+function mainView(page: Page, project: ProjectView, isLoading: boolean): TemplateResult {
   const { decision } = page;
   const { recommended } = decision;
-  if (!recommended) {
-    return html`<h1>CAP Design Wizard</h1>
-      <p>Pick a use case to see whether it should stay consistent or available in a partition, what that costs, and the code.</p>`;
-  }
+  if (!recommended) return startView(page, isLoading);
   return answerView({ ...page, recommended, ...reportOf(decision, { ...project, files: new Map(project.files) }) });
 }
 

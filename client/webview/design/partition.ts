@@ -1,10 +1,11 @@
 /** The selected design as nodes cut in two, with what each side reads and writes. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
+import type { Tone } from '../../../core/picture/look';
 import type { Access } from '../../../design/decide/types';
 import { accessText } from '../../../design/evaluate/guarantee';
+import { sign } from '../parts';
 import type { DecidedPage } from './model';
 import { cutOf, type Side } from './partition-layout';
-import { type Sign, sign } from './parts';
 
 interface Point {
   readonly x: number;
@@ -28,7 +29,7 @@ export function partitionFigure({ selected, answers, evaluation }: DecidedPage):
   const alternative = [`${caption}.`, ...(service === undefined ? [] : [`The data is in ${service}.`]), ...described].join(' ');
   return html`<section class="cut">
     <h2>In a partition <span class="quiet">${caption}</span></h2>
-    <div class="frame" role="img" aria-label=${alternative}>
+    <div class="card frame" role="img" aria-label=${alternative}>
       <svg aria-hidden="true" viewBox="0 0 ${width} ${height}">${drawing(sides, service, answers.network !== 'none')}</svg>
       ${guarantee.sides ? html`<div class="sides">${sides.map(sideView)}</div>` : nothing}
     </div>
@@ -77,12 +78,12 @@ function ring(count: number, centre: Point, halfWidth: number): readonly Point[]
   });
 }
 
-const signs: Readonly<Record<Access['reads'] | Access['writes'], Sign>> = {
-  current: 'works',
-  accepted: 'works',
-  stale: 'degraded',
-  buffered: 'degraded',
-  fail: 'fails',
+const signs: Readonly<Record<Access['reads'] | Access['writes'], Tone>> = {
+  current: 'good',
+  accepted: 'good',
+  stale: 'caution',
+  buffered: 'caution',
+  fail: 'bad',
 };
 
 function sideView({ name, access }: Side): TemplateResult {

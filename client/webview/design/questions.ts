@@ -26,7 +26,7 @@ export function questionsView(page: Page): TemplateResult {
     ${listed.map((one) => answerButton(page, one))}
     ${question && question.id !== 'kind' ? keyed(question.id, questionView(page, question)) : nothing}
     ${question || !recommended || assumed.length > 0 ? nothing : html`<p class="note settled">No further answer is likely to change the decision.</p>`}
-    ${more.length > 0 ? html`<details class="fold"><summary>More questions</summary>${more.map((one) => answerButton(page, one))}</details>` : nothing}
+    ${more.length > 0 ? html`<details class="fold"><summary><strong>More questions</strong></summary>${more.map((one) => answerButton(page, one))}</details>` : nothing}
   `;
 }
 
@@ -51,7 +51,7 @@ function assumptionFor({ decision, answers }: Page, question: Question): string 
 function questionView(page: Page, question: Question): TemplateResult {
   const value = page.decision.situation[question.id];
   const assumption = assumptionFor(page, question);
-  return html`<fieldset class="question">
+  return html`<fieldset class="card question">
     <legend tabindex="-1">${question.text}</legend>
     <p class="note">${question.help}</p>
     ${assumption ? html`<p class="note">Assumed until you answer: ${assumption}</p>` : nothing}

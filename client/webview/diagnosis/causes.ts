@@ -1,13 +1,15 @@
 /** The ranked causes: each with its evidence, the command that confirms it, and the fix. */
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Cause, Observation } from '../../../design/investigate/diagnosis';
+import type { Cause, Likelihood, Observation } from '../../../design/investigate/diagnosis';
 import type { Change } from '../../../design/investigate/investigation';
-import { listing } from '../design/parts';
+import { linkButton, listing } from '../parts';
 import { prose } from '../prose';
-import { commandView, linkButton, type Page, placeLink, proseWithPlaceholders } from './parts';
+import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';
 
 /** Of the input and of the project each. The rest is folded, so that the command and the fix stay in view. */
 const mostEvidence = 2;
+
+const tones: Readonly<Record<Likelihood, string>> = { certain: 'bad', likely: 'caution', possible: 'neutral' };
 
 export function causesView(page: Page): TemplateResult {
   const { causes, source } = page.investigation.diagnosis;
@@ -24,9 +26,9 @@ function causeView(page: Page, cause: Cause, rank: number): TemplateResult {
   return html`<details class="fold cause" ?open=${rank === 1}>
     <summary>
       <h3>${rank}. ${prose(title)} <span class="quiet count">${evidenceCount(evidence)}</span></h3>
-      ${likelihood ? html`<span class="cap likelihood ${likelihood}">${likelihood}</span>` : nothing}
+      ${likelihood ? html`<span class="badge ${tones[likelihood]}">${likelihood}</span>` : nothing}
     </summary>
-    <div class="cause-body">
+    <div class="fold-body cause-body">
       <p>${proseWithPlaceholders(why)}</p>
       ${evidence.length > 0 ? html`<h4>Evidence</h4><div>${evidenceView(page, evidence)}</div>` : nothing}
       <h4>Confirm</h4>
@@ -67,9 +69,9 @@ function observationView(page: Page, { text, log, place, rule }: Observation): T
     ...(log ? [page.logs?.[file] ? linkButton(page, line, { type: 'open-log', file, line: log.line }) : html`<span>${line}</span>`] : []),
     ...(log && log.count > 1 ? [html`<span class="quiet">and ${(log.count - 1).toLocaleString('en')} more like it</span>`] : []),
     ...(place ? [placeLink(page, place)] : []),
-    ...(rule === undefined ? [] : [linkButton(page, rule, { type: 'explain', rule })]),
+    ...(rule === undefined ? [] : [linkButton(page, `Explain ${rule}`, { type: 'explain', rule })]),
   ];
-  return html`<li>
+  return html`<li class="callout caution">
     ${log ? html`<samp>${text}</samp>` : html`<p>${place ? prose(text) : text}</p>`}
     ${sources.length > 0 ? html`<p class="sources">${sources}</p>` : nothing}
   </li>`;

@@ -28,11 +28,11 @@ export function connectionsView(nodes: readonly NodeView[]): TemplateResult {
   const connections = connectionsOf(nodes);
   const { groups, summary } = connections;
   const list = html`<ol class="plain node-list">${groups.map((group) => groupItem(group, connections))}</ol>`;
-  return html`<section class="connections">
+  return html`<section class="card connections">
     <h2>Who sees whom</h2>
     <p>${summary}</p>
     ${groups.length <= mostInRing ? ringView(connections) : matrixView(connections)}
-    ${groups.length <= mostListed ? list : html`<details class="fold"><summary>The view of each node</summary>${list}</details>`}
+    ${groups.length <= mostListed ? list : html`<details class="fold"><summary><h3>The view of each node</h3></summary>${list}</details>`}
   </section>`;
 }
 
@@ -132,7 +132,7 @@ function matrixView(connections: Connections): TemplateResult {
 
 function legendView(entries: readonly (readonly [shape: TemplateResult, text: string])[]): TemplateResult | typeof nothing {
   if (entries.length === 0) return nothing;
-  return html`<p class="key" aria-hidden="true">${entries.map(([shape, text]) => html`<span><svg viewBox="0 0 32 14">${shape}</svg>${text}</span>`)}</p>`;
+  return html`<p class="legend" aria-hidden="true">${entries.map(([shape, text]) => html`<span><svg viewBox="0 0 32 14">${shape}</svg>${text}</span>`)}</p>`;
 }
 
 function groupItem(group: NodeGroup, connections: Connections): TemplateResult {

@@ -3,9 +3,9 @@ import { html, nothing, type TemplateResult } from 'lit';
 import type { Row } from '../../../core/project/formation/model';
 import type { DeploymentRows, Guide } from '../../../design/investigate/investigation';
 import { probeCommands } from '../../../design/investigate/probe-commands';
-import { section } from '../design/parts';
+import { linkButton, section } from '../parts';
 import { prose } from '../prose';
-import { commandView, linkButton, type Page, placeLink, proseWithPlaceholders } from './parts';
+import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';
 
 export function deploymentsView(page: Page): TemplateResult | typeof nothing {
   const { deployments } = page.investigation;
@@ -31,7 +31,7 @@ function rowView(page: Page, { label, value, kind, note, place }: Row): Template
 export function probeView(page: Page, isOpen: boolean): TemplateResult {
   return html`<details class="fold probe" ?open=${isOpen}>
     <summary><h2>Ask the running cluster</h2></summary>
-    <div class="part-body">
+    <div class="fold-body">
       <p>The probe is a read-only Elixir script that collects the view of each node. You run it: Netsplit opens no connection and never sees the cookie.</p>
       <ol>
         <li>${linkButton(page, 'Copy the probe', { type: 'copy-probe', way: '' })} and paste it into a remote shell. Or copy one of these commands, which includes the script:
@@ -50,11 +50,11 @@ export function guideView({ steps, verify, prevent }: Guide, isOpen: boolean): T
   const item = (label: string, text: string) => html`<li><strong>${label}.</strong> ${proseWithPlaceholders(text)}</li>`;
   return html`<details class="fold" ?open=${isOpen}>
       <summary><h2>Collect more evidence</h2></summary>
-      <div class="part-body"><ol>${steps.map(({ label, text }) => item(label, text))}</ol></div>
+      <div class="fold-body"><ol>${steps.map(({ label, text }) => item(label, text))}</ol></div>
     </details>
     <details class="fold" ?open=${isOpen}>
       <summary><h2>Verify the fix</h2></summary>
-      <div class="part-body"><ul>${item('Test it', verify)}${item('Prevent a regression', prevent)}</ul></div>
+      <div class="fold-body"><ul>${item('Test it', verify)}${item('Prevent a regression', prevent)}</ul></div>
     </details>`;
 }
 

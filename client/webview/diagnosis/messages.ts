@@ -1,5 +1,6 @@
 /** What the diagnosis page and the extension say to each other. */
 import type { Investigation } from '../../../design/investigate/investigation';
+import { isLine, isOpenPlace, type OpenPlace } from '../messages';
 
 /** An investigation, and where its links lead. The page keeps it over a reload of the window. */
 export interface ShownInvestigation {
@@ -17,7 +18,7 @@ export interface ShownInvestigation {
 export const shownFormat = 1;
 
 export type DiagnosisRequest =
-  | { readonly type: 'open-place'; readonly path: string; readonly line: number }
+  | OpenPlace
   | { readonly type: 'open-log'; readonly file: string; readonly line: number }
   | { readonly type: 'explain'; readonly rule: string }
   /** `way` is the label of a command that runs the probe, or empty for the script alone. */
@@ -25,10 +26,9 @@ export type DiagnosisRequest =
   | { readonly type: 'save-investigation' | 'open-markdown' | 'diagnose' | 'diagnose-clipboard' | 'investigate' };
 
 export function isDiagnosisRequest(value: unknown): value is DiagnosisRequest {
-  const { type, path, file, line, rule, way } = Object(value) as Readonly<Record<string, unknown>>;
-  const hasLine = typeof line === 'number' && Number.isInteger(line) && line >= 1;
-  if (type === 'open-place') return hasLine && typeof path === 'string';
-  if (type === 'open-log') return hasLine && typeof file === 'string';
+  const { type, file, line, rule, way } = Object(value) as Readonly<Record<string, unknown>>;
+  if (isOpenPlace(value)) return true;
+  if (type === 'open-log') return isLine(line) && typeof file === 'string';
   if (type === 'explain') return typeof rule === 'string';
   if (type === 'copy-probe') return typeof way === 'string';
   return ['save-investigation', 'open-markdown', 'diagnose', 'diagnose-clipboard', 'investigate'].some((one) => one === type);

@@ -1,36 +1,28 @@
 /** The page of Diagnose a Cluster and Investigate a Bug. It shows what the extension worked out, and keeps it over a reload. */
-import { html, nothing, render, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import type { Likelihood } from '../../../design/investigate/diagnosis';
 import type { Investigation } from '../../../design/investigate/investigation';
-import { openLine } from '../host';
+import { eyebrow, linkButton, title } from '../parts';
 import { prose } from '../prose';
+import { runResultPage } from '../result-page';
 import { causesView } from './causes';
 import { connectionsView } from './connections';
 import { deploymentsView, guideView, probeView, unknownView } from './context';
-import { isShownInvestigation, type ShownInvestigation } from './messages';
-import { linkButton, type Page } from './parts';
+import { isShownInvestigation } from './messages';
+import type { Page } from './parts';
 
 /** The headline claims no more than the first cause does. */
 const leads: Readonly<Record<Likelihood, string>> = { certain: '', likely: 'Most likely: ', possible: 'Possibly: ' };
 
 export function runDiagnosis(root: HTMLElement): void {
-  const line = openLine((message) => {
-    if (message.type !== 'investigation' || !isShownInvestigation(message.shown)) return;
-    line.keep(message.shown);
-    show(message.shown);
-    window.scrollTo(0, 0);
-    root.querySelector<HTMLElement>('h1')?.focus({ preventScroll: true });
+  runResultPage(root, {
+    type: 'investigation',
+    isShown: isShownInvestigation,
+    // Keyed, so that a new result does not inherit what was folded in the last one.
+    view: (shown, ask) => keyed(shown, pageView({ ...shown, ask })),
+    arrivesUnasked: false,
   });
-
-  /** Keyed, so that a new result does not inherit what was folded in the last one. */
-  function show(shown: ShownInvestigation): void {
-    render(keyed(shown, pageView({ ...shown, ask: line.say })), root);
-  }
-
-  const kept = line.kept();
-  if (isShownInvestigation(kept)) show(kept);
-  line.say({ type: 'ready' });
 }
 
 function pageView(page: Page): TemplateResult {
@@ -38,10 +30,11 @@ function pageView(page: Page): TemplateResult {
   const { diagnosis, guide, deployments } = investigation;
   const { causes, nodes = [], source } = diagnosis;
   const isSymptom = source === 'symptom';
-  return html`<div class="design diagnosis"><main>
+  const lead = isSymptom || !causes[0] ? '' : leads[causes[0].likelihood ?? 'likely'];
+  return html`<main class="page diagnosis">
     <header>
-      <p class="quiet">${eyebrowOf(investigation)}</p>
-      <h1 tabindex="-1">${isSymptom || !causes[0] ? '' : leads[causes[0].likelihood ?? 'likely']}${prose(investigation.title)}</h1>
+      ${eyebrow('Find', eyebrowOf(investigation))}
+      ${title([lead, prose(investigation.title)])}
       ${isSymptom ? html`<p>${prose(guide?.looksLike ?? '')}</p>` : causes.length === 0 ? noCauseView(page) : nothing}
       <div class="actions">
         <vscode-button @click=${() => ask({ type: 'save-investigation' })}>Save the investigation</vscode-button>
@@ -54,7 +47,7 @@ function pageView(page: Page): TemplateResult {
       <div class="cluster">${nodes.length > 0 ? connectionsView(nodes) : nothing}${deploymentsView(page)}</div>
       <div class="next">${guide ? guideView(guide, isSymptom) : nothing}${probeView(page, causes.length === 0 && source !== 'probe')}</div>
     </div>
-  </main></div>`;
+  </main>`;
 }
 
 function eyebrowOf({ diagnosis: { source }, input, project }: Investigation): string {

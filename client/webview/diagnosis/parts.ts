@@ -2,14 +2,11 @@
 import { html, type TemplateResult } from 'lit';
 import { splitAtPlaceholders } from '../../../design/investigate/placeholders';
 import type { ToExtension } from '../messages';
+import { linkButton } from '../parts';
 import type { DiagnosisRequest, ShownInvestigation } from './messages';
 
 export interface Page extends ShownInvestigation {
   ask(message: DiagnosisRequest | Extract<ToExtension, { type: 'copy' }>): void;
-}
-
-export function linkButton<Request>({ ask }: { ask(request: Request): void }, text: unknown, request: NoInfer<Request>): TemplateResult {
-  return html`<button type="button" class="link" @click=${() => ask(request)}>${text}</button>`;
 }
 
 export function placeLink(page: Page, { path, line }: { readonly path: string; readonly line: number }): TemplateResult {
@@ -36,7 +33,7 @@ export function commandView(
   request: Parameters<Page['ask']>[0] = { type: 'copy', text: command },
 ): TemplateResult {
   const placeholders = [...new Set(splitAtPlaceholders(command).filter((_, index) => index % 2 === 1))];
-  return html`<div class="command">
+  return html`<div class="listing command">
       <pre><code>${marked(command)}</code></pre>
       <button type="button" class="small" aria-label="Copy the command ${purpose}" @click=${() => ask(request)}>Copy</button>
     </div>

@@ -1,5 +1,6 @@
 /** What the drill page and the extension say to each other. */
-import type { Picture, Place } from '../../../core/picture/types';
+import type { Picture } from '../../../core/picture/types';
+import { isOpenPlace, type OpenPlace } from '../messages';
 
 export type { Picture };
 
@@ -18,15 +19,11 @@ export interface ShownDrill {
 /** Raise it when `ShownDrill` changes: a page that was kept in another format is closed. */
 export const shownFormat = 1;
 
-export type DrillRequest =
-  | ({ readonly type: 'open-place' } & Place)
-  | { readonly type: 'run-drill' }
-  | { readonly type: 'explain-drill'; readonly rule: string };
+export type DrillRequest = OpenPlace | { readonly type: 'run-drill' } | { readonly type: 'explain-drill'; readonly rule: string };
 
 export function isDrillRequest(value: unknown): value is DrillRequest {
-  const { type, path, line, rule } = Object(value) as Readonly<Record<string, unknown>>;
-  if (type === 'open-place') return typeof path === 'string' && typeof line === 'number' && Number.isInteger(line) && line >= 1;
-  return type === 'run-drill' || (type === 'explain-drill' && typeof rule === 'string');
+  const { type, rule } = Object(value) as Readonly<Record<string, unknown>>;
+  return isOpenPlace(value) || type === 'run-drill' || (type === 'explain-drill' && typeof rule === 'string');
 }
 
 export function isShownDrill(value: unknown): value is ShownDrill {

@@ -1,9 +1,10 @@
 /** The page of a drill: its picture, with links to the code and a button to run it again. */
-import { html, nothing, render, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import { bodyOf, type Host, headerOf, signOf } from '../../../core/picture/page';
-import { openLine } from '../host';
-import { escaped } from '../html';
+import { bodyOf, type Host, headerOf } from '../../../core/picture/page';
+import { escaped } from '../../../core/text/svg';
+import { passedNotice } from '../parts';
+import { runResultPage } from '../result-page';
 import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from './messages';
 
 const host: Host = {
@@ -16,33 +17,21 @@ function linkButton(text: string, request: DrillRequest): string {
 }
 
 export function runDrill(root: HTMLElement): void {
-  const line = openLine((message) => {
-    if (message.type !== 'drill' || !isShownDrill(message.shown)) return;
-    line.keep(message.shown);
-    show(message.shown);
-    window.scrollTo(0, 0);
-    // A run can end while the user types elsewhere.
-    if (document.hasFocus()) root.querySelector<HTMLElement>('h1')?.focus({ preventScroll: true });
-  });
-  const show = (shown: ShownDrill): void => void render(pageView(shown, line.say), root);
-  root.addEventListener('click', ({ target }) => {
-    const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
-    if (isDrillRequest(request)) line.say(request);
-  });
-
-  const kept = line.kept();
-  if (isShownDrill(kept)) show(kept);
-  line.say({ type: 'ready' });
+  runResultPage(root, { type: 'drill', isShown: isShownDrill, view: pageView, arrivesUnasked: true });
 }
 
 /** `core/picture` escapes every text of the drill. */
 function pageView({ picture, item, hasPassed }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
-  return html`<main class="drill">
+  const follow = ({ target }: Event): void => {
+    const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
+    if (isDrillRequest(request)) ask(request);
+  };
+  return html`<main class="page drill" @click=${follow}>
     <header>
-      <div>${unsafeHTML(headerOf(picture, host))}</div>
-      ${item === '' ? nothing : html`<vscode-button @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`}
+      ${unsafeHTML(headerOf(picture, host))}
+      ${item === '' ? nothing : html`<div class="actions"><vscode-button @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button></div>`}
+      ${passedNotice(hasPassed)}
     </header>
-    <div role="status">${hasPassed ? html`<p class="since">${unsafeHTML(signOf('passed'))} The last run passed. This is the picture of an earlier one.</p>` : nothing}</div>
     ${unsafeHTML(bodyOf(picture, host))}
   </main>`;
 }

@@ -1,11 +1,7 @@
 /** What the race page and the extension say to each other. */
+import type { Place } from '../../../core/picture/types';
 import type { RaceFile } from '../../../core/workspace/protocol';
-
-/** As `netsplit race` prints it: the path is relative to the project, and the line counts from 1. */
-export interface Place {
-  readonly path: string;
-  readonly line: number;
-}
+import { isOpenPlace, type OpenPlace } from '../messages';
 
 export interface Step extends Partial<Place> {
   readonly side: 'a' | 'b';
@@ -43,12 +39,11 @@ export interface ShownRace {
 /** Raise it when `ShownRace` changes: a page that was kept in another format is closed. */
 export const shownFormat = 1;
 
-export type RaceRequest = ({ readonly type: 'open-place' } & Place) | { readonly type: 'save-race' | 'run-race' | 'explain-race' };
+export type RaceRequest = OpenPlace | { readonly type: 'save-race' | 'run-race' | 'explain-race' };
 
 export function isRaceRequest(value: unknown): value is RaceRequest {
-  const { type, path, line } = Object(value) as Readonly<Record<string, unknown>>;
-  if (type === 'open-place') return typeof path === 'string' && typeof line === 'number' && Number.isInteger(line) && line >= 1;
-  return type === 'save-race' || type === 'run-race' || type === 'explain-race';
+  const { type } = Object(value) as Readonly<Record<string, unknown>>;
+  return isOpenPlace(value) || type === 'save-race' || type === 'run-race' || type === 'explain-race';
 }
 
 export function isShownRace(value: unknown): value is ShownRace {

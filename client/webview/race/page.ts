@@ -1,50 +1,39 @@
 /** The page of a race that failed: the steps of both calls side by side, and what they left. Every text becomes a text node. */
-import { html, nothing, render, type TemplateResult } from 'lit';
-import { listSection, section, sign } from '../design/parts';
-import { linkButton } from '../diagnosis/parts';
-import { openLine } from '../host';
+import { html, nothing, type TemplateResult } from 'lit';
+import type { Place } from '../../../core/picture/types';
+import { eyebrow, linkButton, listSection, passedNotice, section, sign, title } from '../parts';
 import { bullets, prose } from '../prose';
-import { isShownRace, type Place, type RaceRequest, type ShownRace, type Step } from './messages';
+import { runResultPage } from '../result-page';
+import { isShownRace, type RaceRequest, type ShownRace, type Step } from './messages';
 
 interface Page extends ShownRace {
   ask(request: RaceRequest): void;
 }
 
 export function runRace(root: HTMLElement): void {
-  const line = openLine((message) => {
-    if (message.type !== 'race' || !isShownRace(message.shown)) return;
-    line.keep(message.shown);
-    show(message.shown);
-    window.scrollTo(0, 0);
-    // A run can end while the user types elsewhere.
-    if (document.hasFocus()) root.querySelector<HTMLElement>('h1')?.focus({ preventScroll: true });
-  });
-  const show = (shown: ShownRace): void => void render(pageView({ ...shown, ask: line.say }), root);
-
-  const kept = line.kept();
-  if (isShownRace(kept)) show(kept);
-  line.say({ type: 'ready' });
+  runResultPage(root, { type: 'race', isShown: isShownRace, view: (shown, ask) => pageView({ ...shown, ask }), arrivesUnasked: true });
 }
 
 function pageView(page: Page): TemplateResult {
   const { failure, scenario, isSaved, hasPassed, ask } = page;
   const canSave = !isSaved && failure.raceFile !== undefined;
-  return html`<div class="design diagnosis race"><main>
+  const where = scenario.path === undefined ? nothing : html` · ${placeLink(page, scenario)}`;
+  return html`<main class="page race">
     <header>
-      <p class="quiet">${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'} · ${placeLink(page, scenario)}</p>
-      <h1 tabindex="-1">${prose(failure.message)}</h1>
-      <div role="status">${hasPassed ? html`<p class="passed">${sign('works')} The last run passed. These are the steps of an earlier one.</p>` : nothing}</div>
+      ${eyebrow('Prove', html`Race · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${where}`)}
+      ${title(prose(failure.message), 'bad')}
+      <p>${placeLink(page, failure)} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       <div class="actions">
         ${canSave ? html`<vscode-button @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
         <vscode-button ?secondary=${canSave} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
-        <vscode-button secondary @click=${() => ask({ type: 'explain-race' })}>Explain ${failure.rule}</vscode-button>
       </div>
       ${isSaved || canSave ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
+      ${passedNotice(hasPassed)}
     </header>
-    ${listSection('Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li><samp>${text}</samp></li>`)}</ul>`)}
+    ${listSection('Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution"><samp>${text}</samp></li>`)}</ul>`)}
     ${section('Steps', stepsView(page))}
     ${listSection('Notes', scenario.notes, bullets)}
-  </main></div>`;
+  </main>`;
 }
 
 function stepsView(page: Page): TemplateResult {
@@ -69,9 +58,9 @@ function stepsView(page: Page): TemplateResult {
 function stepView(page: Page, step: Step, isReported: boolean): TemplateResult {
   const { side, node, label, process } = step;
   const where = [...(process ? [`in ${process}`] : []), ...(page.failure.nodes === 2 && node !== side ? [`on node ${node}`] : [])];
-  return html`<td class="step ${side} ${isReported ? 'reported' : ''}">
+  return html`<td class="step callout ${side} ${isReported ? 'reported' : ''}">
     <samp>${label}</samp> ${where.length > 0 ? html`<span>${where.join(' ')}</span>` : nothing} ${placeLink(page, step)}
-    ${isReported ? html`<strong>${sign('fails')} Reported here</strong>` : nothing}
+    ${isReported ? html`<strong>${sign('bad')} Reported here</strong>` : nothing}
   </td>`;
 }
 

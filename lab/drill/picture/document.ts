@@ -1,4 +1,5 @@
 /** The pictures of drills as one HTML file, which loads nothing and has no script. */
+import { lookStyle, pageDocument } from '../../../core/picture/look';
 import { bodyOf, type Host, headerOf, pictureStyle, signOf, verdictOf } from '../../../core/picture/page';
 import type { Picture, Place } from '../../../core/picture/types';
 import { escaped } from '../../../core/text/svg';
@@ -8,7 +9,7 @@ import documentStyle from './document.css';
 export function htmlOf(pictures: readonly Picture[], addressOf?: (place: Place) => string | undefined): string {
   const host: Host = {
     place(place) {
-      const text = `<samp>${escaped(`${place.path}:${place.line}`)}</samp>`;
+      const text = escaped(`${place.path}:${place.line}`);
       const address = addressOf?.(place);
       return address === undefined ? text : `<a href="${escaped(address)}">${text}</a>`;
     },
@@ -23,19 +24,13 @@ export function htmlOf(pictures: readonly Picture[], addressOf?: (place: Place) 
     (picture, index) => `<article id="drill-${index + 1}"><header>${headerOf(picture, host)}</header>\n${bodyOf(picture, host)}</article>`,
   );
   const title = sorted.length === 1 ? sorted[0]?.name : `${sorted.length} drills`;
-  return `<!DOCTYPE html>
-<html lang="en">
-<head>
-<meta charset="UTF-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escaped(`netsplit drill: ${title}`)}</title>
-<style>${(documentStyle + pictureStyle).replace(/\s+/g, ' ')}</style>
-</head>
-<body><main class="drill">
+  return pageDocument({
+    title: `netsplit drill: ${title}`,
+    allowed: "style-src 'unsafe-inline'",
+    head: `<style>${(lookStyle + pictureStyle + documentStyle).replace(/\s+/g, ' ')}</style>`,
+    body: `<main class="page drill">
 ${sorted.length > 1 ? `<nav aria-label="Drills">${contents.join('')}</nav>` : ''}
 ${articles.join('\n') || '<h1>No drill ran</h1>'}
-</main></body>
-</html>
-`;
+</main>`,
+  });
 }

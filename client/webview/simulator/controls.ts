@@ -1,10 +1,10 @@
 /** The simulator's controls for faults and requests. Each adds a step at the instant that is shown. */
 import { html, nothing, type TemplateResult } from 'lit';
-import { describeOffset, describeRequest } from '../../design/simulate/describe';
-import { describeNode } from '../../design/simulate/draw';
-import { isBlocked, isCut } from '../../design/simulate/links';
-import { nextRequest } from '../../design/simulate/scenario-for';
-import type { Frame, NodeName, NodeView, Scenario, Step } from '../../design/simulate/types';
+import { describeOffset, describeRequest } from '../../../design/simulate/describe';
+import { describeNode } from '../../../design/simulate/draw';
+import { isBlocked, isCut } from '../../../design/simulate/links';
+import { nextRequest } from '../../../design/simulate/scenario-for';
+import type { Frame, NodeName, NodeView, Scenario, Step } from '../../../design/simulate/types';
 
 export interface Controls {
   readonly scenario: Scenario;
@@ -46,7 +46,7 @@ export function nodesTable({ scenario, frame, at, add }: Controls): TemplateResu
       </td>
     </tr>`;
   };
-  return html`<table>
+  return html`<table class="stacking">
     <caption>Nodes</caption>
     <thead><tr><th scope="col">Node</th><th scope="col">State</th><th scope="col">Do now</th></tr></thead>
     <tbody>${frame.nodes.map(row)}</tbody>
@@ -68,7 +68,7 @@ export function linksTable(controls: Controls): TemplateResult {
     <thead><tr><td></td>${names.map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
     <tbody>${names.map((from) => html`<tr><th scope="row">${from}</th>${names.map((to) => (from === to ? html`<td></td>` : cell(from, to)))}</tr>`)}</tbody>
   </table>
-  <div class="code-actions">
+  <div class="actions">
     <label class="one-way"><input type="checkbox" .checked=${oneWay} @change=${() => setOneWay(!oneWay)} /> One direction at a time</label>
     <vscode-button secondary @click=${() => add({ at, do: 'heal' })}>Heal all links</vscode-button>
   </div></div>`;

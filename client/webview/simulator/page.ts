@@ -1,23 +1,24 @@
 /** The partition simulator: a drawing in which links are cut with a click, tables that say and do the same, and what the run shows. */
 import { html, nothing, render, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { seconds } from '../../core/text/words';
-import { describeAnswer, describeRequest } from '../../design/simulate/describe';
-import { clusterSvg, timelineSvg } from '../../design/simulate/draw';
-import { toFile } from '../../design/simulate/file/format';
-import { fileKind } from '../../design/simulate/file/protocols';
-import { kinds, kindTitle } from '../../design/simulate/kinds';
-import { readScenario } from '../../design/simulate/parse';
-import { scenarioNamed, tell } from '../../design/simulate/scenario-for';
-import { stories } from '../../design/simulate/stories';
-import { descriptionOf, headlineOf, titleOf } from '../../design/simulate/text';
-import { endAfter, type Frame, longestRun, type Scenario, type Step, type Trace } from '../../design/simulate/types';
-import { judge, simulate, type Verdict } from '../../design/simulate/verdict';
-import { ways } from '../../design/simulate/ways';
-import { select } from './fields';
-import { openLine } from './host';
-import { prose } from './prose';
-import { type Controls, clickLink, clocksTable, linksTable, nodesTable } from './simulator-controls';
+import { seconds } from '../../../core/text/words';
+import { describeAnswer, describeRequest } from '../../../design/simulate/describe';
+import { clusterSvg, timelineSvg } from '../../../design/simulate/draw';
+import { toFile } from '../../../design/simulate/file/format';
+import { fileKind } from '../../../design/simulate/file/protocols';
+import { kinds, kindTitle } from '../../../design/simulate/kinds';
+import { readScenario } from '../../../design/simulate/parse';
+import { scenarioNamed, tell } from '../../../design/simulate/scenario-for';
+import { stories } from '../../../design/simulate/stories';
+import { descriptionOf, headlineOf, titleOf } from '../../../design/simulate/text';
+import { endAfter, type Frame, longestRun, type Scenario, type Step, type Trace } from '../../../design/simulate/types';
+import { judge, simulate, type Verdict } from '../../../design/simulate/verdict';
+import { ways } from '../../../design/simulate/ways';
+import { select } from '../fields';
+import { openLine } from '../host';
+import { eyebrow, sign, title } from '../parts';
+import { prose } from '../prose';
+import { type Controls, clickLink, clocksTable, linksTable, nodesTable } from './controls';
 
 /** How long each frame stays when it plays, in milliseconds. */
 const pace = 700;
@@ -128,14 +129,14 @@ export function runSimulator(root: HTMLElement): void {
 
 function view(page: Page): TemplateResult {
   const { scenario, trace, frame, index } = page;
-  return html`<main class="simulator-page">
-    <h1>Partition simulator</h1>
-    ${controls(page)}
+  return html`<main class="page simulator">
+    <header>${eyebrow('Design', 'A model of the cluster: it runs none of your code')} ${title('Partition simulator')}</header>
+    <div>${controls(page)}</div>
     <div class="stage">
       <div class="drawing" @click=${(event: Event) => clickLink(event, page)}>${drawing(clusterSvg(scenario, frame), 'cluster')}</div>
       <div class="telling">
         ${verdictView(page.verdict)}
-        <div class="code-actions">
+        <div class="actions">
           <vscode-button @click=${() => page.play(!page.playing)}>${page.playing ? 'Pause' : 'Play'}</vscode-button>
           <vscode-button secondary @click=${() => page.look(trace.frames[index - 1]?.at)}>Back</vscode-button>
           <vscode-button secondary @click=${() => page.look(trace.frames[index + 1]?.at)}>Next</vscode-button>
@@ -143,7 +144,7 @@ function view(page: Page): TemplateResult {
         </div>
         ${requestsView(page)}
         <h2>At ${seconds(page.at)}${seconds(frame.at) === seconds(page.at) ? nothing : html` <span class="quiet">(last change at ${seconds(frame.at)})</span>`}</h2>
-        <ul class="events" aria-live="polite">${(frame.events.length > 0 ? frame.events : ['The nodes tell each other what they have.']).map((event) => html`<li>${event}</li>`)}</ul>
+        <ul class="plain events" aria-live="polite">${(frame.events.length > 0 ? frame.events : ['The nodes tell each other what they have.']).map((event) => html`<li>${event}</li>`)}</ul>
       </div>
     </div>
     ${timeline(page)}
@@ -165,7 +166,7 @@ function controls({ scenario, begin }: Page): TemplateResult {
     ${keyed(
       isFile && titleOf(scenario),
       select(
-        { id: 'sim-kind', label: 'What it is' },
+        { id: 'sim-kind', label: 'What is it?' },
         isFile ? [{ id: fileKind, text: titleOf(scenario) }, ...kindChoices] : kindChoices,
         kind,
         (id) => {
@@ -187,10 +188,10 @@ function controls({ scenario, begin }: Page): TemplateResult {
               ),
             ),
             select(
-              { id: 'sim-story', label: 'What happens' },
+              { id: 'sim-story', label: 'What happens?' },
               [
                 { id: ownStory, text: 'Default story', detail: 'The fault that shows this design best, usually a partition.' },
-                ...Object.entries(stories).map(([id, { title, about }]) => ({ id, text: title, detail: about })),
+                ...Object.entries(stories).map(([id, one]) => ({ id, text: one.title, detail: one.about })),
               ],
               story ?? ownStory,
               (id) => begin(tell(way, kind, nodes, id === ownStory ? undefined : id)),
@@ -210,15 +211,18 @@ function controls({ scenario, begin }: Page): TemplateResult {
 /** Held and broken differ by a sign, and by the word. */
 function verdictView(verdict: Verdict): TemplateResult {
   const { state, text, service } = verdict;
-  const sign = { kept: '✓', broken: '✗', open: '…' }[state];
-  return html`<section class="verdict-view" aria-labelledby="verdict">
-    <h2 id="verdict" class=${{ kept: 'good', broken: 'bad', open: '' }[state]}><span aria-hidden="true">${sign}</span> ${headlineOf(verdict)}</h2>
+  const tone = ({ kept: 'good', broken: 'bad', open: 'neutral' } as const)[state];
+  return html`<section class="callout ${tone}" aria-labelledby="verdict">
+    <h2 id="verdict">${sign(tone)} ${headlineOf(verdict)}</h2>
     ${[text, service].map((sentence) => (sentence ? html`<p>${sentence}</p>` : nothing))}
   </section>`;
 }
 
+/** As `.page` in look.css. */
+const [pageWidth, pageMargin] = [1200, 20];
+
 function timeline({ scenario, trace, at, look }: Page): TemplateResult {
-  const width = document.documentElement.clientWidth - 48;
+  const width = Math.min(document.documentElement.clientWidth, pageWidth) - 2 * pageMargin;
   return html`<div class="timeline">${drawing(timelineSvg(scenario, trace, width), 'timeline')}
     <input
       type="range"

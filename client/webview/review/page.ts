@@ -1,11 +1,13 @@
 /** The review of a cluster as a page without scripts: the answers first, the evidence folded below. Places and rules are links that run commands. */
 
-import type { ReviewDocument, Section } from '../../core/review/document';
-import type { ReviewedDeployment } from '../../core/review/facts';
-import type { Answer, Point } from '../../core/review/points';
-import type { Spot } from '../../core/review/reading';
-import { escaped } from './html';
-import style from './style.css';
+import type { Severity } from '../../../core/lint/rule';
+import { heading, lookStyle, pageDocument, prose } from '../../../core/picture/look';
+import type { ReviewDocument, Section } from '../../../core/review/document';
+import type { ReviewedDeployment } from '../../../core/review/facts';
+import type { Answer, Point } from '../../../core/review/points';
+import type { Spot } from '../../../core/review/reading';
+import { escaped } from '../../../core/text/svg';
+import style from './review.css';
 
 /** Commands that the links of the page run: the first with a URI and a line, the second with a rule. */
 export interface ReviewCommands {
@@ -26,14 +28,14 @@ export function reviewPage(
     return `<li>${before}<details class="more"><summary>${label}</summary>${list(items)}</details></li>`;
   };
   const statement = ({ text, at = [], severity, rule }: Point): string =>
-    `${severity === undefined ? '' : `<strong>${severity}</strong> `}${prose(text)}${places(at, place)}${
-      rule === undefined ? '' : ` <span class="quiet">${link(commands.explain, [rule], rule)}</span>`
+    `${severity === undefined ? '' : `<strong class="badge ${tones[severity]}">${severity}</strong> `}${prose(text)}${places(at, place)}${
+      rule === undefined ? '' : ` · ${link(commands.explain, [rule], `Explain ${rule}`)}`
     }`;
   const list = (points: readonly Point[]): string => (points.length === 0 ? '' : `<ul>${points.map(point).join('')}</ul>`);
   const answer = ({ id, title: name, summary, points }: Answer): string =>
     `<section class="answer" aria-labelledby="${id}"><h2 id="${id}">${name}</h2><div><p class="lead">${prose(summary)}</p>${list(points)}</div></section>`;
   const section = ({ title: name, findings, blocks }: Section, index: number): string =>
-    `<details class="fold" id="evidence-${index}"><summary><h3>${prose(name)}</h3><span class="count">${findings}</span></summary><div class="part-body">${blocks
+    `<details class="fold" id="evidence-${index}"><summary><h3>${prose(name)}</h3><span class="quiet">${findings}</span></summary><div class="fold-body">${blocks
       .map((block) => (typeof block === 'string' ? `<p>${prose(block)}</p>` : list(block)))
       .join('')}</div></details>`;
   const deployment = ({ title: name, rows }: ReviewedDeployment, index: number): string =>
@@ -46,33 +48,27 @@ export function reviewPage(
         `${prose(note)}${places(at ? [at] : [], place)}`,
       ]),
     )}</details>`;
-  const component = ([heading = '', ...cells]: readonly string[]): readonly string[] => {
-    const index = evidence.findIndex((each) => each.title === heading);
-    return [index < 0 ? prose(heading) : `<a href="#evidence-${index}">${prose(heading)}</a>`, ...cells.map(prose)];
+  const component = ([name = '', ...cells]: readonly string[]): readonly string[] => {
+    const index = evidence.findIndex((each) => each.title === name);
+    return [index < 0 ? prose(name) : `<a href="#evidence-${index}">${prose(name)}</a>`, ...cells.map(prose)];
   };
   const sidesHead = `<h2 id="sides">Behaviour on each side of a partition</h2>${sides.note === undefined ? '' : `<p>${prose(sides.note)}</p>`}`;
-  return `<!DOCTYPE html>
-<html lang="en">
-<head>
-<meta charset="UTF-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'nonce-${nonce}'; base-uri 'none'; form-action 'none'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Cluster review</title>
-<style nonce="${nonce}">${style}</style>
-</head>
-<body>
-<main class="review">
-<h1>${prose(title)}</h1>
-${answers.map(answer).join('\n')}
-${deployments.length === 0 ? '' : `<h2>How the nodes meet</h2>${deployments.map(deployment).join('')}`}
-${sides.rows.length === 0 ? '' : sidesHead + table('sides', sides.head, sides.rows.map(component))}
-<h2>Evidence</h2>
-${evidence.map(section).join('\n')}
-</main>
-</body>
-</html>
-`;
+  const parts = [
+    `<header>${heading('Find', ['From the project’s files: it runs none of your code'], prose(title))}</header>`,
+    `<div>${answers.map(answer).join('\n')}</div>`,
+    deployments.length === 0 ? '' : `<section><h2>How the nodes meet</h2>${deployments.map(deployment).join('')}</section>`,
+    sides.rows.length === 0 ? '' : `<section>${sidesHead}${table('sides', sides.head, sides.rows.map(component))}</section>`,
+    `<section><h2>Evidence</h2>${evidence.map(section).join('\n')}</section>`,
+  ];
+  return pageDocument({
+    title: 'Cluster review',
+    allowed: `style-src 'nonce-${nonce}'`,
+    head: `<style nonce="${nonce}">${lookStyle}${style}</style>`,
+    body: `<main class="page">${parts.join('\n')}</main>`,
+  });
 }
+
+const tones: Readonly<Record<Severity, string>> = { error: 'bad', warning: 'caution', info: 'info', hint: 'neutral' };
 
 /** Places that are listed one by one. */
 const mostPlaces = 3;
@@ -93,14 +89,6 @@ function link(command: string, args: readonly unknown[], text: string): string {
 function table(id: string, head: readonly string[], rows: readonly (readonly string[])[]): string {
   const cells = ([first = '', ...others]: readonly string[]): string =>
     `<th scope="row">${first}</th>${others.map((cell, index) => `<td data-label="${escaped(head[index + 1] ?? '')}">${cell}</td>`).join('')}`;
-  return `<table aria-labelledby="${id}"><thead><tr>${head.map((cell) => `<th scope="col">${cell}</th>`).join('')}</tr></thead>
+  return `<table class="stacking" aria-labelledby="${id}"><thead><tr>${head.map((cell) => `<th scope="col">${cell}</th>`).join('')}</tr></thead>
 <tbody>${rows.map((row) => `<tr>${cells(row)}</tr>`).join('\n')}</tbody></table>`;
-}
-
-/** What stands between back ticks is code; everything is text. */
-function prose(text: string): string {
-  return text
-    .split('`')
-    .map((part, index) => (index % 2 === 1 ? `<code>${escaped(part)}</code>` : escaped(part)))
-    .join('');
 }

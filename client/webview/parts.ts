@@ -1,0 +1,45 @@
+/** The components that the pages share, as templates. `core/picture/look.css` styles them. Every text becomes a text node. */
+import { html, nothing, type TemplateResult } from 'lit';
+import { unsafeHTML } from 'lit/directives/unsafe-html.js';
+import { type Stage, sign as signHtml, stageName, type Tone } from '../../core/picture/look';
+
+/** The first line of a page. */
+export function eyebrow(stage: Stage, facts: unknown): TemplateResult {
+  return html`<p class="eyebrow">${unsafeHTML(stageName(stage))} <span>${facts}</span></p>`;
+}
+
+export function title(text: unknown, tone?: Tone): TemplateResult {
+  return html`<div class="title">${tone ? sign(tone) : nothing}<h1 tabindex="-1">${text}</h1></div>`;
+}
+
+/** A mark before a text that says the same. */
+export function sign(tone: Tone): TemplateResult {
+  return html`${unsafeHTML(signHtml(tone))}`;
+}
+
+/** On the page of a race or a drill that has passed since. */
+export function passedNotice(hasPassed: boolean | undefined): TemplateResult {
+  return html`<div role="status">${hasPassed ? html`<p class="callout good">${sign('good')} The last run passed. This page shows an earlier one.</p>` : nothing}</div>`;
+}
+
+export function section(heading: string, content: unknown): TemplateResult {
+  return html`<section><h2>${heading}</h2>${content}</section>`;
+}
+
+/** A section for a list, left out when the list is empty. */
+export function listSection<Item>(
+  heading: string,
+  items: readonly Item[],
+  view: (items: readonly Item[]) => unknown,
+): TemplateResult | typeof nothing {
+  return items.length === 0 ? nothing : section(heading, view(items));
+}
+
+export function linkButton<Request>({ ask }: { ask(request: Request): void }, text: unknown, request: NoInfer<Request>): TemplateResult {
+  return html`<button type="button" class="link" @click=${() => ask(request)}>${text}</button>`;
+}
+
+/** Source code, which scrolls by keyboard. */
+export function listing(path: string, text: string): TemplateResult {
+  return html`<pre class="listing" tabindex="0" role="group" aria-label="Content of ${path}"><code>${text}</code></pre>`;
+}

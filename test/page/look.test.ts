@@ -1,0 +1,59 @@
+/** The pages share one look: a component has the same computed style on every page that shows it. */
+import assert from 'node:assert/strict';
+import test, { after } from 'node:test';
+import type { Page } from 'playwright-core';
+import { closeBrowser } from './browser';
+import { samples } from './samples';
+
+after(closeBrowser);
+
+const type = ['font-family', 'font-size', 'font-weight', 'line-height', 'color'];
+const box = ['padding', 'border-radius', 'border-left-width', 'background-color'];
+
+/** By selector: what is compared, and on how many of the seven pages it is found at least. */
+const parts: Readonly<Record<string, readonly [properties: readonly string[], pages: number]>> = {
+  body: [[...type, 'background-color'], 7],
+  'main.page': [['max-width', 'padding'], 7],
+  'header .eyebrow': [type, 7],
+  'header .stage-name': [[...type, ...box], 7],
+  'header h1': [type, 7],
+  'main :not(summary, .trade-off) > h2': [type, 7],
+  'main :is(a, button.link)': [['color', 'font-family', 'text-decoration-line'], 5],
+  'main :not(pre) > code': [['font-family', 'color', ...box], 5],
+  'main .listing': [box, 4],
+  '.callout.good': [[...box, 'border-left-color'], 3],
+  '.sign.good': [['color', 'font-weight'], 5],
+  '.sign.bad': [['color', 'font-weight'], 4],
+  '.badge': [['font-size', 'font-weight', 'padding', 'border-radius'], 2],
+  '.fold > summary': [['padding', 'gap'], 5],
+  'details:not(.fold) > summary': [['color'], 3],
+  'thead th': [type, 3],
+  'button.small': [[...type, ...box], 3],
+  ':focus': [['outline', 'outline-offset'], 7],
+};
+
+async function stylesOn(page: Page): Promise<readonly { readonly selector: string; readonly style: Readonly<Record<string, string>> }[]> {
+  // After a key, the focus has its ring.
+  await page.keyboard.press('Shift');
+  await page.locator('main :is(a, button)').first().focus();
+  return page.evaluate(
+    (all) =>
+      all.flatMap(([selector, [properties]]) => {
+        const element = document.querySelector(selector);
+        const style = element && getComputedStyle(element);
+        return style ? [{ selector, style: Object.fromEntries(properties.map((one) => [one, style.getPropertyValue(one)])) }] : [];
+      }),
+    Object.entries(parts),
+  );
+}
+
+test('header, type, links, code, callouts, badges, folds, tables, buttons and the focus ring are the same on every page', async () => {
+  const styles = [];
+  for (const [name, open] of Object.entries(samples))
+    styles.push((await stylesOn(await open({ theme: 'Light Modern' }))).map((part) => ({ ...part, name })));
+  for (const [selector, [, pages]] of Object.entries(parts)) {
+    const found = styles.flat().filter((part) => part.selector === selector);
+    assert.ok(found.length >= pages, `${selector} is only on: ${found.map(({ name }) => name).join(', ')}`);
+    for (const { name, style } of found) assert.deepEqual({ name, selector, style }, { name, selector, style: found[0]?.style });
+  }
+});

@@ -1,0 +1,80 @@
+/** One typical content for every page, to open them side by side. */
+import { execFileSync } from 'node:child_process';
+import type { Page } from 'playwright-core';
+import { shownFormat as diagnosisFormat } from '../../client/webview/diagnosis/messages';
+import { shownFormat as drillFormat } from '../../client/webview/drill/messages';
+import { type Failure, shownFormat as raceFormat, type ShownRace, type Step } from '../../client/webview/race/messages';
+import { reviewPage } from '../../client/webview/review/page';
+import { documentOf, type ReviewDocument } from '../../core/review/document';
+import { investigateDiagnosis } from '../../design/investigate/investigation';
+import { htmlOf } from '../../lab/drill/picture/document';
+import { pictureOf } from '../../lab/drill/picture/picture';
+import { cause, cluster } from '../support/diagnoses';
+import { twoLeaders } from '../support/drill-stories';
+import { type Opening, openPage, openStatic } from './browser';
+
+const step = (side: Step['side'], label: string, line: number): Step => ({ side, node: side, label, path: 'lib/shop.ex', line });
+
+export const raceFailure: Failure = {
+  rule: 'race-not-serializable',
+  message: 'Shop.buy/2 races with itself: both calls succeed, but in any serial order one is refused.',
+  path: 'lib/shop.ex',
+  line: 29,
+  nodes: 2,
+  calls: { a: 'Shop.buy/2', b: 'Shop.buy/2' },
+  steps: [
+    step('a', 'SELECT items', 28),
+    step('b', 'SELECT items', 28),
+    step('b', 'UPDATE items', 29),
+    { side: 'b', node: 'a', label: ':ets.insert :stock', process: 'Shop.Cache' },
+    step('a', 'UPDATE items', 29),
+  ],
+  differences: ['items.stock: -1; in a serial order: 0', 'call b: :ok; in a serial order: {:error, :sold_out}'],
+  raceFile: { name: 'shop_buy.race.exs', text: 'version 1\n' },
+};
+
+export const shownRace: ShownRace = {
+  format: raceFormat,
+  root: 'file:///shop',
+  item: 'scenario',
+  scenario: { name: 'Shop.buy/2 with itself', path: 'test/shop_test.exs', line: 12, notes: ['Not compared: orders.token.'] },
+  failure: raceFailure,
+  isSaved: false,
+};
+
+export function reviewOf(project: string): ReviewDocument {
+  return documentOf(
+    JSON.parse(execFileSync(process.execPath, ['dist/cli.js', 'review', '--format', 'json', project], { encoding: 'utf8' })),
+  );
+}
+
+export function reviewHtml(review: ReviewDocument): string {
+  const commands = { open: 'netsplit.openPlace', explain: 'netsplit.explainRule' };
+  return reviewPage(review, { nonce: 'test', commands, uriOf: (path) => `file:///project/${path}` });
+}
+
+const { history, result } = twoLeaders();
+const picture = pictureOf(history, result, () => 'if leader == node(), do: lead(state)');
+
+const investigation = investigateDiagnosis(
+  { source: 'log', causes: [cause], unknown: ['Whether the nodes run the same `build`.'], nodes: cluster(3, (from, to) => from + to < 2) },
+  'app.log',
+  { project: 'shop', names: {}, deployments: [] },
+);
+
+const scripted = (kind: NonNullable<Opening['kind']>, state?: unknown) => async (opening: Opening) =>
+  (await openPage({ ...opening, kind, state })).page;
+
+export const samples = {
+  design: scripted('design', { answers: { kind: 'inventory', name: 'seat reservations', runs: ['none'], held: 'moment', nodes: 5 } }),
+  simulator: scripted('simulator'),
+  review: (opening) => openStatic(reviewHtml(reviewOf('examples/election')), opening),
+  diagnosis: scripted('diagnosis', { format: diagnosisFormat, investigation, root: 'file:///shop', logs: { '': 'file:///app.log' } }),
+  race: scripted('race', { ...shownRace, hasPassed: true }),
+  drill: scripted('drill', { format: drillFormat, root: 'file:///shop', item: 'drill', picture, hasPassed: true }),
+  'drill file': (opening) =>
+    openStatic(
+      htmlOf([picture], ({ path }) => `https://page.test/${path}`),
+      opening,
+    ),
+} satisfies Readonly<Record<string, (opening: Opening) => Promise<Page>>>;
