@@ -70,7 +70,7 @@ step('two leaders are a failed test, a squiggle with its steps, and a picture th
   await problem('netsplit drill').click();
   await workbench.underlined('error').click({ force: true });
   await workbench.picture('drill-squiggle');
-  await workbench.quickFix('Show the picture of this drill');
+  await workbench.quickFix('Show the result of this drill');
   await heading(name).waitFor();
 });
 
@@ -96,4 +96,17 @@ step('the application is drilled without its drill files, and with nothing to ch
   await row('Drill the application (survived, nothing checked)').locator('.codicon-testing-skipped-icon').waitFor(slow);
   await heading(name).waitFor({ state: 'hidden' });
   await workbench.picture('drill-survived');
+});
+
+step('a running drill shows its progress, and cancelling it is no error', async () => {
+  await closePage();
+  const progress = workbench.page.locator('.statusbar').getByText(/Drills: /);
+  await runItem('Drill the application');
+  await progress.filter({ hasText: /Scenario \d+ of \d+/ }).waitFor(slow);
+  await workbench.picture('drill-progress');
+  await workbench.run('Test: Cancel Test Run');
+  await progress.waitFor({ ...slow, state: 'hidden' });
+  await row('Drill the application').locator('.codicon-testing-skipped-icon').waitFor();
+  await workbench.picture('drill-cancelled');
+  assert.equal(await workbench.messages().filter({ hasText: 'could not run' }).count(), 0);
 });

@@ -78,7 +78,7 @@ openWindow({
 step('races are listed without running any code, and a declined run runs none', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
-  await row('From the tests').waitFor();
+  await row('Race the calls from the tests').waitFor();
   await expand('hits_hit.race.exs');
   await runItem('two visits');
   for (const text of [folder, 'MIX_ENV=test', 'Mail, HTTP calls and other stores']) await dialog().getByText(text).waitFor();
@@ -141,9 +141,9 @@ step('the squiggle follows its line, and is cleared when the fixed code passes',
 });
 
 step('scenarios from the tests appear as they run, and their failure can be saved', async () => {
-  await runItem('From the tests');
+  await runItem('Race the calls from the tests');
   await shown().getByRole('heading', { level: 1, name: 'Shop.sell/1 races with itself' }).waitFor(slow);
-  await expand('From the tests');
+  await expand('Race the calls from the tests');
   await row(/Shop.sell\/1 with itself.*Failed/).waitFor();
   await shown().getByRole('button', { name: 'Save as a race file' }).click();
   assert.match(await fileWith('test/netsplit/shop_sell.race.exs', 'end'), /a Shop\.sell\(1\)/);

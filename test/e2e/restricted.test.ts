@@ -42,7 +42,7 @@ test('in Restricted Mode code is underlined and mended, and races are refused', 
   assert.equal(await workbench.messages().count(), 0);
   await workbench.picture('restricted');
 
-  await workbench.run('Netsplit: Find Races from the Tests');
+  await workbench.run('Netsplit: Race the Calls from the Tests');
   await workbench.messages().filter({ hasText: 'they need a trusted workspace' }).waitFor();
   assert.equal(await page.locator('.monaco-dialog-box').count(), 0);
 });

@@ -1,7 +1,7 @@
 /** The results of `netsplit drill` as texts and as the picture page. See docs/drill.md. */
 import type { ExtensionContext } from 'vscode';
-import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
 import type { Place } from '../../../core/picture/types';
+import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
 import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
 import type { Origin, Presenter, RunAgain } from '../lab/presenter';
 import { createDrillPanel } from './panel';
@@ -51,11 +51,7 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
   return {
     tool: 'drill',
     showCommand: showDrillCommand,
-    words: {
-      action: 'Show the picture of this drill',
-      pick: 'Show which drill?',
-      nothingToShow: 'No drill has run in this window. Run one from the Testing view, or open a saved history.',
-    },
+    nothingToShow: 'No drill has run in this window. Run one from the Testing view, or open a saved history.',
     reasonOf: ({ status, scenarios }) =>
       (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
     durationOf: ({ scenarios }) => scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0),

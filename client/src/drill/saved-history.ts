@@ -20,7 +20,7 @@ export async function openHistory(cli: LabCli, presenter: DrillPresenter, projec
     const shown = pageOf({ root: root.toString(), item }, drill);
     return { ...presenter.choiceOf(shown), shown };
   });
-  const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: presenter.words.pick });
+  const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: 'Show which drill?' });
   if (chosen) presenter.show(chosen.shown);
 }
 

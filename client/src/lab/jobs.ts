@@ -14,7 +14,7 @@ export interface Job {
   readonly args: readonly string[];
 }
 
-/** "From the tests" and "Drill the application" take minutes, so they run only when they are chosen themselves. */
+/** "Race the calls from the tests" and "Drill the application" take minutes, so they run only when they are chosen themselves. */
 export function jobsOf(include: readonly TestItem[], exclude: readonly TestItem[] = []): readonly Job[] {
   const expand = (item: TestItem): readonly TestItem[] => {
     if (exclude.includes(item)) return [];

@@ -16,7 +16,7 @@ export type FailureOf<Result extends ScenarioResult> = Result['failures'][number
 export interface Presenter<Result extends ScenarioResult, Whole extends Report, Shown extends Origin> {
   readonly tool: ToolName;
   readonly showCommand: string;
-  readonly words: Readonly<Record<'action' | 'pick' | 'nothingToShow', string>>;
+  readonly nothingToShow: string;
 
   /** Why it is inconclusive, or did not run. */
   reasonOf(result: Result): string | undefined;

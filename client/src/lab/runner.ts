@@ -25,8 +25,8 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
   cli: LabCli,
   tree: Tree,
 ): Runner {
-  const { words } = presenter;
-  const squiggles = createSquiggles<Shown>(presenter.tool, { title: words.action, command: presenter.showCommand });
+  const { tool, nothingToShow } = presenter;
+  const squiggles = createSquiggles<Shown>(tool, { title: `Show the result of this ${tool}`, command: presenter.showCommand });
   const views: Views<Shown> = { tree, squiggles, messages: new Map(), pages: new Map() };
 
   /** The argument comes from a code action, from the button of a test message, or from the menu of an item. Without one, the user picks. */
@@ -37,9 +37,9 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     if (typeof id === 'string') return void window.showInformationMessage('It has not run in this window.');
     const all = presenter.pageOfResult ? [...views.pages.values()] : squiggles.failures();
     const choices = all.map((shown) => ({ ...presenter.choiceOf(shown), shown }));
-    if (choices.length === 0) return void window.showInformationMessage(words.nothingToShow);
+    if (choices.length === 0) return void window.showInformationMessage(nothingToShow);
     const chosen =
-      choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: words.pick, matchOnDetail: true });
+      choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: `Show which ${tool}?`, matchOnDetail: true });
     if (chosen) presenter.show(chosen.shown);
   }
 

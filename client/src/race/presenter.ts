@@ -28,11 +28,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
   return {
     tool: 'race',
     showCommand: showRaceCommand,
-    words: {
-      action: 'Show the steps of this race',
-      pick: 'Show which race?',
-      nothingToShow: 'No race has failed in this window. Run races from the Testing view.',
-    },
+    nothingToShow: 'No race has failed in this window. Run one from the Testing view.',
     reasonOf: ({ reason }) => reason,
     durationOf: ({ durationMs }) => durationMs,
     linesOf: ({ name, status, reason, failures, schedules, notes }) => [
