@@ -11,7 +11,7 @@ await takeDrillPicture(path.join(root, 'docs/images/drill.png'));
 if (!process.argv.includes('drill')) {
   const vsix = path.join(root, 'out/netsplit.vsix');
   await packageExtension(vsix);
-  const { takePictures, takeReadmePicture } = await importTypeScript('test/e2e/walkthrough-pictures.ts');
+  const { takePictures, takeReadmePictures } = await importTypeScript('test/e2e/walkthrough-pictures.ts');
   await takePictures(vsix, path.join(root, 'client/media/walkthrough'));
-  await takeReadmePicture(vsix, path.join(root, 'docs/images/editor.png'));
+  await takeReadmePictures(vsix, path.join(root, 'docs/images'));
 }

@@ -72,6 +72,14 @@ step('every step of the walkthrough shows its picture', async () => {
   }
 });
 
+step('the design step opens the wizard with its use cases', async () => {
+  await openWalkthroughStep('design');
+  await workbench.page.getByRole('button', { name: 'CAP Design Wizard', exact: true }).click();
+  await shown().getByRole('button', { name: 'Shopping cart' }).click();
+  await shown().getByRole('tab', { name: 'Decision' }).waitFor();
+  await workbench.page.locator('.tab', { hasText: 'CAP Design Wizard' }).click({ button: 'middle' });
+});
+
 async function applyAllSafeFixes(response: string): Promise<void> {
   await workbench.page.getByRole('button', { name: 'Apply All Safe Fixes', exact: true }).click();
   await workbench.messages().filter({ hasText: response }).waitFor();

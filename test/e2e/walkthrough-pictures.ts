@@ -1,4 +1,4 @@
-/** The screenshots of the walkthrough: one scene for each step, in a light and a dark theme. `npm run pictures` takes them. */
+/** The screenshots of the README and of the walkthrough: one scene for each step, in a light and a dark theme. `npm run pictures` takes them. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -137,17 +137,27 @@ function electionHistory(): string {
   }
 }
 
-/** Writes the picture at the top of the README. */
-export async function takeReadmePicture(vsix: string, file: string): Promise<void> {
+/** Writes `editor.png` and `design.png` of the README into `target`. */
+export async function takeReadmePictures(vsix: string, target: string): Promise<void> {
   const browser = await startBrowser();
   try {
-    await inWindow(browser, vsix, themes.dark, async ({ page, open, run, problems, point, underlined, hover }) => {
+    await inWindow(browser, vsix, themes.dark, async ({ page, open, run, pick, problems, point, underlined, hover }) => {
       await page.setViewportSize({ width: 1280, height: 720 });
       await open('quorum.ex');
       await run('View: Focus Problems');
       await problems().first().waitFor();
       await point(underlined('error'), hover().getByText('Explain quorum-half-is-not-majority').first());
-      writeFileSync(file, await stableScreenshot(page));
+      writeFileSync(path.join(target, 'editor.png'), await stableScreenshot(page));
+
+      await page.keyboard.press('Escape');
+      await run('View: Toggle Panel Visibility');
+      await run('View: Close All Editors');
+      await page.setViewportSize({ width: 1200, height: 730 });
+      await run('Netsplit: CAP Design Wizard');
+      await pick('Stock, seats, quotas');
+      await webview(page).getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
+      await webview(page).getByRole('heading', { level: 1, name: 'seat reservations' }).click();
+      writeFileSync(path.join(target, 'design.png'), await stableScreenshot(page));
     });
   } finally {
     await browser.close();

@@ -39,6 +39,17 @@ test('the walkthrough has at most seven steps, each with a picture for every kin
   }
 });
 
+test('the walkthrough and the extension’s page lead through Find, Fix, Design and Prove', () => {
+  const stages = ['Find', 'Fix', 'Design', 'Prove'];
+  const stagesIn = (titles: readonly string[]) => titles.map((title) => title.split(' ')[0] ?? '').filter((word) => stages.includes(word));
+  const steps = stagesIn(manifest.contributes.walkthroughs[0]?.steps.map(({ title }) => title) ?? []);
+  assert.deepEqual(
+    steps.filter((stage, index) => stage !== steps[index - 1]),
+    stages,
+  );
+  assert.deepEqual(stagesIn(readFileSync('client/extension-page.md', 'utf8').match(/(?<=^## ).+/gm) ?? []), stages);
+});
+
 test('the icon is a small PNG of 256 by 256 pixels', () => {
   const png = readFileSync(manifest.icon);
   assert.equal(png.subarray(1, 4).toString(), 'PNG');
