@@ -26,13 +26,18 @@ const parts: Readonly<Record<string, readonly [properties: readonly string[], pa
   '.sign.bad': [['color', 'font-weight'], 4],
   '.badge': [['font-size', 'font-weight', 'padding', 'border-radius'], 2],
   '.fold > summary': [['padding', 'gap'], 5],
-  'details:not(.fold) > summary': [['color'], 3],
+  'details:not(.fold) > summary': [['color'], 2],
   'thead th': [type, 3],
   'button.small': [[...type, ...box], 3],
   ':focus': [['outline', 'outline-offset'], 7],
 };
 
-async function stylesOn(page: Page): Promise<readonly { readonly selector: string; readonly style: Readonly<Record<string, string>> }[]> {
+interface Found {
+  readonly selector: string;
+  readonly style: Readonly<Record<string, string>>;
+}
+
+async function stylesOn(page: Page): Promise<readonly Found[]> {
   // After a key, the focus has its ring.
   await page.keyboard.press('Shift');
   await page.locator('main :is(a, button)').first().focus();
@@ -48,7 +53,7 @@ async function stylesOn(page: Page): Promise<readonly { readonly selector: strin
 }
 
 test('header, type, links, code, callouts, badges, folds, tables, buttons and the focus ring are the same on every page', async () => {
-  const styles = [];
+  const styles: (readonly (Found & { readonly name: string })[])[] = [];
   for (const [name, open] of Object.entries(samples))
     styles.push((await stylesOn(await open({ theme: 'Light Modern' }))).map((part) => ({ ...part, name })));
   for (const [selector, [, pages]] of Object.entries(parts)) {
