@@ -74,3 +74,12 @@ export function once<Answer>(work: () => Answer): () => Answer {
   let memo: Memo<Answer> | undefined;
   return () => answerOf((memo ??= memoOf(work)));
 }
+
+/** Gives an object properties that are computed when they are first read. */
+export function withLazy<Lazy extends Record<string, () => unknown>, Plain extends object>(
+  lazy: Lazy,
+  plain: Plain,
+): Plain & { readonly [Key in keyof Lazy]: ReturnType<Lazy[Key]> } {
+  for (const [key, work] of Object.entries(lazy)) Object.defineProperty(plain, key, { get: once(work), enumerable: true });
+  return plain as ReturnType<typeof withLazy<Lazy, Plain>>;
+}

@@ -3,7 +3,7 @@
 import { type Code, codeOf } from '../analysis/code';
 import { defineSearch, wholeText } from '../analysis/questions';
 import type { Sources } from '../analysis/sources';
-import { memoOf, once } from '../incremental/reads';
+import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
 import { readLock } from '../libraries/versions';
 import type { Place } from '../text/positions';
@@ -44,68 +44,48 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   });
   const appNames = apps.map((app) => app.name);
   const dependencies = dependenciesOf(mixes, texts);
-  const workloads = texts
-    .flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path })))
-    .filter((w) => !isOfAnotherApp(w, appNames));
-  const release = releaseOf(mixes, sources, texts);
+  const workloads = once(() =>
+    texts.flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path }))).filter((w) => !isOfAnotherApp(w, appNames)),
+  );
   const releaseNames = dependencies.has('distillery') ? [] : releaseNamesOf(own);
   const elixir = elixirOf(mixes, texts);
-  const otp = otpOf(mixes, texts, own);
-  const replicas = workloads.map(({ count, kind, name, path, range }) => ({
-    count,
-    kind,
-    path,
-    range,
-    ...(name !== undefined && { name }),
-  }));
   const code = codeOf(sources, (name, version) => isBefore({ dependencies }, name, version));
   const roots = rootsOf(mixes).map(({ mix, directory }) => ({
     directory,
     ...(mix?.configPath !== undefined && { configPath: mix.configPath }),
   }));
-  const config = once(() => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots));
-  const topologies = once(() => topologiesOf(code));
-  const clusterSize = once(() => clusterSizeOf(code, workloads, appNames));
-  const signs = once(() => signsOf(code, dependencies, release, replicas));
-  const children = once(() => childrenOf(code));
-  return {
+  // Many questions are answered by `mix.exs` alone: for these no other file is parsed.
+  const lazy = {
+    otp: () => otpOf(mixes, texts, own),
+    replicas: () =>
+      workloads().map(({ count, kind, name, path, range }) => ({ count, kind, path, range, ...(name !== undefined && { name }) })),
+    release: () => releaseOf(mixes, sources, texts),
+    lostSignals: () => lostSignals(texts),
+    migrations: () => migrationsOf(texts),
+    config: () => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots),
+    topologies: () => topologiesOf(code),
+    clusterSize: () => clusterSizeOf(code, workloads(), appNames),
+    signs: (): ProjectFacts['signs'] => signsOf(code, dependencies, facts.release, facts.replicas),
+    children: () => childrenOf(code),
+  };
+  const facts: Omit<ProjectFacts, 'read'> = withLazy(lazy, {
     root: input.root,
     umbrella: own?.appsPath !== undefined,
     apps,
     dependencies,
-    ...(otp && { otp }),
     ...(elixir && { elixir }),
-    replicas,
-    release,
     releaseNames,
     releases: releaseNames.map((name) => own?.releaseOptions.find((each) => each.name === name) ?? { name }),
     deploymentFiles,
-    lostSignals: lostSignals(texts),
-    migrations: migrationsOf(texts),
     ...publishedIn(mixes),
-    textOf(path) {
+    textOf(path: string) {
       const source = input.texts.has(path) ? undefined : sources.at(path);
       source?.note?.(wholeText);
       return source?.text ?? input.texts.get(path);
     },
     code,
-    // Many questions are answered by the manifests alone: for these no code is read.
-    get config() {
-      return config();
-    },
-    get topologies() {
-      return topologies();
-    },
-    get clusterSize() {
-      return clusterSize();
-    },
-    get signs() {
-      return signs();
-    },
-    get children() {
-      return children();
-    },
-  };
+  });
+  return facts;
 }
 
 const scripts = defineSearch(

@@ -24,7 +24,7 @@ export interface ProjectFacts {
   /** By name: what `mix.exs` files ask for and what `mix.lock` holds. */
   readonly dependencies: ReadonlyMap<string, Dependency>;
   /** Lowest OTP major the project says it runs on, and where it says so. */
-  readonly otp?: Place & { readonly major: number };
+  readonly otp: (Place & { readonly major: number }) | undefined;
   readonly elixir?: Place & { readonly requirement: string };
   /** Settings of `config/*.exs` in Mix's order: of two with the same path and environment the later one holds. */
   readonly config: readonly ConfigEntry[];

@@ -1,5 +1,6 @@
 /** The files of a project that are not Elixir, each read by the parser of its format. */
 
+import { withLazy } from '../incremental/reads';
 import { lockError } from './lock-syntax';
 import { kindOf, type ManifestKind } from './manifests';
 import { type ImageFacts, readDockerfile } from './platforms/dockerfile';
@@ -23,7 +24,7 @@ export function textFileOf(path: string, written: string): TextFile | undefined 
   const kind = kindOf(path);
   // A lone CR ends a line in editors, but not in every parser. Offsets stay the same.
   const text = written.replace(/\r(?!\n)/g, '\n');
-  return kind && { path, text, kind, facts: cachedFacts(kind, text, path) };
+  return kind && withLazy({ facts: () => cachedFacts(kind, text, path) }, { path, text, kind });
 }
 
 const nothing: TextFacts = { settings: [], workloads: [], versions: [], commands: [] };
