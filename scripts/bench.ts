@@ -2,10 +2,11 @@
 import { basename } from 'node:path';
 import { createExtractor } from '../core/elixir/extract';
 import { loadParser } from '../core/elixir/parser';
-import { emptyConfiguration, levelOf } from '../core/lint/configuration';
+import { emptyConfiguration } from '../core/lint/configuration';
 import { lint } from '../core/lint/linter';
 import { createPrefilter } from '../core/lint/prefilter';
 import type { Rule } from '../core/lint/rule';
+import { levelOf } from '../core/lint/severity';
 import { rules } from '../core/rules/index';
 import { elixirFilesAt } from './elixir-files';
 
