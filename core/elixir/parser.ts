@@ -4,7 +4,7 @@ import { Edit, Language, type Node, type ParseOptions, Parser, type Point, type 
 import runtime from 'web-tree-sitter/web-tree-sitter.wasm';
 import { changeBetween } from '../text/positions';
 import type { SyntaxTree } from './node';
-import { createReader, type PackedTree, unpack, type Walker } from './read';
+import { createReader, type PackedTree, type Subtrees, unpack, type Walker } from './read';
 import elixir from './tree-sitter-elixir/grammar.wasm';
 
 export interface ElixirParser {
@@ -18,6 +18,7 @@ export interface ElixirParser {
 interface Parsed {
   readonly text: string;
   readonly tree: Tree;
+  readonly subtrees: Subtrees;
 }
 
 type Change = ReturnType<typeof changeBetween>;
@@ -107,10 +108,12 @@ async function load(): Promise<ElixirParser> {
   }
 
   function packAsWritten(text: string): PackedTree {
-    const tree = parseEdited(text) ?? parse(text);
-    const syntax = readTree(tree);
+    const edited = parseEdited(text);
+    const tree = edited ?? parse(text);
+    const subtrees: Subtrees = new Map();
+    const syntax = readTree(tree, edited && last && { known: last.subtrees, found: subtrees });
     (syntax.broken ? tree : last?.tree)?.delete();
-    if (!syntax.broken) last = { text, tree };
+    if (!syntax.broken) last = { text, tree, subtrees };
     return syntax;
   }
 

@@ -20,12 +20,24 @@ export interface Walker {
   _ts_tree_cursor_goto_next_sibling_wasm(tree: number): number;
   _ts_tree_cursor_goto_parent_wasm(tree: number): number;
   _ts_tree_cursor_current_node_type_id_wasm(tree: number): number;
+  _ts_tree_cursor_current_node_id_wasm(tree: number): number;
   _ts_tree_cursor_start_index_wasm(tree: number): number;
   _ts_tree_cursor_end_index_wasm(tree: number): number;
 }
 
 /** Reads a whole tree, which may be deleted afterwards. */
-export type Read = (tree: Tree) => PackedTree;
+export type Read = (tree: Tree, reuse?: Reuse) => PackedTree;
+
+/** By the id of a block or of arguments: its packed nodes. Trees that share a subtree have the same id for it, for as long as one of them exists. */
+export type Subtrees = Map<number, Int32Array>;
+
+/** For a tree that was parsed with the nodes of an earlier one. */
+export interface Reuse {
+  /** Of the earlier tree, which must not have been deleted. */
+  readonly known: Subtrees;
+  /** Is filled with those of this one. */
+  readonly found: Subtrees;
+}
 
 /** A tree that can be handed to another thread. */
 export interface PackedTree {
@@ -50,6 +62,8 @@ const tokens: ReadonlySet<NodeKind> = new Set([
 ]);
 const comment = nodeKinds.indexOf('comment');
 const other = nodeKinds.indexOf('other');
+const doBlock = nodeKinds.indexOf('do_block');
+const argumentList = nodeKinds.indexOf('arguments');
 const none: readonly SyntaxNode[] = [];
 
 export function createReader(walker: Walker, language: Language): Read {
@@ -58,6 +72,7 @@ export function createReader(walker: Walker, language: Language): Read {
     _ts_tree_cursor_goto_next_sibling_wasm: gotoNextSibling,
     _ts_tree_cursor_goto_parent_wasm: gotoParent,
     _ts_tree_cursor_current_node_type_id_wasm: typeOf,
+    _ts_tree_cursor_current_node_id_wasm: idOf,
     _ts_tree_cursor_start_index_wasm: startOf,
     _ts_tree_cursor_end_index_wasm: endOf,
   } = walker;
@@ -77,10 +92,21 @@ export function createReader(walker: Walker, language: Language): Read {
     nodes[length++] = end;
   }
 
-  return (tree) => {
+  /** Adds the nodes of a subtree that now begins at `start`. */
+  function addMoved(subtree: Int32Array, start: number): void {
+    const shift = start - (subtree[subtree.length - 2] as number);
+    for (let at = 0; at < subtree.length; at += 3) {
+      const head = subtree[at] as number;
+      add(head & 0xff, (subtree[at + 1] as number) + shift, (subtree[at + 2] as number) + shift, head >> 8);
+    }
+  }
+
+  return (tree, reuse) => {
     const address = (tree as unknown as { readonly 0: number })[0];
     /** Nodes whose children are being read, innermost last, each with the number of its siblings so far. */
-    const parents: { kind: number; start: number; end: number; count: number }[] = [];
+    const parents: { kind: number; start: number; end: number; count: number; id: number; from: number }[] = [];
+    /** The id of each subtree that may be reused, and where its nodes begin and end. */
+    const spans: (readonly [id: number, from: number, to: number])[] = [];
     let count = 0;
     length = 0;
 
@@ -93,21 +119,30 @@ export function createReader(walker: Walker, language: Language): Read {
         const start = startOf(address);
         const end = endOf(address);
         if (kind !== comment) count++;
-        if (!isToken[kind] && gotoFirstChild(address) === 1) {
-          parents.push({ kind, start, end, count });
+        const id = reuse && (kind === doBlock || kind === argumentList) ? idOf(address) : 0;
+        const known = id === 0 ? undefined : reuse?.known.get(id);
+        if (known) {
+          spans.push([id, length, length + known.length]);
+          addMoved(known, start);
+        } else if (!isToken[kind] && gotoFirstChild(address) === 1) {
+          parents.push({ kind, start, end, count, id, from: length });
           count = 0;
           continue;
-        }
-        add(kind, start, end, 0);
+        } else add(kind, start, end, 0);
       }
       while (gotoNextSibling(address) !== 1) {
         const parent = parents.pop();
         if (!parent) {
           walker._ts_tree_cursor_delete_wasm(address);
           const broken = tree.rootNode.hasError;
-          return { nodes: nodes.slice(0, length), broken, ...(broken && { errorAt: firstErrorIn(tree) }) };
+          const all = nodes.slice(0, length);
+          // The caller may hand `all` to another thread.
+          const kept = spans.length > 0 ? all.slice() : all;
+          for (const [id, from, to] of spans) reuse?.found.set(id, kept.subarray(from, to));
+          return { nodes: all, broken, ...(broken && { errorAt: firstErrorIn(tree) }) };
         }
         add(parent.kind, parent.start, parent.end, count);
+        if (parent.id !== 0) spans.push([parent.id, parent.from, length]);
         count = parent.count;
         gotoParent(address);
       }
