@@ -1,6 +1,6 @@
 /** All code of a project, summarised file by file where somebody asks for it. */
 
-import { type FileFacts, onceFor, type Part } from '../elixir/facts';
+import { collect, type FileFacts, onceFor, type Part } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { type Memo, memoIn } from '../incremental/reads';
 import { splitName, type Versions } from '../libraries/functions';
@@ -144,7 +144,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     mentions: (word) => holding([word]).length > 0,
     filesWith: (words) => holding(words).map(summaryIn),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
-    gather: (words, find) => holding(words).flatMap((source) => source.derived(find)),
+    gather: (words, find) => collect(holding(words), (source) => source.derived(find)),
     gatherCalling: (name, find) => naming(name).flatMap((source) => (source.derived(calleesIn).ranges[name] ? source.derived(find) : [])),
     gatherIn: (path, find) => sources.at(path)?.derived(find) ?? [],
     defines: (module) => sources.homesOf(module).some((home) => moduleIn(home, module) !== undefined),

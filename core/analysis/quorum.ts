@@ -57,7 +57,7 @@ interface Reading {
 
 /** Every comparison of a count with a half of a total, or with a majority of it, in the order of the text. */
 export const quorumComparisonsIn = onceFor((file: FileFacts): readonly QuorumComparison[] =>
-  file.exprs.some(halves) ? collect(file.exprs, (e) => comparisonOf(file, e) ?? []) : [],
+  file.exprs.some(halves) ? collect(file.exprs, (e) => (sidesOf(e) && comparisonOf(file, e)) ?? []) : [],
 );
 
 /** Whether something is halved or doubled here: without that nothing in the file is compared with a half. */

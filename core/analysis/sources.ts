@@ -5,6 +5,7 @@ import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
 import { memoIn, unrecorded } from '../incremental/reads';
 import { fingerprintOf, mayHold } from '../text/fingerprint';
+import { FileTable } from './file-table';
 import { type Macros, macrosIn } from './macros';
 import { defineQuestion, defineSearch, wholeText } from './questions';
 import { roleOf } from './role';
@@ -45,7 +46,7 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
   const tested = new Map<string, Tested>();
   let clock = 0;
 
-  function stateOf(files: ReadonlyMap<string, SourceFile>, macros: Macros, now: number, run: EditRun<Tested>, known?: Homes): Sources {
+  function stateOf(files: FileTable, macros: Macros, now: number, run: EditRun<Tested>, known?: Homes): Sources {
     let homes = known;
     const typing = typingIn(run, now);
     function fileAt(path: string): SourceFile | undefined {
@@ -56,7 +57,7 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
     const byLastPart = typing.table<string, readonly Defined[]>('last part');
     const ending = (last: string): readonly Defined[] =>
       memoIn(byLastPart, last, () => {
-        homes ??= groupBy([...files.values()].sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
+        homes ??= groupBy(files.all().sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
         const found = homes.get(last) ?? [];
         const holders = recorder?.search(
           defining.name,
@@ -73,7 +74,7 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
       if (before?.at === now) return before;
       const test = before?.test ?? testOf();
       const isStale = (path: string): boolean => (changedAt.get(path) ?? 0) > Math.min(before?.at ?? 0, now);
-      const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : [...files.values()];
+      const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : files.all();
       const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(test)].sort(byPath);
       const after = { at: now, test, passed };
       tested.set(key, after);
@@ -123,8 +124,8 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
       homesEndingIn: (last, isNamed) => filesOf(ending(last).filter(({ parts }) => parts.every(isNamed))),
       with(changes) {
         const nextMacros = macros.with(changes);
-        const renewed = nextMacros === macros ? [] : [...files].map(([path, { text }]) => [path, text] as const);
-        const next = new Map(files);
+        const renewed = nextMacros === macros ? [] : files.all().map(({ path, text }) => [path, text] as const);
+        const next = new Map<string, SourceFile | undefined>();
         let kept = homes;
         clock++;
         for (const [key, { at }] of tested) if (at < clock - keptEdits) tested.delete(key);
@@ -132,17 +133,16 @@ export function noSources(extract: Extract, recorder?: Recorder): Sources {
           const good = lastGoodOf(files.get(path));
           // Opened anew, it does not hold all the texts before it.
           const earlier = good && (good.earlier || nextMacros !== macros) ? open(path, good.text, nextMacros) : good;
-          if (text === undefined) next.delete(path);
-          else next.set(path, open(path, text, nextMacros, earlier));
+          next.set(path, text === undefined ? undefined : open(path, text, nextMacros, earlier));
           if (tested.size > 0 || files.size > 0) changedAt.set(path, clock);
           if (kept && namesIn(files.get(path)) !== namesIn(next.get(path))) kept = undefined;
         }
         const edited = changes.size === 1 ? next.get([...changes.keys()][0] as string) : undefined;
-        return stateOf(next, nextMacros, clock, edited ? runWith(edited, nextMacros) : editRun(undefined, clock), kept);
+        return stateOf(files.with(next), nextMacros, clock, edited ? runWith(edited, nextMacros) : editRun(undefined, clock), kept);
       },
     };
   }
-  return stateOf(new Map(), macrosIn(new Map(), extract), clock, editRun(undefined, clock));
+  return stateOf(new FileTable(), macrosIn(new Map(), extract), clock, editRun(undefined, clock));
 }
 
 function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {

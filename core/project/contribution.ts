@@ -1,6 +1,6 @@
 /** What the code of a project says of its cluster, gathered from the files that have the words for it. */
 
-import type { Code } from '../analysis/code';
+import { type Code, onceForName } from '../analysis/code';
 import { evaluate } from '../analysis/evaluation/evaluate';
 import { textOf } from '../analysis/evaluation/value';
 import { isExempt, isLocalLock } from '../analysis/otp-locks';
@@ -15,7 +15,11 @@ import type { ProjectFacts, Topology } from './project';
 import { hostsOf, membersOf, topologiesIn } from './topologies';
 
 /** The modules that supervisors start, with the places where they are named. */
-export function childrenOf(code: Code): ProjectFacts['children'] {
+export const childrenOf = (code: Code): ProjectFacts['children'] => knownChildren(code, 'all', () => findChildren(code));
+
+const knownChildren = onceForName<ProjectFacts['children']>();
+
+function findChildren(code: Code): ProjectFacts['children'] {
   const children = groupBy(
     code.gather(
       [/Supervisor|Application\b(?!\.)|child_spec/, /children|child_spec|workers|Supervisor\.(?:start_link|init)|supervise\b/],

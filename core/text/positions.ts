@@ -114,7 +114,14 @@ export interface Place {
 /** The one stretch outside of which two texts are the same. */
 export function changeBetween(before: string, after: string): { readonly start: number; readonly oldEnd: number; readonly newEnd: number } {
   let [start, oldEnd, newEnd] = [0, before.length, after.length];
+  // Comparing whole pieces is many times faster.
+  const piece = 512;
+  while (start + piece <= oldEnd && before.slice(start, start + piece) === after.slice(start, start + piece)) start += piece;
   while (start < oldEnd && before.charCodeAt(start) === after.charCodeAt(start)) start++;
+  while (start + piece <= Math.min(oldEnd, newEnd) && before.slice(oldEnd - piece, oldEnd) === after.slice(newEnd - piece, newEnd)) {
+    oldEnd -= piece;
+    newEnd -= piece;
+  }
   while (start < oldEnd && start < newEnd && before.charCodeAt(oldEnd - 1) === after.charCodeAt(newEnd - 1)) {
     oldEnd--;
     newEnd--;

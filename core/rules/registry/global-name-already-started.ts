@@ -813,7 +813,8 @@ const givenTheSameIn = (file: FileFacts) =>
 /** Children that are given their name where they are listed: `{MyApp.Counter, name: {:global, :counter}}`. */
 function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   for (const e of file.exprs) {
-    const [module, options] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
+    if (e.kind !== 'tuple' || e.items.length !== 2) continue;
+    const [module, options] = e.items;
     if (module?.kind !== 'alias' || options?.kind !== 'list') continue;
     const value = optionsIn(file, options).get('name');
     const name = value && clusterNameOf(file, value, project);

@@ -32,7 +32,8 @@ export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
   ...differencesIn(file).map((difference) => ({ ...difference, isDifference: true })),
   ...comparisonsIn(file).map((comparison) => ({ ...comparison, isDifference: false })),
   ...collect(file.exprs, (expr) => {
-    const [, left, right] = expr.kind === 'tuple' && /^(?:<|>|=<|>=)$/.test(tagOf(expr) ?? '') ? expr.items : [];
+    if (expr.kind !== 'tuple' || !/^(?:<|>|=<|>=)$/.test(tagOf(expr) ?? '')) return [];
+    const [, left, right] = expr.items;
     return left && right ? [{ expr, left, right, isDifference: false }] : [];
   }),
 ]);
