@@ -11,7 +11,13 @@ import { clearing, inTransaction } from '../test/support/cross-file';
 const rounds = 21;
 const lines = 2_000;
 
-export async function measureEditor(project: string): Promise<string> {
+export interface Measured {
+  readonly report: string;
+  /** Of the kinds of keystroke, in parses. */
+  readonly worst: number;
+}
+
+export async function measureEditor(project: string): Promise<Measured> {
   const ending: (() => unknown)[] = [];
   const editor = await startEditor({ after: (end) => void ending.push(end as () => unknown) }, stdio, {
     folders: [uriOf(project)],
@@ -24,7 +30,7 @@ export async function measureEditor(project: string): Promise<string> {
   }
 }
 
-async function measureIn(editor: Editor, project: string): Promise<string> {
+async function measureIn(editor: Editor, project: string): Promise<Measured> {
   const sources = readdirSync(project, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
   // The longest file there is, until it has enough lines: its modules call one another as they did.
   const longest = sources.map((file) => readFileSync(path.join(project, file), 'utf8')).sort((a, b) => b.length - a.length)[0] ?? '';
@@ -41,6 +47,7 @@ async function measureIn(editor: Editor, project: string): Promise<string> {
   const { parse } = await loadParser();
   const heads = text.split('\n').flatMap((line, at) => (/^ *defp? .* do\r?$/.test(line) ? at : []));
   const place = { line: median(heads) + 1, character: 0 };
+  let worst = 0;
   const typing = async (what: string, typed: (round: number) => string): Promise<string> => {
     const keystrokes: number[] = [];
     const parses: number[] = [];
@@ -50,15 +57,17 @@ async function measureIn(editor: Editor, project: string): Promise<string> {
       parses.push((await timed(async () => parse(editor.textOf(uri)).delete()))[1]);
     }
     const [keystroke, parsing] = [median(keystrokes), median(parses)];
+    worst = Math.max(worst, keystroke / parsing);
     return `${what}: ${keystroke.toFixed(0)} ms, ${(keystroke / parsing).toFixed(2)} times a parse (${parsing.toFixed(0)} ms)`;
   };
-  return [
+  const report = [
     `${sources.length + 3} files; the edited one has ${text.split('\n').length} lines`,
     `first answer: ${first.toFixed(0)} ms`,
     await typing('a keystroke', (round) => `    x${round} = ${round}\n`),
     await typing('a keystroke that leaves a syntax error', (round) => (round === 0 ? '(\n' : 'x')),
     `an edit mends a finding in another file: ${(await mending(editor, project)).toFixed(0)} ms`,
   ].join('\n');
+  return { report, worst };
 }
 
 async function mending(editor: Editor, project: string): Promise<number> {
