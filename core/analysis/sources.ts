@@ -4,7 +4,7 @@ import type { Extract } from '../elixir/extract';
 import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { apart } from '../elixir/step-budget';
 import { memoIn, unrecorded } from '../incremental/reads';
-import { fingerprintOf, mayHold } from '../text/fingerprint';
+import { fingerprintAfter, fingerprintOf, mayHold } from '../text/fingerprint';
 import { FileTable } from './file-table';
 import { type Macros, macrosIn } from './macros';
 import { defineQuestion, defineSearch, wholeText } from './questions';
@@ -210,13 +210,20 @@ function opener(extract: Extract, recorder?: Recorder): (path: string, text: str
   };
 }
 
+let lastEdited: { readonly text: string; readonly bits: Uint8Array } | undefined;
+
+function fingerprintOfEdited(text: string): Uint8Array {
+  lastEdited = { text, bits: lastEdited ? fingerprintAfter(lastEdited, text) : fingerprintOf(text) };
+  return lastEdited.bits;
+}
+
 /** `has` of an edited file, which all searches test again. Many of them ask for the same words. */
 function remembering(text: string): SourceFile['has'] {
   const [words, patterns] = [new Map<string, boolean>(), new Map<string, boolean>()];
   let fingerprint: Uint8Array | undefined;
   return (word) => {
     const isWord = typeof word === 'string';
-    if (isWord && !mayHold((fingerprint ??= fingerprintOf(text)), word)) return false;
+    if (isWord && !mayHold((fingerprint ??= fingerprintOfEdited(text)), word)) return false;
     const [known, key] = [isWord ? words : patterns, String(word)];
     if (!known.has(key)) known.set(key, isWord ? text.includes(word) : word.test(text));
     return known.get(key) === true;

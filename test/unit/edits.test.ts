@@ -324,9 +324,20 @@ test('a text has the same syntax after a keystroke as when it is read alone', as
       const changed = text.slice(0, at) + typed + text.slice(at + random(2));
       read('');
       const alone = read(changed);
+      // Only a tree that was itself parsed after an edit has nodes to be copied.
+      read(`${text}\n`);
       read(text);
       assert.deepEqual(read(changed), alone);
     }
+  }
+});
+
+test('a word is found in a file after each keystroke that completes it, and not after one that breaks it', () => {
+  const around = (typed: string): Texts => ({ 'lib/a.ex': `${'# A line.\n'.repeat(200)}Ca${typed}ex${'\n# A line.'.repeat(200)}` });
+  let sources = fresh(around(''));
+  for (const typed of ['c', 'ch', 'cxh', 'ch', '']) {
+    sources = edited(sources, around(typed));
+    assert.equal(codeOf(sources).mentions('Cachex'), typed === 'ch');
   }
 });
 
