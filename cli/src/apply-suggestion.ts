@@ -3,7 +3,7 @@ import path from 'node:path';
 import { applyEdits } from '../../core/text/positions';
 import { counted } from '../../core/text/words';
 import { slashed } from '../../server/src/disk.node';
-import type { Parsed } from './arguments';
+import { type Parsed, wholeNumber } from './arguments';
 import { Failure } from './failure';
 import { writeFixed } from './fix';
 import { suggestionDiff } from './format/suggestion-diff';
@@ -14,9 +14,7 @@ import { oneLine } from './terminal';
 
 /** Which suggestion of the line is meant, counted from 1 in the order of the report. */
 export function readChoice(parsed: Parsed): number {
-  const value = parsed.value('choice') ?? '1';
-  if (!/^[1-9]\d{0,3}$/.test(value)) throw new Failure(`\`--choice\` must be a whole number from 1; got \`${value}\`.`);
-  return Number(value);
+  return wholeNumber(parsed, 'choice', 9999) ?? 1;
 }
 
 /** Writes one suggestion for a line, and prints what it changed. `request` has the file as its only target. */

@@ -1,5 +1,7 @@
 /** The flags that `check`, `doctor`, `race` and `drill` share, and the layout of their help. */
+
 import { describeFlags, type Flags, helpFlag, type Parsed } from './arguments';
+import type { Progress } from './findings';
 import type { Host } from './host';
 import { noStatusLine, type StatusLine } from './status-line';
 
@@ -46,7 +48,7 @@ export function statusLineOf(parsed: Parsed, host: Pick<Host, 'statusLine'>): St
 }
 
 /** Shows how many files are linted. */
-export function lintProgressOf(parsed: Parsed, host: Pick<Host, 'statusLine'>): (done: number, total: number) => void {
+export function lintProgressOf(parsed: Parsed, host: Pick<Host, 'statusLine'>): Progress {
   const { show } = statusLineOf(parsed, host);
   return (done, total) => show(done === 0 ? 'Reading the project' : `File ${done} of ${total}`);
 }

@@ -1,11 +1,10 @@
 /** The files that flags name for a run to write. A wrong path should not show only after a long run. */
-import { accessSync, constants, statSync } from 'node:fs';
 import path from 'node:path';
 import { reasonOf } from '../../server/src/disk.node';
 import type { Parsed } from './arguments';
 import { Failure } from './failure';
 import { relativePath } from './paths';
-import { placeOf } from './write';
+import { checkWritable, placeOf } from './write';
 
 /** What each flag writes, for people. */
 export const writtenBy = { history: 'the history', html: 'the picture', 'write-baseline': 'the baseline', 'output-file': 'the report' };
@@ -19,7 +18,7 @@ export function checkOutputFiles(parsed: Parsed, cwd: string): void {
   for (const [flag, what] of Object.entries(writtenBy)) {
     for (const value of parsed.values(flag)) {
       const file = flag === 'output-file' ? value.slice(value.indexOf(':') + 1) : value;
-      checkWritable(what, file, cwd);
+      writing(what, file, cwd, (absolute) => checkWritable(absolute, cwd));
       const place = realPlace(path.resolve(cwd, file), cwd);
       if (named.has(place)) throw new Failure(`${named.get(place)} and \`--${flag}\` name the same file, \`${file}\`.`);
       named.set(place, `\`--${flag}\``);
@@ -43,15 +42,4 @@ export function writing<T>(what: string, file: string, cwd: string, write: (abso
   } catch (error) {
     throw new Failure(`${what} cannot be written to \`${relativePath(cwd, absolute)}\`: ${reasonOf(error)}.`);
   }
-}
-
-/** Throws the Failure that writing the file would, and changes nothing. */
-function checkWritable(what: string, file: string, cwd: string): void {
-  writing(what, file, cwd, (absolute) => {
-    const place = placeOf(absolute, cwd);
-    const before = statSync(place, { throwIfNoEntry: false });
-    if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
-    if (before) accessSync(place, constants.W_OK);
-    accessSync(path.dirname(place), constants.W_OK);
-  });
 }

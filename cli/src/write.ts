@@ -32,9 +32,7 @@ export type Expected = Buffer | 'nothing' | 'anything';
 export function writeFile(file: string, content: Buffer | string, expected: Expected, cwd: string, mode = 0o666): boolean {
   if (expected === 'nothing' && lstatSync(file, { throwIfNoEntry: false })) return false;
   const place = placeOf(file, cwd);
-  const before = statSync(place, { throwIfNoEntry: false });
-  if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
-  if (before) accessSync(place, constants.W_OK);
+  const before = replaceableAt(place);
   removeLeftovers(path.dirname(place));
   const temporary = path.join(path.dirname(place), `.netsplit-${process.pid}.tmp`);
   try {
@@ -48,6 +46,21 @@ export function writeFile(file: string, content: Buffer | string, expected: Expe
   } finally {
     rmSync(temporary, { force: true });
   }
+}
+
+/** Throws the error that `writeFile` would, and changes nothing. */
+export function checkWritable(file: string, cwd: string): void {
+  const place = placeOf(file, cwd);
+  replaceableAt(place);
+  accessSync(path.dirname(place), constants.W_OK);
+}
+
+/** The file that is there, if any. Throws an error for anything that may not be replaced. */
+function replaceableAt(place: string): Stats | undefined {
+  const before = statSync(place, { throwIfNoEntry: false });
+  if (before && !before.isFile()) throw new Error(before.isDirectory() ? 'is a directory' : 'not a regular file');
+  if (before) accessSync(place, constants.W_OK);
+  return before;
 }
 
 /**

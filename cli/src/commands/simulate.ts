@@ -13,7 +13,7 @@ import { renderText } from '../../../design/simulate/text';
 import type { Scenario } from '../../../design/simulate/types';
 import { judge, simulate as runScenario } from '../../../design/simulate/verdict';
 import { ways } from '../../../design/simulate/ways';
-import { asChoice, describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../arguments';
+import { asChoice, describeFlags, type Flags, formatOf, helpFlag, type Parsed, wholeNumber } from '../arguments';
 import { readData } from '../data';
 import { Failure } from '../failure';
 import type { ExitStatus, Host } from '../host';
@@ -99,9 +99,8 @@ function wayScenario(way: string, kind: string | undefined, parsed: Parsed): Sce
   }
   if (kind !== undefined && !scenarioFor(way, kind))
     throw new Failure(`\`${way}\` cannot be simulated with \`${kind}\`. Expected one of ${ways[way]?.kinds.join(', ')}.`);
-  const [nodes = String(known.nodes), story] = [parsed.value('nodes'), parsed.value('story')];
-  if (!/^[2-9]$/.test(nodes)) throw new Failure(`\`--nodes\` must be a number from 2 to 9; got \`${nodes}\`.`);
-  return tell(way, kind ?? known.kind, Number(nodes), story && asChoice(story, Object.keys(stories), '`--story`'));
+  const [nodes = known.nodes, story] = [wholeNumber(parsed, 'nodes', 9, 2), parsed.value('story')];
+  return tell(way, kind ?? known.kind, nodes, story && asChoice(story, Object.keys(stories), '`--story`'));
 }
 
 /** The scenario of `--scenario` or `--preset`. */

@@ -11,7 +11,10 @@ import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
 
 const runFlags: Flags = {
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
-  nodes: { value: 'N', help: 'nodes in the cluster, 2 to 9 (default: 3, or the sum of --split)' },
+  nodes: {
+    value: 'N',
+    help: 'nodes in the cluster, 2 to 9\n(default: the sum of --split, else the number of node names given or configured, else 3)',
+  },
   split: { value: 'SIZES', help: 'the sides of a cut, such as 3,2; the holder of the names is on the smallest' },
   repeat: { value: 'N', help: 'run the scenarios this often, for failures that depend on timing (default: 1)' },
   setup: { value: 'EXPR', help: 'creates state, once on the first node; the other expressions see its variables' },
