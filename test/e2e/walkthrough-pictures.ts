@@ -52,6 +52,14 @@ const pictureWidth = 800;
 
 const webview = (page: Page) => page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
 
+/** With the keyboard: the tooltip of the row under the pointer would take a click. */
+async function openWizard(page: Page, run: Workbench['run']): Promise<void> {
+  await run('Netsplit: CAP Design Wizard');
+  await page.mouse.move(0, 0);
+  await page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'Stock, seats, quotas' }).waitFor();
+  await page.keyboard.press('Enter');
+}
+
 /** By the id of the step. Each scene begins where the one before it ended. */
 const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> = {
   async findings({ open, point, underlined, hover, editor }) {
@@ -83,12 +91,11 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await run('View: Toggle Maximized Panel');
     await page.locator('.part.editor').waitFor({ state: 'hidden' });
   },
-  async design({ page, run, pick }) {
+  async design({ page, run }) {
     await run('View: Toggle Panel Visibility');
     await run('View: Close All Editors');
     await page.setViewportSize({ width: 980, height: 640 });
-    await run('Netsplit: CAP Design Wizard');
-    await pick('Stock, seats, quotas');
+    await openWizard(page, run);
     await webview(page).getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   },
   async drill({ page, run }) {
@@ -141,7 +148,7 @@ function electionHistory(): string {
 export async function takeReadmePictures(vsix: string, target: string): Promise<void> {
   const browser = await startBrowser();
   try {
-    await inWindow(browser, vsix, themes.dark, async ({ page, open, run, pick, problems, point, underlined, hover }) => {
+    await inWindow(browser, vsix, themes.dark, async ({ page, open, run, problems, point, underlined, hover }) => {
       await page.setViewportSize({ width: 1280, height: 720 });
       await open('quorum.ex');
       await run('View: Focus Problems');
@@ -153,8 +160,7 @@ export async function takeReadmePictures(vsix: string, target: string): Promise<
       await run('View: Toggle Panel Visibility');
       await run('View: Close All Editors');
       await page.setViewportSize({ width: 1200, height: 730 });
-      await run('Netsplit: CAP Design Wizard');
-      await pick('Stock, seats, quotas');
+      await openWizard(page, run);
       await webview(page).getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
       await webview(page).getByRole('heading', { level: 1, name: 'seat reservations' }).click();
       writeFileSync(path.join(target, 'design.png'), await stableScreenshot(page));
@@ -179,7 +185,7 @@ async function inWindow(
   await installExtension(vsix, profile);
   const server = await startServer({ profile });
   const context = await browser.newContext({ viewport: small, deviceScaleFactor: 2 });
-  context.setDefaultTimeout(60_000);
+  context.setDefaultTimeout(180_000);
   const workbench = workbenchOf(await context.newPage());
   try {
     await workbench.page.goto(pageAddress(server, { folder }), { waitUntil: 'commit' });
