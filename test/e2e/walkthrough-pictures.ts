@@ -58,6 +58,7 @@ async function openWizard(page: Page, run: Workbench['run']): Promise<void> {
   await page.mouse.move(0, 0);
   await page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'Stock, seats, quotas' }).waitFor();
   await page.keyboard.press('Enter');
+  await webview(page).getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
 }
 
 /** By the id of the step. Each scene begins where the one before it ended. */
@@ -96,7 +97,6 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await run('View: Close All Editors');
     await page.setViewportSize({ width: 980, height: 640 });
     await openWizard(page, run);
-    await webview(page).getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   },
   async drill({ page, run }) {
     await run('View: Close All Editors');
@@ -159,7 +159,7 @@ export async function takeReadmePictures(vsix: string, target: string): Promise<
       await page.keyboard.press('Escape');
       await run('View: Toggle Panel Visibility');
       await run('View: Close All Editors');
-      await page.setViewportSize({ width: 1200, height: 730 });
+      await page.setViewportSize({ width: 1200, height: 700 });
       await openWizard(page, run);
       await webview(page).getByRole('textbox', { name: 'What do you call it?' }).fill('seat reservations');
       await webview(page).getByRole('heading', { level: 1, name: 'seat reservations' }).click();
