@@ -8,7 +8,7 @@ import type { Place } from '../text/positions';
 import { hasMacro } from './macros';
 import { defines, type MayReach, outlined } from './outline';
 import { defineSearch, wholeText } from './questions';
-import { filesHolding, filesThatMayCall, namingAsValue, namingModule, partsOf, runs, type Words } from './searches';
+import { filesHolding, filesThatMayCall, filesThatMayName, namingAsValue, namingModule, partsOf, runs, type Words } from './searches';
 import { aloneIn, type Derive, lastPart, type SourceFile, type Sources } from './sources';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 import { functionsCalled, functionsOfModule, moduleIn, summaryIn } from './summary-reads';
@@ -45,6 +45,8 @@ export interface Code {
   readonly mayReachFrom: MayReach;
   /** The files that may call the function: where it stands, and those that name it with its module, however they do. */
   filesCalling(callee: Pick<Summary, 'module' | 'name' | 'isPrivate'>): readonly FileSummary[];
+  /** The files that may name the module, in the order of their paths. */
+  filesNaming(module: string): readonly FileSummary[];
   /** Whether another file names the module, in comments aside. */
   isNamedElsewhere(module: string): boolean;
   /** Whether the function may be called by its name: `get "/stock", StockController, :show`, `module.show()`, `{Task, &Stock.load/0}`. */
@@ -142,6 +144,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     isNamedElsewhere: (module) => sources.where(namingModule, module).length > 0,
     isNamedAsValue: (module, name) => sources.where(namingAsValue, module, name).length > 0,
     mentions: (word) => holding([word]).length > 0,
+    filesNaming: (module) => filesThatMayName(sources, module).map(summaryIn),
     filesWith: (words) => holding(words).map(summaryIn),
     gatherAt: (module, find) => homesOf(module).flatMap((source) => source.derived(find)),
     gather: (words, find) => collect(holding(words), (source) => source.derived(find)),

@@ -89,7 +89,10 @@ const caches = onceForName<Cache>();
 
 const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => apart(() => findCache(code, name)));
 
-const filesNaming = (code: Code, name: string) => code.filesWith([lastPart(name.split(' ')[1] ?? name)]);
+function filesNaming(code: Code, name: string) {
+  const written = name.split(' ')[1] ?? name;
+  return /^[A-Z][\w.]*$/.test(written) ? code.filesNaming(written) : code.filesWith([lastPart(written)]);
+}
 
 /** The calls in a file by the constants that they are given, as an argument or as `name:`. */
 const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {

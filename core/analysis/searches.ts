@@ -22,6 +22,12 @@ const jsonOf = (word: string | RegExp): string | readonly [string, string] => (t
 
 export const filesHolding = (sources: Sources, words: Words): readonly SourceFile[] => sources.where(withWords, ...words.map(jsonOf));
 
+/** The files that may name a module: each part of its name stands in them, unless a macro may bring that part with an alias. */
+export function filesThatMayName(sources: Sources, module: string): readonly SourceFile[] {
+  const [last, ...outer] = partsOf(module);
+  return filesHolding(sources, [last, ...outer.filter((part) => filesHolding(sources, ['defmacro __using__', part]).length === 0)]);
+}
+
 /** The module gets another name, or its functions need none. */
 function renamingOf(module: string): RegExp {
   const last = escaped(lastPart(module));
