@@ -36,7 +36,7 @@ export function writeFile(file: string, content: Buffer | string, expected: Expe
   removeLeftovers(path.dirname(place));
   const temporary = path.join(path.dirname(place), `.netsplit-${process.pid}.tmp`);
   try {
-    writeNew(temporary, Buffer.from(content));
+    writeNew(temporary, typeof content === 'string' ? Buffer.from(content) : content);
     if (before) keepOwner(temporary, before);
     chmodSync(temporary, before ? before.mode & 0o7777 : mode & ~process.umask());
     if (expected === 'nothing') return giveName(temporary, place);

@@ -1,7 +1,7 @@
 /** A file for each project in the user's cache folder. One that is damaged, or that another build wrote, counts as missing. */
 import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { deserialize, serialize } from 'node:v8';
+import { DefaultSerializer, deserialize } from 'node:v8';
 import { readRegularFile } from '../../../server/src/disk.node';
 import type { Host } from '../host';
 import { folderOf, removeOldest } from '../user-cache';
@@ -38,17 +38,27 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
     },
     write(key, stored) {
       try {
-        const content = serialize(stored);
-        if (content.length > maxSize) return;
+        const bytes = serializeAfter(digestLength, stored);
+        if (bytes.length > digestLength + maxSize) return;
+        bytes.write(sealOf(key, bytes.subarray(digestLength)), 'latin1');
         const named = path.join(folderOf(env), 'check');
         if (mkdirSync(named, { recursive: true, mode: 0o700 }) !== undefined)
           for (const former of formerFolders) rmSync(path.join(folderOf(env), former), { recursive: true, force: true });
         const folder = realpathSync(named);
-        writeFile(path.join(folder, digestOf(key)), Buffer.concat([Buffer.from(sealOf(key, content)), content]), 'anything', folder, 0o600);
+        writeFile(path.join(folder, digestOf(key)), bytes, 'anything', folder, 0o600);
         removeOldest(folder, new RegExp(`^[0-9a-f]{${digestLength}}$`));
       } catch {
         // The next run does the work again.
       }
     },
   };
+}
+
+/** Leaves so many bytes free at the start. Putting them there later would copy the whole, at the moment when a run holds the most memory. */
+function serializeAfter(free: number, stored: Stored): Buffer {
+  const serializer = new DefaultSerializer();
+  serializer.writeRawBytes(Buffer.alloc(free));
+  serializer.writeHeader();
+  serializer.writeValue(stored);
+  return serializer.releaseBuffer();
 }

@@ -24,6 +24,8 @@ export interface Slot {
 }
 
 export interface ProjectCache extends Recorder {
+  /** No earlier run has left a result. */
+  readonly isEmpty: boolean;
   /** Undefined unless a result still holds. */
   find<Value>(slot: Slot): Value | undefined;
   /** Does the work. What `toKeep` makes of its answer, plain data or undefined, is what `find` returns in later runs. */
@@ -97,7 +99,12 @@ export function createProjectCache(before: Stored): ProjectCache {
     if (digests.get(path)?.[0] !== text) digests.set(path, [text, digestOf(text)]);
     return digests.get(path)?.[1] as string;
   }
-  const keyOf = ({ path, text, key }: Slot): string => digestOf(digestOfText(path, text), key);
+  /** Most files have the same few keys. */
+  const keyDigests = new Map<string, string>();
+  function keyOf({ path, text, key }: Slot): string {
+    if (!keyDigests.has(key)) keyDigests.set(key, digestOf(key));
+    return digestOfText(path, text) + keyDigests.get(key);
+  }
 
   /** The results of this run, and the stored ones that still hold. */
   function currentResults(): Stored['results'] {
@@ -137,6 +144,7 @@ export function createProjectCache(before: Stored): ProjectCache {
   }
 
   return {
+    isEmpty: before.results.size === 0,
     attach(sources, texts) {
       isEnded = snapshot !== undefined;
       if (isEnded) return;
