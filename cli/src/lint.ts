@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { roleOf } from '../../core/analysis/role';
 import { type Asked, withAsked } from '../../core/lint/configuration';
 import type { LintFinding, LintResult } from '../../core/lint/linter';
 import type { Related, Rule } from '../../core/lint/rule';
@@ -78,6 +79,7 @@ export interface LintRequest {
   readonly cwd: string;
   readonly timings?: Timings;
   readonly threads?: Threads;
+  readonly lowered?: RunWorkspace['lowered'];
   readonly cache?: Cache | undefined;
   /** The report shows suggestions. */
   readonly suggesting?: boolean;
@@ -122,6 +124,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       const text = readTarget(target);
       return text === undefined ? [] : [{ target, text }];
     });
+    // Without a cache most of the code that runs is parsed, for its own findings or for those of other files.
+    if (!cache || cache.of(root).isEmpty) threads?.announce(texts.filter(({ target }) => mayRun(target)).map(({ text }) => text));
     const project =
       root === undefined
         ? undefined
@@ -139,14 +143,12 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (candidates.length === 0 && !watch) continue;
       const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;
       const job = { settings, text, project, candidates, previous, offering };
-      if (steps.needsTree(job)) threads?.announce(codeOf(target.file, text));
       speaking.set(target, job);
     }
-    for (const { target, text } of unneeded) {
-      timings.measure('check syntax', () => examine(target, text, false));
-      markDone(target);
-    }
-    for (const [target, job] of speaking) {
+    threads?.announce([...speaking].flatMap(([{ file }, job]) => (steps.needsTree(job) ? codeOf(file, job.text) : [])));
+    for (const { target } of unneeded) markDone(target);
+    for (const target of loweredFirst([...speaking.keys()], request.lowered ?? [])) {
+      const job = speaking.get(target) as LintJob;
       // The IR of the files that the last one asked for is only freed between two turns of the event loop.
       await setImmediate();
       try {
@@ -158,7 +160,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       }
       markDone(target);
     }
-    return found;
+    for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
+    return new Map([...speaking.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as Linted]] : [])));
   };
 
   /** Fixes the texts of a group, and returns what is left to say. */
@@ -213,6 +216,21 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const old = past ? await findOld(speaking, request, past) : new Map();
   return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
 }
+
+/** A file that was just lowered for the findings of another comes next, while its IR is still kept. Empties `lowered`, which grows meanwhile. */
+function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<Target> {
+  const pending = new Set(targets);
+  const atPath = new Map(targets.map((target) => [target.settings.path, target]));
+  for (const first of targets) {
+    while (pending.has(first)) {
+      const path = lowered.pop();
+      const next = path === undefined ? first : atPath.get(path);
+      if (next && pending.delete(next)) yield next;
+    }
+  }
+}
+
+const mayRun = ({ settings }: Target): boolean => settings.path.endsWith('.ex') && roleOf(settings.path) !== 'test';
 
 /** `mix.lock` has no findings of its own, but those of other files depend on its versions. */
 function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {

@@ -1,16 +1,16 @@
 /** What another thread runs: the parser, and nothing else of the program. */
-import { type MessagePort, workerData } from 'node:worker_threads';
+import { workerData } from 'node:worker_threads';
 import { loadParser } from '../../core/elixir/parser';
-import { done, type Job, taken, waiting } from './threads';
+import { type Batch, done, type Parsed, taken, waiting } from './threads';
 
-const port = workerData as MessagePort;
+const { texts, states, port }: Batch = workerData;
 
 void loadParser().then(({ pack }) => {
-  port.on('message', ({ id, text, state }: Job) => {
-    if (Atomics.compareExchange(state, 0, waiting, taken) !== waiting) return;
-    const tree = pack(text);
-    port.postMessage({ id, tree }, [tree.nodes.buffer]);
-    Atomics.store(state, 0, done);
-    Atomics.notify(state, 0);
-  });
+  for (const [index, text] of texts.entries()) {
+    if (Atomics.compareExchange(states, index, waiting, taken) !== waiting) continue;
+    const parsed: Parsed = { index, tree: pack(text) };
+    port.postMessage(parsed, [parsed.tree.nodes.buffer]);
+    Atomics.store(states, index, done);
+    Atomics.notify(states, index);
+  }
 });

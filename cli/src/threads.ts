@@ -4,25 +4,32 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from '
 import type { PackedTree } from '../../core/elixir/read';
 
 export interface Threads {
-  /** The text will be asked for. */
-  announce(text: string): void;
+  /** The texts will probably be asked for, in about this order. */
+  announce(texts: readonly string[]): void;
   /** `parse` is used where no thread has got to it. The tree is kept: it is small, and the IR is not. */
   treeOf(text: string, parse: (text: string) => PackedTree): PackedTree;
-  /** Frees all trees. */
+  /** Frees all trees, and ends the work on those that nobody has asked for. */
   forget(): void;
 }
 
-export interface Job {
-  readonly id: number;
-  readonly text: string;
-  /** Shared by both threads: one of the three below. */
-  readonly state: Int32Array;
+/** What a thread is started with. It ends when no text is left, which frees its memory. */
+export interface Batch {
+  readonly texts: readonly string[];
+  /** Of each text, shared by all threads: one of the three below. */
+  readonly states: Int32Array;
+  /** Where it sends each `Parsed`. */
+  readonly port: MessagePort;
+}
+
+export interface Parsed {
+  readonly index: number;
+  readonly tree: PackedTree;
 }
 
 export const [waiting, taken, done] = [0, 1, 2];
 
 /** Characters for which another thread is worth its start. */
-const worthwhile = 400_000;
+const worthwhile = 200_000;
 
 /** Milliseconds after which a text that another thread has begun is parsed here: that thread may have died. */
 const patience = 2_000;
@@ -30,45 +37,53 @@ const patience = 2_000;
 /** `jobs` counts this thread too. By default there is one more at most: it parses faster than this one runs the rules. */
 export function createThreads(program: string, jobs: number | undefined): Threads {
   const most = (jobs ?? Math.min(availableParallelism(), 2)) - 1;
-  const ports: MessagePort[] = [];
-  const announced = new Map<string, Job>();
-  const received = new Map<number, PackedTree>();
+  const announced = new Map<string, { readonly states: Int32Array; readonly index: number }>();
   const trees = new Map<string, PackedTree>();
-  let [count, size] = [0, 0];
+  const started: Batch[] = [];
 
-  function resultOf({ id, state }: Job): PackedTree | undefined {
-    if (Atomics.compareExchange(state, 0, waiting, done) === taken) Atomics.wait(state, 0, taken, patience);
-    const port = ports[id % most] as MessagePort;
-    for (let sent = receiveMessageOnPort(port); sent; sent = receiveMessageOnPort(port)) received.set(sent.message.id, sent.message.tree);
-    return received.get(id);
+  function resultOf(text: string): PackedTree | undefined {
+    const job = announced.get(text);
+    if (!job) return undefined;
+    if (Atomics.compareExchange(job.states, job.index, waiting, done) === taken) Atomics.wait(job.states, job.index, taken, patience);
+    for (const { texts, port } of started) {
+      for (let sent = receiveMessageOnPort(port); sent; sent = receiveMessageOnPort(port)) {
+        const { index, tree }: Parsed = sent.message;
+        trees.set(texts[index] as string, tree);
+      }
+    }
+    return trees.get(text);
   }
 
   return {
-    announce(text) {
-      size += text.length;
-      if (most === 0 || announced.has(text) || trees.has(text) || (jobs === undefined && size < worthwhile)) return;
-      const job = { id: count++, text, state: new Int32Array(new SharedArrayBuffer(4)) };
-      announced.set(text, job);
-      (ports[job.id % most] ??= start(program)).postMessage(job);
+    announce(given) {
+      const texts = [...new Set(given)].filter((text) => !announced.has(text) && !trees.has(text));
+      if (most === 0 || (jobs === undefined && texts.reduce((size, text) => size + text.length, 0) < worthwhile)) return;
+      const states = new Int32Array(new SharedArrayBuffer(4 * texts.length));
+      for (const [index, text] of texts.entries()) announced.set(text, { states, index });
+      for (let count = 0; count < Math.min(most, texts.length); count++) started.push(start(program, texts, states));
     },
     treeOf(text, parse) {
-      const job = announced.get(text);
-      const tree = trees.get(text) ?? (job && resultOf(job)) ?? parse(text);
+      const tree = trees.get(text) ?? resultOf(text) ?? parse(text);
       trees.set(text, tree);
       return tree;
     },
     forget() {
+      for (const { states, port } of started.splice(0)) {
+        states.fill(done);
+        port.close();
+      }
       announced.clear();
-      received.clear();
       trees.clear();
     },
   };
 }
 
-function start(program: string): MessagePort {
+/** Returns the batch with this thread's end of the channel. */
+function start(program: string, texts: readonly string[], states: Int32Array): Batch {
   const { port1, port2 } = new MessageChannel();
-  const worker = new Worker(program, { workerData: port2, transferList: [port2], resourceLimits: { maxYoungGenerationSizeMb: 4 } });
+  const workerData: Batch = { texts, states, port: port2 };
+  const worker = new Worker(program, { workerData, transferList: [port2], resourceLimits: { maxYoungGenerationSizeMb: 4 } });
   // What it leaves undone is parsed here, where a failure is reported with its file.
   worker.on('error', () => undefined).unref();
-  return port1;
+  return { texts, states, port: port1 };
 }

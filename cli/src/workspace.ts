@@ -15,6 +15,8 @@ import { noTimings, type Timings } from './timings';
 export interface RunWorkspace {
   readonly workspace: Workspace;
   readonly disk: RunDisk;
+  /** The paths of the files that were lowered, the latest last. */
+  readonly lowered: string[];
   /** The same at another commit. */
   readonly past?: RunWorkspace;
 }
@@ -35,14 +37,19 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
   const extract = await createExtractor(threads?.treeOf);
   const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
+  const lowered: string[] = [];
   const open = (files: RunDisk, cache?: Cache): RunWorkspace => ({
     disk: files,
+    lowered,
     workspace: createWorkspace({
       files,
       folders: () => [opened, ...others],
       rules,
       recorderOf: cache?.of,
-      extract: (...source) => timings.measure('parse', () => extract(...source)),
+      extract(...source) {
+        lowered.push(source[0]);
+        return timings.measure('parse', () => extract(...source));
+      },
       ...(configuration !== undefined && { configuration }),
     }),
   });

@@ -5,6 +5,7 @@ import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
+import { type Batch, done } from '../../cli/src/threads';
 import { loadParser } from '../../core/elixir/parser';
 import { directory, elapsed, mix, netsplit, write } from './netsplit';
 
@@ -30,13 +31,15 @@ test('the report and the notes are the same for every number of threads', async 
 });
 
 // A run would hide it if the thread did nothing: it would only be slower.
-test('the other thread makes the tree that this one would', async (t) => {
+test('the other thread makes the tree that this one would, and ends', async () => {
   const { port1, port2 } = new MessageChannel();
-  const worker = new Worker(path.resolve('dist/parser-thread.js'), { workerData: port2, transferList: [port2], execArgv: [] });
-  t.after(() => worker.terminate());
-  port1.postMessage({ id: 7, text: elapsed, state: new Int32Array(new SharedArrayBuffer(4)) });
+  const states = new Int32Array(new SharedArrayBuffer(8)).fill(done, 0, 1);
+  const workerData: Batch = { texts: [mix, elapsed], states, port: port2 };
+  const worker = new Worker(path.resolve('dist/parser-thread.js'), { workerData, transferList: [port2], execArgv: [] });
+  const exited = once(worker, 'exit');
   const [answer] = await once(port1, 'message');
-  assert.deepEqual(answer, { id: 7, tree: (await loadParser()).pack(elapsed) });
+  assert.deepEqual(answer, { index: 1, tree: (await loadParser()).pack(elapsed) });
+  assert.deepEqual(await exited, [0]);
 });
 
 test('a number of threads that is none', async (t) => {
