@@ -56,7 +56,7 @@ export const argumentOf = <Argument>(
 
 /** As `Module.function`. */
 export const functionsWhere = (holds: (known: LibraryFunction) => unknown): readonly string[] =>
-  [...byName].flatMap(([name, all]) => (all.some(({ row }) => holds(row)) ? name : []));
+  [...byName.keys()].filter((name) => byName.get(name)?.some(({ row }) => holds(row)));
 
 export const functionsThat = (what: Doing): readonly string[] => functionsWhere(({ does }) => does === what);
 

@@ -3,6 +3,7 @@
 import { depth } from '../analysis/linking';
 import { functionsIn, withoutProse } from '../analysis/outline';
 import type { SourceFile } from '../analysis/sources';
+import { onceFor } from '../elixir/facts';
 import type { ProjectFacts } from '../project/project';
 import type { Rule, Unparsed } from './rule';
 
@@ -19,7 +20,9 @@ interface Need {
 
 /** Derives a prefilter from the rules' triggers. */
 export function createPrefilter(rules: readonly Rule[]): Prefilter {
-  const needs = rules.map(needOf);
+  // Rules with the same parts share one expression, so that a text is searched for them once.
+  const anyOf = onceFor((parts: readonly string[]) => new RegExp(parts.join('|'), 'i'));
+  const needs = rules.map((rule) => needOf(rule, anyOf));
   const findWords = wordFinder(new Set(needs.flatMap((need) => need.alternatives.flat())));
   return (text) => {
     const code = withoutProse(text);
@@ -61,12 +64,12 @@ export function speakingIn(project: ProjectFacts | undefined, source: SourceFile
   return rules.filter(({ triggers }) => triggers.when?.(file, project) ?? true);
 }
 
-function needOf(rule: Rule): Need {
+function needOf(rule: Rule, anyOf: (parts: readonly string[]) => RegExp): Need {
   const { calls = [], words = [], parts, pattern = [] } = rule.triggers;
   return {
     rule,
     alternatives: [...calls.map(wordsOfCall), ...words.map((word) => [word])],
-    parts: parts && new RegExp(parts.join('|'), 'i'),
+    parts: parts && anyOf(parts),
     patterns: [pattern].flat(),
   };
 }

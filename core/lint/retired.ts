@@ -1,4 +1,5 @@
 /** Rules that a release had and that no longer exist. Their ids stay valid in configuration, flags, comments and baselines. */
+import { onceFor } from '../elixir/facts';
 import { joinLines } from '../text/markdown';
 import type { RuleFacts } from './evidence';
 import type { Rule } from './rule';
@@ -65,9 +66,9 @@ export function retiredRule(id: string): RetiredRule | undefined {
 }
 
 /** The rule under each id that was merged into it, to look up the settings of those ids. */
-export function formerRulesOf(rule: Rule): readonly Rule[] {
-  return retiredRules.filter(({ mergedInto }) => mergedInto === rule.id).map(({ id }) => ({ ...rule, id }));
-}
+export const formerRulesOf = onceFor((rule: Rule): readonly Rule[] =>
+  retiredRules.filter(({ mergedInto }) => mergedInto === rule.id).map(({ id }) => ({ ...rule, id })),
+);
 
 export function retirementOf({ id, reason }: RetiredRule): string {
   return `The rule \`${id}\` is retired. ${reason}`;

@@ -1,5 +1,6 @@
 /** Which files below a folder are the user's own: neither fetched nor built, nor left out by a `.gitignore`. */
 import { isFetchedOrBuilt } from '../analysis/role';
+import { onceFor } from '../elixir/facts';
 import { ignoreFileMatcher, type Matcher } from '../text/globs';
 import type { Around } from './around';
 import { type Entry, type FileSystem, textOf } from './files';
@@ -36,8 +37,12 @@ export interface FoundFile {
 /** A `.gitignore`. */
 interface IgnoreFile {
   readonly folder: string;
+  readonly text: string;
   readonly matches: Matcher;
 }
+
+/** By folder. A matcher keeps its answers, and a run walks twice: for the files to lint, and for their project. */
+const ignoreFilesOf = onceFor((_: FileSystem) => new Map<string, IgnoreFile>());
 
 /** Links are followed where they lead to a place below `start` that is not walked already. */
 export async function walk(files: FileSystem, around: Around, start: string, options: WalkOptions): Promise<Walk> {
@@ -51,7 +56,10 @@ export async function walk(files: FileSystem, around: Around, start: string, opt
 
   const ignoreFileIn = async (folder: string): Promise<readonly IgnoreFile[]> => {
     const text = await textOf(files, placeIn(folder, '.gitignore'));
-    return text === undefined ? [] : [{ folder, matches: ignoreFileMatcher(text, files.ignoresCase) }];
+    if (text === undefined) return [];
+    const known = ignoreFilesOf(files);
+    if (known.get(folder)?.text !== text) known.set(folder, { folder, text, matches: ignoreFileMatcher(text, files.ignoresCase) });
+    return [known.get(folder) as IgnoreFile];
   };
 
   const add = async (file: string, real: string, ignores: readonly IgnoreFile[]): Promise<void> => {

@@ -99,12 +99,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     if (digests.get(path)?.[0] !== text) digests.set(path, [text, digestOf(text)]);
     return digests.get(path)?.[1] as string;
   }
-  /** Most files have the same few keys. */
-  const keyDigests = new Map<string, string>();
-  function keyOf({ path, text, key }: Slot): string {
-    if (!keyDigests.has(key)) keyDigests.set(key, digestOf(key));
-    return digestOfText(path, text) + keyDigests.get(key);
-  }
+  const keyOf = ({ path, text, key }: Slot): string => (key === '' ? digestOfText(path, text) : digestOf(digestOfText(path, text), key));
 
   /** The results of this run, and the stored ones that still hold. */
   function currentResults(): Stored['results'] {
@@ -191,7 +186,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     },
     find<Value>(slot: Slot) {
       const result = isEnded ? undefined : stored.results.get(slot.path)?.get(slot.kind);
-      return result?.key === keyOf(slot) && validation.holds(result.read) ? (result.value as Value) : undefined;
+      return result && result.key === keyOf(slot) && validation.holds(result.read) ? (result.value as Value) : undefined;
     },
     compute(slot, work, toKeep) {
       const { answer, read } = memoOf(work);
