@@ -55,6 +55,16 @@ export interface Search<Arguments extends readonly unknown[]> {
   testFor(...given: Arguments): (source: SourceFile) => boolean;
 }
 
+/** Names a result in a cache. */
+export interface Slot {
+  readonly path: string;
+  readonly text: string;
+  /** A file has one result of each kind. */
+  readonly kind: string;
+  /** What it depends on beside its file and what it reads of its project. */
+  readonly key: string;
+}
+
 /** What the files of one project tell a cache, and what they ask of it. */
 export interface Recorder {
   /** Says what the project consists of, before anything is asked of it. A cache serves one state of a project: a second call ends its use. */
@@ -65,6 +75,8 @@ export interface Recorder {
   search(name: string, argument: string, find: (among?: readonly SourceFile[]) => readonly SourceFile[]): readonly SourceFile[];
   /** Notes that the result of `derive` was read. */
   noteDerived(source: SourceFile, derive: Derive<unknown>): void;
+  /** The result of an earlier run if it still holds, or else what `work` returns: plain data, and not undefined. */
+  remember<Value>(slot: Slot, work: () => Value): Value;
   /** What an earlier run derived from the same text, or else what `make` returns. */
   derived(source: SourceFile, derive: Derive<unknown>, make: () => unknown): unknown;
 }

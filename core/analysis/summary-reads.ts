@@ -3,7 +3,7 @@
 import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { unrecorded } from '../incremental/reads';
 import { lastGoodSummary } from './last-good';
-import { defineQuestion } from './questions';
+import { defineQuestion, wholeText } from './questions';
 import { type SourceFile, sourceOf } from './sources';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 
@@ -99,5 +99,9 @@ export const summaryIn = onceFor((source: SourceFile): FileSummary => {
 /** The summary of the file that is looked at, as it is now: also where it does not parse. */
 export function summaryOf(file: FileFacts): FileSummary {
   const source = sourceOf(file);
-  return withNotedPlaces(source.derived(summarise), source);
+  source.note?.(wholeText);
+  return withNotedPlaces(
+    unrecorded(() => source.derived(summarise)),
+    source,
+  );
 }

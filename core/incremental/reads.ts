@@ -8,8 +8,6 @@ export interface FileRead {
   readonly question: string;
   readonly argument: string;
   readonly path: string;
-  /** A digest of the answer. It is filled in when the read is stored. */
-  answer: string | undefined;
 }
 
 /** A question to all files, and the paths of those that said yes. */

@@ -2,7 +2,7 @@
 
 import { type Code, codeOf } from '../analysis/code';
 import { defineSearch, wholeText } from '../analysis/questions';
-import type { Sources } from '../analysis/sources';
+import type { Recorder, Sources } from '../analysis/source-file';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
 import { readLock } from '../libraries/versions';
@@ -24,6 +24,7 @@ export interface ProjectInput {
   readonly texts: ReadonlyMap<string, string>;
   /** Its Elixir files. */
   readonly sources: Sources;
+  readonly recorder?: Recorder | undefined;
 }
 
 /** Puts together what is known of a project. Never throws; what is missing or broken is not known. */
@@ -34,7 +35,9 @@ export function buildProject(input: ProjectInput): ProjectFacts {
 
 function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   const { sources } = input;
-  const deploymentFiles = [...input.texts].sort((a, b) => compare(a[0], b[0])).flatMap(([path, text]) => textFileOf(path, text) ?? []);
+  const deploymentFiles = [...input.texts]
+    .sort((a, b) => compare(a[0], b[0]))
+    .flatMap(([path, text]) => textFileOf(path, text, input.recorder) ?? []);
   const texts = deploymentFiles.filter(({ path }) => !path.startsWith('../'));
   const mixes = mixFiles(sources);
   const own = mixes.find((m) => m.directory === '')?.mix;

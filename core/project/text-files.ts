@@ -1,5 +1,6 @@
 /** The files of a project that are not Elixir, each read by the parser of its format. */
 
+import type { Recorder } from '../analysis/source-file';
 import { withLazy } from '../incremental/reads';
 import { lockError } from './lock-syntax';
 import { kindOf, type ManifestKind } from './manifests';
@@ -20,11 +21,16 @@ export interface TextFacts extends ImageFacts, Pick<FlyFacts, 'strings'> {
 }
 
 /** Undefined for Elixir, and for files that say nothing about the project. */
-export function textFileOf(path: string, written: string): TextFile | undefined {
+export function textFileOf(path: string, written: string, recorder?: Recorder): TextFile | undefined {
   const kind = kindOf(path);
   // A lone CR ends a line in editors, but not in every parser. Offsets stay the same.
   const text = written.replace(/\r(?!\n)/g, '\n');
-  return kind && withLazy({ facts: () => cachedFacts(kind, text, path) }, { path, text, kind });
+  if (!kind) return undefined;
+  const parse = (): TextFacts => cachedFacts(kind, text, path);
+  return withLazy(
+    { facts: () => recorder?.remember({ path, text: written, kind: 'facts', key: '' }, parse) ?? parse() },
+    { path, text, kind },
+  );
 }
 
 const nothing: TextFacts = { settings: [], workloads: [], versions: [], commands: [] };

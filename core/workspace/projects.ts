@@ -19,6 +19,7 @@ const width = 16;
 
 interface Project {
   readonly root: string;
+  readonly recorder: Recorder | undefined;
   /** The texts of all its files, by path relative to the root. */
   readonly files: Map<string, string>;
   /** Those of them that are Elixir, and those that are not. */
@@ -105,10 +106,12 @@ export function createProjects({ files, around, extract, recorderOf, maxFiles, o
   }
 
   function projectAt(root: string): Project {
+    const recorder = recorderOf?.(root);
     const project = projects.get(root) ?? {
       root,
+      recorder,
       files: new Map(),
-      sources: noSources(extract, recorderOf?.(root)),
+      sources: noSources(extract, recorder),
       manifests: new Map(),
       stale: new Set(),
       updating: Promise.resolve(),
@@ -177,7 +180,7 @@ export function createProjects({ files, around, extract, recorderOf, maxFiles, o
         const paths = asking?.flatMap((file) => pathWithin(root, file) ?? []);
         for (const path of paths ?? []) if (!project.files.has(path)) project.stale.add(path);
         if (!(await update(project))) return undefined;
-        if (!project.whole) recorderOf?.(root).attach(project.sources, project.files);
+        if (!project.whole) project.recorder?.attach(project.sources, project.files);
         project.whole ??= build(project);
         return project.whole;
       });
@@ -237,7 +240,8 @@ function change(project: Project, changes: ReadonlyMap<string, string | undefine
   project.whole = undefined;
 }
 
-const build = ({ root, manifests, sources }: Project): ProjectFacts => buildProject({ root, texts: manifests, sources });
+const build = ({ root, manifests, sources, recorder }: Project): ProjectFacts =>
+  buildProject({ root, texts: manifests, sources, recorder });
 
 /** Whether `mix.exs` is an umbrella's that holds the app at `path`, relative to it. */
 function isAppOf(mix: string | undefined, path: string | undefined): boolean {

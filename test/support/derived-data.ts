@@ -9,6 +9,7 @@ export const copying: Recorder = {
   attach: () => undefined,
   note: () => undefined,
   noteDerived: () => undefined,
+  remember: (_slot, work) => structuredClone(work()),
   search: (_name, _argument, find) => find(),
   derived(_source, derive, make) {
     const source = String(derive);

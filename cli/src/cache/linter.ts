@@ -1,10 +1,11 @@
 /** Answers for the linter where the cache still holds its result. */
+
+import type { Slot } from '../../../core/analysis/source-file';
 import type { LintFinding, LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { ReadProblem } from '../../../core/text/problem';
 import type { FileLinter, Job, LintJob } from '../file-linter';
 import type { Cache } from './index';
-import type { Slot } from './project';
 
 type StoredFinding = Omit<LintFinding, 'rule'> & { readonly rule: string };
 
@@ -19,10 +20,8 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   const restored = (findings: readonly StoredFinding[]): readonly LintFinding[] =>
     findings.map((each) => ({ ...each, rule: ruleOf(each.rule) }));
 
-  function cached<Value>(job: Omit<Job, 'project'>, kind: string, key: string, work: () => Value): Value {
-    const [project, slot] = [cache.of(job.settings.root), slotOf(job, kind, key)];
-    return project.find<Value>(slot) ?? project.compute(slot, work, (value) => value);
-  }
+  const cached = <Value>(job: Omit<Job, 'project'>, kind: string, key: string, work: () => Value): Value =>
+    cache.of(job.settings.root).remember(slotOf(job, kind, key), work);
 
   /** What the other version of the project was asked is not recorded, so it may not have been asked anything. */
   const findingsFor = (job: LintJob): StoredFindings | undefined =>

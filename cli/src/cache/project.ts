@@ -3,25 +3,16 @@
 import { deserialize, serialize } from 'node:v8';
 import { hasMacro } from '../../../core/analysis/macros';
 import { questionNamed } from '../../../core/analysis/questions';
-import type { Derive, Recorder, SourceFile } from '../../../core/analysis/source-file';
+import type { Derive, Recorder, Slot, SourceFile } from '../../../core/analysis/source-file';
 import { onceFor } from '../../../core/elixir/facts';
 import { withBudget } from '../../../core/elixir/step-budget';
 import { type FileRead, memoOf, noteRead, type Read, type SearchRead, unrecorded } from '../../../core/incremental/reads';
 import { ruleBudget } from '../../../core/lint/linter';
 import { broughtBy, changesSince, type Snapshot } from './changes';
-import { digestOf, digestOfAnswer } from './digest';
+import { digestOf, type Hash, hashOf } from './digest';
+import { emptyGraph, type ReadId, searchAt, writeGraph } from './graph';
 import type { Result, Stored, StoredFile } from './stored';
 import { createValidation } from './validation';
-
-/** Names a result. */
-export interface Slot {
-  readonly path: string;
-  readonly text: string;
-  /** A file has one result of each kind. */
-  readonly kind: string;
-  /** What it depends on beside its file and its project. */
-  readonly key: string;
-}
 
 export interface ProjectCache extends Recorder {
   /** No earlier run has left a result. */
@@ -36,16 +27,22 @@ export interface ProjectCache extends Recorder {
 
 const derivedData = 'derived';
 
+/** In the place of answers. */
+const [noFile, unknown]: readonly [Hash, Hash] = [
+  [0, 0],
+  [0, 1],
+];
+
 export function createProjectCache(before: Stored): ProjectCache {
   /** Until a project is attached the files stand alone, and their results read nothing. */
   let stored = before;
   let snapshot: Snapshot | undefined;
   let changed: ReadonlySet<string> = new Set();
-  let validation = createValidation(changed, new Map(), () => undefined);
+  let validation = createValidation(emptyGraph, changed, new Map(), () => undefined);
   let storedSearches = new Map<string, SearchRead>();
   let isEnded = false;
 
-  const results = new Map<string, Map<string, Result>>();
+  const results = new Map<string, Map<string, Result<Read>>>();
   const reads = new Map<string, Map<string, FileRead>>();
   const searches = new Map<string, { readonly read: SearchRead; readonly found: readonly SourceFile[] }>();
   /** What this run has derived, by path and name. */
@@ -65,19 +62,17 @@ export function createProjectCache(before: Stored): ProjectCache {
 
   const isOwn = (source: SourceFile): boolean => !isEnded && snapshot?.files.get(source.path) === source;
 
-  function answerTo({ path, question, argument }: FileRead): string | undefined {
+  function answerTo({ path, question, argument }: FileRead): Hash | undefined {
     const source = snapshot?.files.get(path);
-    if (!source) return 'no file';
-    if (question !== derivedData) return digestOfAnswer(questionNamed(question)?.ask(source, argument));
+    if (!source) return noFile;
+    if (question !== derivedData) return hashOf(questionNamed(question)?.ask(source, argument));
     const derive = derives.get(argument);
-    if (derive) source.derived(derive);
-    const encoded = encodedOf(path, argument);
-    return encoded && digestOf(encoded);
+    return derive && hashOf(source.derived(derive));
   }
 
   /** A file that is too complex for a question, or makes it throw, has no answer. */
-  function safeAnswerTo(read: FileRead): string | undefined {
-    let answer: string | undefined;
+  function safeAnswerTo(read: FileRead): Hash | undefined {
+    let answer: Hash | undefined;
     try {
       withBudget(ruleBudget, () => void (answer = unrecorded(() => answerTo(read))));
     } catch {
@@ -90,7 +85,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     const ofFile = tableAt(reads, path);
     const key = `${question}:${argument}`;
     let read = ofFile.get(key);
-    if (!read) ofFile.set(key, (read = { question, argument, path, answer: undefined }));
+    if (!read) ofFile.set(key, (read = { question, argument, path }));
     noteRead(read);
   }
 
@@ -99,33 +94,17 @@ export function createProjectCache(before: Stored): ProjectCache {
     if (digests.get(path)?.[0] !== text) digests.set(path, [text, digestOf(text)]);
     return digests.get(path)?.[1] as string;
   }
-  const keyOf = ({ path, text, key }: Slot): string => (key === '' ? digestOfText(path, text) : digestOf(digestOfText(path, text), key));
+  const keyOf = ({ path, text, key }: Slot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
 
   /** The results of this run, and the stored ones that still hold. */
-  function currentResults(): Stored['results'] {
-    const all = new Map(results);
+  function currentResults(): ReadonlyMap<string, ReadonlyMap<string, Result<Read | ReadId>>> {
+    const all = new Map<string, Map<string, Result<Read | ReadId>>>(results);
     for (const [path, kinds] of stored.results) {
       if (changed.has(path) || !digests.has(path)) continue;
       const holding = [...kinds].filter(([kind, { read }]) => !results.get(path)?.has(kind) && validation.holds(read));
-      all.set(path, new Map([...holding, ...(results.get(path) ?? [])]));
+      all.set(path, new Map<string, Result<Read | ReadId>>([...holding, ...(results.get(path) ?? [])]));
     }
     return all;
-  }
-
-  /** Fills in the answers of new reads, and returns the searches among all. */
-  function complete(all: Stored['results']): readonly SearchRead[] {
-    const seen = new Set<Read>();
-    const found = new Map<string, SearchRead>();
-    const visit = (read: Read): void => {
-      if ('path' in read) read.answer ??= safeAnswerTo(read) ?? 'unknown';
-      else if (!seen.has(read)) {
-        seen.add(read);
-        if ('search' in read) found.set(read.search + read.argument, read);
-        else read.forEach(visit);
-      }
-    };
-    for (const kinds of all.values()) for (const { read } of kinds.values()) if (read) visit(read);
-    return [...found.values()];
   }
 
   function currentFile(path: string, { text }: SourceFile): StoredFile {
@@ -138,7 +117,7 @@ export function createProjectCache(before: Stored): ProjectCache {
     };
   }
 
-  return {
+  const cache: ProjectCache = {
     isEmpty: before.results.size === 0,
     attach(sources, texts) {
       isEnded = snapshot !== undefined;
@@ -152,8 +131,10 @@ export function createProjectCache(before: Stored): ProjectCache {
         manifests: digestOf(manifests.sort().join('\n')),
       };
       ({ stored, paths: changed } = changesSince(before, snapshot));
-      validation = createValidation(changed, files, safeAnswerTo);
-      storedSearches = new Map(stored.searches.map((read) => [read.search + read.argument, read]));
+      validation = createValidation(stored.graph, changed, files, safeAnswerTo);
+      storedSearches = new Map(
+        stored.graph.searches.map((id) => searchAt(stored.graph, id)).map((read) => [read.search + read.argument, read]),
+      );
     },
     note: (path, { name }, argument) => note(path, name, argument),
     noteDerived: ({ path }, derive) => note(path, derivedData, nameOf(derive)),
@@ -194,10 +175,14 @@ export function createProjectCache(before: Stored): ProjectCache {
       if (value !== undefined) tableAt(results, slot.path).set(slot.kind, { key: keyOf(slot), value, read });
       return answer;
     },
+    remember: (slot, work) => cache.find(slot) ?? cache.compute(slot, work, (value) => value),
     toStore() {
       if (isEnded || (results.size === 0 && derived.size === 0 && changed.size === 0)) return undefined;
-      const all = currentResults();
-      const searched = complete(all);
+      const graph = writeGraph(stored.graph, (read) => safeAnswerTo(read) ?? unknown);
+      const all = new Map<string, Map<string, Result>>();
+      for (const [path, kinds] of currentResults())
+        for (const [kind, { key, value, read }] of kinds)
+          tableAt(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
       const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
       const asked = sources?.macros.uses().map((use) => [use, broughtBy(sources, use)] as const) ?? [];
       return {
@@ -205,10 +190,11 @@ export function createProjectCache(before: Stored): ProjectCache {
         manifests,
         uses: [...new Map([...stored.uses, ...asked].map((each) => [each[0].join(' '), each])).values()],
         results: all,
-        searches: searched,
+        graph: graph.finish(),
       };
     },
   };
+  return cache;
 }
 
 function tableAt<Item>(tables: Map<string, Map<string, Item>>, path: string): Map<string, Item> {

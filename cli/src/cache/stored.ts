@@ -1,7 +1,7 @@
 /** What the cache of one project holds between runs. */
 
 import type { Use } from '../../../core/analysis/macros';
-import type { Read, SearchRead } from '../../../core/incremental/reads';
+import { emptyGraph, type Graph, type ReadId } from './graph';
 
 /** Every result and read in it held for these files. */
 export interface Stored {
@@ -13,7 +13,7 @@ export interface Stored {
   readonly uses: readonly (readonly [use: Use, brought: string])[];
   /** By the path of a file, then by kind. */
   readonly results: ReadonlyMap<string, ReadonlyMap<string, Result>>;
-  readonly searches: readonly SearchRead[];
+  readonly graph: Graph;
 }
 
 export interface StoredFile {
@@ -23,11 +23,11 @@ export interface StoredFile {
   readonly derived: ReadonlyMap<string, Uint8Array>;
 }
 
-export interface Result {
+export interface Result<Read = ReadId> {
   /** All that it depends on beside `read`. */
   readonly key: string;
   readonly value: unknown;
   readonly read: Read | undefined;
 }
 
-export const nothingStored: Stored = { files: new Map(), manifests: '', uses: [], results: new Map(), searches: [] };
+export const nothingStored: Stored = { files: new Map(), manifests: '', uses: [], results: new Map(), graph: emptyGraph };

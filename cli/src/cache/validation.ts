@@ -2,50 +2,55 @@
 
 import { searchNamed } from '../../../core/analysis/questions';
 import type { SourceFile } from '../../../core/analysis/sources';
-import type { FileRead, Read, SearchRead } from '../../../core/incremental/reads';
+import type { FileRead, SearchRead } from '../../../core/incremental/reads';
+import type { Hash } from './digest';
+import { fileReadAt, type Graph, listAt, pathAt, type ReadId, searchAt } from './graph';
 
 export interface Validation {
-  holds(read: Read | undefined): boolean;
+  holds(read: ReadId | undefined): boolean;
   /** More questions can be asked now, so what was in doubt may hold. */
   reconsider(): void;
 }
 
 /** `answerTo` returns undefined for a question that cannot be asked yet. */
 export function createValidation(
+  graph: Graph,
   changed: ReadonlySet<string>,
   files: ReadonlyMap<string, SourceFile>,
-  answerTo: (read: FileRead) => string | undefined,
+  answerTo: (read: FileRead) => Hash | undefined,
 ): Validation {
   const present = [...changed].flatMap((path) => files.get(path) ?? []);
-  const verdicts = new Map<Read, boolean>();
-  const doubted = new Set<Read>();
+  const verdicts = new Map<ReadId, boolean>();
+  const doubted = new Set<ReadId>();
 
   function searchHolds({ search, argument, paths }: SearchRead): boolean {
-    const passed = paths.filter((path) => changed.has(path));
+    const passed = new Set(paths.filter((path) => changed.has(path)));
     const test = searchNamed(search)?.testFor(...JSON.parse(argument));
     const passing = test && present.filter(test);
-    return passing?.length === passed.length && passing.every(({ path }) => passed.includes(path));
+    return passing?.length === passed.size && passing.every(({ path }) => passed.has(path));
   }
 
-  function allHold(reads: readonly Read[]): boolean | undefined {
-    for (const read of reads) {
-      const verdict = verdictOf(read);
+  function allHold(reads: Int32Array): boolean | undefined {
+    for (let at = 0; at < reads.length; at++) {
+      const verdict = verdictOf(reads[at] as ReadId);
       if (verdict !== true) return verdict;
     }
     return true;
   }
 
-  function fileHolds(read: FileRead): boolean | undefined {
-    const answer = answerTo(read);
-    return answer === undefined ? undefined : answer === read.answer;
+  function fileHolds(id: ReadId): boolean | undefined {
+    const read = fileReadAt(graph, id);
+    return answerTo(read)?.every((half, at) => half === read.answer[at]);
   }
 
-  function verdictOf(read: Read): boolean | undefined {
-    if ('path' in read && !changed.has(read.path)) return true;
-    if (verdicts.has(read) || doubted.has(read)) return verdicts.get(read);
-    const verdict = 'path' in read ? fileHolds(read) : 'search' in read ? searchHolds(read) : allHold(read);
-    if (verdict === undefined) doubted.add(read);
-    else verdicts.set(read, verdict);
+  function verdictOf(id: ReadId): boolean | undefined {
+    const path = pathAt(graph, id);
+    if (path !== undefined && !changed.has(path)) return true;
+    if (verdicts.has(id) || doubted.has(id)) return verdicts.get(id);
+    const list = listAt(graph, id);
+    const verdict = list ? allHold(list) : path === undefined ? searchHolds(searchAt(graph, id)) : fileHolds(id);
+    if (verdict === undefined) doubted.add(id);
+    else verdicts.set(id, verdict);
     return verdict;
   }
 

@@ -1,0 +1,98 @@
+/** Reads as they are stored: numbers in one array. A project has tens of thousands, and a run looks into few, so none becomes an object before that. */
+
+import type { FileRead, Read, SearchRead } from '../../../core/incremental/reads';
+import type { Hash } from './digest';
+
+/** A stored read is the index of its first cell. */
+export type ReadId = number;
+
+export interface Graph {
+  readonly strings: readonly string[];
+  /**
+   * Of each read: its kind, how many cells follow, and these. A file read has its path, question and argument as indexes of strings, and the hash of
+   * its answer; a search has its name, its argument and the paths; a list has reads.
+   */
+  readonly cells: Int32Array;
+  readonly searches: readonly ReadId[];
+}
+
+export const emptyGraph: Graph = { strings: [], cells: new Int32Array(), searches: [] };
+
+const [fileKind, searchKind, listKind] = [0, 1, 2];
+
+const cellsOf = ({ cells }: Graph, id: ReadId): Int32Array => cells.subarray(id + 2, id + 2 + (cells[id + 1] as number));
+
+/** Undefined unless it is a file read. */
+export function pathAt({ cells, strings }: Graph, id: ReadId): string | undefined {
+  return cells[id] === fileKind ? strings[cells[id + 2] as number] : undefined;
+}
+
+export function fileReadAt(graph: Graph, id: ReadId): FileRead & { readonly answer: Hash } {
+  const [path = 0, question = 0, argument = 0, high = 0, low = 0] = cellsOf(graph, id);
+  const text = (index: number): string => graph.strings[index] as string;
+  return { path: text(path), question: text(question), argument: text(argument), answer: [high, low] };
+}
+
+export function searchAt(graph: Graph, id: ReadId): SearchRead {
+  const [search = '', argument = '', ...paths] = Array.from(cellsOf(graph, id), (index) => graph.strings[index] as string);
+  return { search, argument, paths };
+}
+
+/** Undefined unless it is a list. */
+export const listAt = (graph: Graph, id: ReadId): Int32Array | undefined => (graph.cells[id] === listKind ? cellsOf(graph, id) : undefined);
+
+export interface GraphWriter {
+  /** Adds a read of this run, or one of the old graph, with all that it stands for. */
+  add(read: Read | ReadId): ReadId;
+  finish(): Graph;
+}
+
+export function writeGraph(old: Graph, answerTo: (read: FileRead) => Hash): GraphWriter {
+  const cells: number[] = [];
+  const searches: ReadId[] = [];
+  const strings = new Map<string, number>();
+  const added = new Map<Read, ReadId>();
+  /** By old id, one more than the new one. */
+  const copied = new Int32Array(old.cells.length);
+
+  function indexOf(text: string): number {
+    if (!strings.has(text)) strings.set(text, strings.size);
+    return strings.get(text) as number;
+  }
+
+  function append(kind: number, content: readonly number[]): ReadId {
+    const id = cells.length;
+    cells.push(kind, content.length);
+    for (const cell of content) cells.push(cell);
+    if (kind === searchKind) searches.push(id);
+    return id;
+  }
+
+  function copy(id: ReadId): ReadId {
+    if (copied[id] === 0) {
+      const kind = old.cells[id] as number;
+      const content: number[] = [];
+      for (let at = 0; at < (old.cells[id + 1] as number); at++) {
+        const cell = old.cells[id + 2 + at] as number;
+        if (kind === listKind) content.push(copy(cell));
+        else content.push(kind === fileKind && at >= 3 ? cell : indexOf(old.strings[cell] as string));
+      }
+      copied[id] = append(kind, content) + 1;
+    }
+    return (copied[id] as number) - 1;
+  }
+
+  function appendNew(read: Read): ReadId {
+    if ('path' in read) return append(fileKind, [indexOf(read.path), indexOf(read.question), indexOf(read.argument), ...answerTo(read)]);
+    if ('search' in read) return append(searchKind, [read.search, read.argument, ...read.paths].map(indexOf));
+    return append(listKind, read.map(add));
+  }
+
+  function add(read: Read | ReadId): ReadId {
+    if (typeof read === 'number') return copy(read);
+    if (!added.has(read)) added.set(read, appendNew(read));
+    return added.get(read) as ReadId;
+  }
+
+  return { add, finish: () => ({ strings: [...strings.keys()], cells: Int32Array.from(cells), searches }) };
+}
