@@ -66,7 +66,7 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
   async findings({ open, point, underlined, hover, editor }) {
     await open('votes.ex');
     await editor.locator('.view-line span span').getByText('defmodule', { exact: true }).waitFor();
-    await point(underlined('error'), hover().getByText('Explain quorum-half-is-not-majority').first());
+    await point(underlined('error'), hover().getByText('Explain quorum-half-is-not-majority').first(), hover().getByText('Quick Fix...'));
   },
   async fixes({ page, line, bulb }) {
     await page.keyboard.press('Escape');
@@ -153,7 +153,7 @@ export async function takeReadmePictures(vsix: string, target: string): Promise<
       await open('quorum.ex');
       await run('View: Focus Problems');
       await problems().first().waitFor();
-      await point(underlined('error'), hover().getByText('Explain quorum-half-is-not-majority').first());
+      await point(underlined('error'), hover().getByText('Explain quorum-half-is-not-majority').first(), hover().getByText('Quick Fix...'));
       writeFileSync(path.join(target, 'editor.png'), await stableScreenshot(page));
 
       await page.keyboard.press('Escape');
