@@ -123,6 +123,13 @@ class Bindings {
         else this.uses.set(binding, [e]);
         return;
       }
+      case 'pair':
+        this.walk(e.key, env);
+        this.walk(e.value, env);
+        return;
+      case 'field':
+        this.walk(e.subject, env);
+        return;
       case 'match':
         this.walk(e.value, env);
         this.bindPattern(e.pattern, (path) => ({ from: 'value', expr: e.value, path }), [], env, undefined);

@@ -39,7 +39,8 @@ export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): 
       const quotes = quotesOf(plainFacts(path, text), module, which);
       if (quotes.size === 0) continue;
       const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
-      return { ...file, modules: file.modules.filter(({ range }) => quotes.has(range.start)) };
+      // Some facts are getters, so they are inherited, not copied.
+      return Object.create(file, { modules: { value: file.modules.filter(({ range }) => quotes.has(range.start)) } });
     }
     return undefined;
   }

@@ -221,6 +221,10 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
     case 'alias':
     case 'variable':
       return;
+    case 'pair':
+      walk(file, e.key, under, add);
+      walk(file, e.value, under, add);
+      return;
     case 'call': {
       const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);

@@ -232,6 +232,12 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
       const binding = bindingOf(file, e);
       return binding ? sourcesOf(binding) : [];
     }
+    case 'call':
+    case 'field':
+    case 'pair':
+    case 'atom':
+      step();
+      return children(e);
     case 'clause':
       return resultsOf(e.body);
     case 'fn':

@@ -2,7 +2,7 @@
 
 import type { FileFacts } from './facts';
 import { children, type Expr } from './ir';
-import { lower } from './lower';
+import { type Lowered, lower } from './lower';
 import { loadParser } from './parser';
 import { type PackedTree, unpack } from './read';
 import type { Expanding } from './scope';
@@ -17,29 +17,56 @@ export async function createExtractor(treeOf = (text: string, parse: (text: stri
   return (path, text, expanding) => extract(treeOf(text, pack), path, text, expanding);
 }
 
-function extract(tree: PackedTree, path: string, text: string, expanding?: Expanding): FileFacts {
-  const { exprs, ...lowered } = lower(unpack(tree), text, expanding);
-  let parents: Int32Array | undefined;
-  return {
-    path,
-    text,
-    ...lowered,
-    byId: exprs,
-    get exprs() {
-      step(exprs.length);
-      return exprs;
-    },
-    // Most files are only searched for calls: who holds whom is worked out when it is first asked.
-    get parents() {
-      parents ??= parentsOf(exprs);
-      return parents;
-    },
-  };
+const extract = (tree: PackedTree, path: string, text: string, expanding?: Expanding): FileFacts =>
+  new Facts(path, text, lower(unpack(tree), text, expanding));
+
+/** A class, because V8 keeps an object literal with getters as a hash table, and every question reads this one. */
+class Facts implements FileFacts {
+  readonly path: string;
+  readonly text: string;
+  readonly modules: FileFacts['modules'];
+  readonly script: Expr;
+  readonly comments: FileFacts['comments'];
+  readonly calls: FileFacts['calls'];
+  readonly captures: FileFacts['captures'];
+  readonly byId: readonly Expr[];
+  readonly owners: FileFacts['owners'];
+  readonly broken: boolean;
+  readonly errorAt: number | undefined;
+  readonly tooDeepAt: number | undefined;
+  private knownParents: Int32Array | undefined;
+
+  constructor(path: string, text: string, lowered: Lowered) {
+    this.path = path;
+    this.text = text;
+    this.modules = lowered.modules;
+    this.script = lowered.script;
+    this.comments = lowered.comments;
+    this.calls = lowered.calls;
+    this.captures = lowered.captures;
+    this.byId = lowered.exprs;
+    this.owners = lowered.owners;
+    this.broken = lowered.broken;
+    this.errorAt = lowered.errorAt;
+    this.tooDeepAt = lowered.tooDeepAt;
+  }
+
+  get exprs(): readonly Expr[] {
+    step(this.byId.length);
+    return this.byId;
+  }
+
+  /** Most files are only searched for calls: who holds whom is worked out when it is first asked. */
+  get parents(): Int32Array {
+    this.knownParents ??= parentsOf(this.byId);
+    return this.knownParents;
+  }
 }
 
 function parentsOf(exprs: readonly Expr[]): Int32Array {
   const parents = new Int32Array(exprs.length).fill(-1);
-  for (const expr of exprs) {
+  for (let id = 0; id < exprs.length; id++) {
+    const expr = exprs[id] as Expr;
     switch (expr.kind) {
       // Of the most frequent kinds no list of children is made.
       case 'atom':
@@ -47,11 +74,13 @@ function parentsOf(exprs: readonly Expr[]): Int32Array {
       case 'variable':
         break;
       case 'pair':
-        parents[expr.key.id] = expr.id;
-        parents[expr.value.id] = expr.id;
+        parents[expr.key.id] = id;
+        parents[expr.value.id] = id;
         break;
-      default:
-        for (const child of children(expr)) parents[child.id] = expr.id;
+      default: {
+        const parts = children(expr);
+        for (let at = 0; at < parts.length; at++) parents[(parts[at] as Expr).id] = id;
+      }
     }
   }
   return parents;

@@ -295,6 +295,7 @@ export function children(e: Expr): readonly Expr[] {
     case 'pair':
       return [e.key, e.value];
     case 'map':
+      if (!e.struct && !e.base) return e.pairs;
       return [...(e.struct ? [e.struct] : []), ...(e.base ? [e.base] : []), ...e.pairs];
     case 'binary':
       return [e.left, e.right];
