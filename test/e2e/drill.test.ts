@@ -104,9 +104,11 @@ step('a running drill shows its progress, and cancelling it is no error', async 
   await runItem('Drill the application');
   await progress.filter({ hasText: /Scenario \d+ of \d+/ }).waitFor(slow);
   await workbench.picture('drill-progress');
+  assert.equal(await row('survived').count(), 0);
   await workbench.run('Test: Cancel Test Run');
   await progress.waitFor({ ...slow, state: 'hidden' });
   await row('Drill the application').locator('.codicon-testing-skipped-icon').waitFor();
   await workbench.picture('drill-cancelled');
   assert.equal(await workbench.messages().filter({ hasText: 'could not run' }).count(), 0);
+  assert.equal(await workbench.page.getByRole('tab', { name: /^Drill/ }).count(), 0);
 });

@@ -49,7 +49,8 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     async run(job, invocation, run, progress) {
       const { handle, outcome } = createResults(presenter, job, run, views, progress);
       await cli.run({ ...invocation, args: [...job.args, ...invocation.args] }, handle, run.token);
-      const [page] = [...outcome.findings, ...outcome.pages];
+      // A run that was cancelled opens a page only for a finding.
+      const [page] = [...outcome.findings, ...(run.token.isCancellationRequested ? [] : outcome.pages)];
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
       return { showPage, hasFinding: outcome.findings.length > 0, error: outcome.error };
     },

@@ -15,7 +15,7 @@ import { canRun, confirm } from './consent';
 import { type Job, jobsOf } from './jobs';
 import type { Ending, Runner } from './runner';
 import { type ToolName, toolNames, tools } from './tools';
-import { childrenOf, rootOf, type Tree } from './tree';
+import { childrenOf, markSurvived, rootOf, type Tree } from './tree';
 
 interface Parts {
   readonly context: ExtensionContext;
@@ -52,7 +52,10 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     if (invocations.size === 0) return;
 
     const run = controller.createTestRun(request);
-    for (const item of jobsNow().flatMap(({ targets }) => targets)) run.enqueued(item);
+    for (const item of jobsNow().flatMap(({ targets }) => targets)) {
+      markSurvived(item, false);
+      run.enqueued(item);
+    }
     const endings: Record<ToolName, Ending[]> = { race: [], drill: [] };
     const running = previous.then(async () => {
       for (const job of jobsNow()) {
