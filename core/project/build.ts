@@ -8,7 +8,7 @@ import { packageOf } from '../libraries/functions';
 import { readLock } from '../libraries/versions';
 import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
-import { childrenOf, cookiesIn, signsInCode, sizesInCode, topologiesOf } from './contribution';
+import { childrenOf, cookiesIn, hasSignsInCode, signsInCode, sizesInCode, topologiesOf } from './contribution';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
@@ -68,7 +68,8 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     config: () => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots),
     topologies: () => topologiesOf(code),
     clusterSize: () => clusterSizeOf(code, workloads(), appNames),
-    signs: (): ProjectFacts['signs'] => signsOf(code, dependencies, facts.release, facts.replicas),
+    signs: (): ProjectFacts['signs'] => signsOf(signsInCode(code), dependencies, facts.release, facts.replicas),
+    hasSigns: (): boolean => signsOf([], dependencies, facts.release, []).length > 0 || hasSignsInCode(code),
     children: () => childrenOf(code),
   };
   const facts: Omit<ProjectFacts, 'read'> = withLazy(lazy, {
@@ -267,7 +268,7 @@ function publishedIn(mixes: readonly MixFile[]): Pick<ProjectFacts, 'package'> {
 }
 
 function signsOf(
-  code: Code,
+  inCode: ProjectFacts['signs'],
   dependencies: ReadonlyMap<string, Dependency>,
   release: ProjectFacts['release'],
   replicas: ProjectFacts['replicas'],
@@ -280,7 +281,7 @@ function signsOf(
     const runs = only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
     if (place && runs && packageOf(name)?.cluster) add(name, place);
   }
-  for (const sign of signsInCode(code)) add(sign.what, sign);
+  for (const sign of inCode) add(sign.what, sign);
   for (const setting of release) {
     if (/remote\.vm\.args/.test(setting.path)) continue;
     if (setting.name === 'DNS_CLUSTER_QUERY') add('DNS_CLUSTER_QUERY', setting);

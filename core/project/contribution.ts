@@ -51,6 +51,10 @@ function placedTopologies(file: FileFacts): readonly Topology[] {
 /** Calls that only make sense with other nodes: in each file the first one of each function. */
 export const signsInCode = (code: Code): ProjectFacts['signs'] => code.gather([signWords], signsIn);
 
+export const hasSignsInCode = (code: Code): boolean => code.gather([signWords], hasSignsIn).includes(true);
+
+const hasSignsIn = (file: FileFacts): readonly boolean[] => [signsIn(file).length > 0];
+
 /** How many nodes or voting members literals name. */
 export const sizesInCode = (code: Code): readonly Size[] => code.gather([sizeWords], sizesIn);
 

@@ -5,8 +5,8 @@ import type { ProjectFacts } from './project';
 /** `signs`: its nodes talk to each other. `package`: others run it, perhaps in clusters. `none`: nothing tells of a second node. */
 export type Evidence = 'signs' | 'package' | 'none';
 
-export function evidenceOf(project: Pick<ProjectFacts, 'signs' | 'package' | 'replicas'>): Evidence {
-  if (project.signs.length > 0 && !runsAlone(project)) return 'signs';
+export function evidenceOf(project: Pick<ProjectFacts, 'hasSigns' | 'package' | 'replicas'>): Evidence {
+  if (project.hasSigns && !runsAlone(project)) return 'signs';
   return project.package ? 'package' : 'none';
 }
 
@@ -19,7 +19,11 @@ const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
   const declared = { what: '"cluster": true', path: '.netsplit.json', range: { start: 0, end: 0 } };
   const replicas = runsAlone(project) ? [] : project.replicas;
   // Some facts are computed when they are first read, so they are inherited, not copied.
-  return Object.create(project, { signs: { value: [declared, ...project.signs] }, replicas: { value: replicas } });
+  return Object.create(project, {
+    signs: { value: [declared, ...project.signs] },
+    hasSigns: { value: true },
+    replicas: { value: replicas },
+  });
 });
 
 /** Whether the deployment asks for exactly one instance. What `fly.toml` says is the least that runs. */

@@ -55,6 +55,8 @@ export interface ProjectFacts {
   readonly package?: Place;
   /** Evidence that this project's nodes talk to each other; empty: no sign of a cluster. */
   readonly signs: readonly (Place & { readonly what: string })[];
+  /** Whether there are any. Whoever asks only this is not linted again when one moves. */
+  readonly hasSigns: boolean;
   /** The text of one of its files, for suggestions that edit it. */
   textOf(path: string): string | undefined;
   /** What was read of its Elixir files for those of these facts that are not computed on demand. */

@@ -233,7 +233,7 @@ export default {
     const schedulers = project && schedulersOf(project);
     if (!schedulers || schedulers.size === 0 || compareVersions(versionOf(project, 'quantum') ?? '0', '3') < 0) return;
     yield* ignoredOptions(file, project, schedulers);
-    if (project.signs.length === 0) return;
+    if (!project.hasSigns) return;
     for (const scheduler of schedulers) {
       const places = (project.children.get(scheduler) ?? []).filter((place) => place.path === file.path && !isSingle(file, project, place));
       const job = places.length > 0 ? jobForOne(project, scheduler) : undefined;

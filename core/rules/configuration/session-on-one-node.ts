@@ -8,6 +8,7 @@ import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { namesOf } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
+import { childrenIn } from '../../project/children';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { withSharedStore, withSharedStoreOfChild } from './shared/session-suggestion';
@@ -238,7 +239,8 @@ export default {
       if (advice !== undefined) yield { ...inMemory(e, advice), suggestions: () => withSharedStore(file, project, e) };
     }
     for (const [child, { store, unless, below, advice }] of stores) {
-      if (store || unless?.some((key) => isSet(project, key, below))) continue;
+      if (store || !childrenIn(file).some(({ module }) => module === child)) continue;
+      if (unless?.some((key) => isSet(project, key, below))) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
         yield { ...inMemory(start, advice), suggestions: () => withSharedStoreOfChild(file, project, child) };
@@ -247,7 +249,7 @@ export default {
   },
 } satisfies Rule;
 
-const hasSeveralNodes = ({ signs, replicas }: ProjectFacts): boolean => signs.length > 0 || replicas.some(({ count }) => count > 1);
+const hasSeveralNodes = ({ hasSigns, replicas }: ProjectFacts): boolean => hasSigns || replicas.some(({ count }) => count > 1);
 
 /** Stores that the project has written itself. */
 function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {

@@ -361,7 +361,7 @@ const found = (source: Call): Related => ({ message: 'This lookup returns pids f
 function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): Related | undefined {
   const broadcast = broadcastOf(file, pid, project);
   if (broadcast) return broadcast;
-  const caller = project?.signs.length === 0 ? undefined : handedIn(codeAround(file, project), file, pid);
+  const caller = project?.hasSigns === false ? undefined : handedIn(codeAround(file, project), file, pid);
   if (caller) return { message: 'A pid from any node is passed in here.', ...placeOf(caller) };
   const module = moduleOf(file, pid);
   const registration = module && ownRegistration(file, module);

@@ -553,7 +553,7 @@ function* releaseCookies(file: FileFacts, context: Context): Iterable<Finding> {
 /** Whether the project is seen to give its node a name, or to talk to others. */
 function showsDistribution({ project }: Context): boolean {
   if (!project) return false;
-  if (project.signs.length > 0 || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
+  if (project.hasSigns || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
   return ['Node.start', ':net_kernel.start'].some((start) =>
     project.code.filesWith([start]).some(({ functions }) => functions.some(({ steps }) => steps.some(({ calls }) => calls === start))),
   );

@@ -35,7 +35,7 @@ function inCookie(file: FileFacts, call: Call, options: Expr): readonly Suggesti
 
 function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readonly Suggestion[] {
   // Mnesia replicates between connected nodes only.
-  if (project.signs.length === 0) return [];
+  if (!project.hasSigns) return [];
   const cache = 'Pow.Store.Backend.MnesiaCache';
   const given = keywordValue(options, 'otp_app');
   const app = given?.kind === 'atom' ? given.value : appAt(project, file.path);
