@@ -15,8 +15,9 @@ import { lineAt, lineStarts, type Range } from '../../core/text/positions';
 import { createLinter, type Linted } from '../../core/workspace/linting';
 import { Failure } from './failure';
 import type { Target } from './files';
-import { type LintRequest, lintTargets, placeOfRelated } from './lint';
+import { type LintRequest, lintTargets } from './lint';
 import { relativePath } from './paths';
+import { placeOfRelated } from './results';
 
 /** `lib/a.ex:12` as a path and a line. */
 export function readLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {

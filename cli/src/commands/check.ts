@@ -19,11 +19,12 @@ import { type Found, findTargets, type PlainTarget, type Target, targetOf } from
 import { writeFixed } from '../fix';
 import { formats } from '../format/formats';
 import type { ExitStatus, Host } from '../host';
-import { byPath, type FixedFile, type LintRun, lintTargets } from '../lint';
+import { type FixedFile, type LintRun, lintTargets } from '../lint';
 import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
 import { describeNote, describeSummary, type Findings, type Note, type Report } from '../report';
 import { compare, reportOf, statusOf, writeOutputs } from '../reporting';
+import { byPath } from '../results';
 import { parseLevels } from '../settings';
 import { coloursFor, oneLine, plain, printableLines } from '../terminal';
 import { createThreads } from '../threads';

@@ -9,10 +9,10 @@ import { parseDirectives } from '../../../core/lint/suppression';
 import type { Range } from '../../../core/text/positions';
 import type { Place } from '../../../lab/history/place';
 import { targetOf } from '../files';
-import { byPath } from '../lint';
 import { isWithin, type Shown, shownFrom } from '../paths';
 import type { Findings } from '../report';
 import { type Document, documentOf, findingsOf, lineRange, type Report, type Suppressed } from '../report';
+import { byPath } from '../results';
 import type { RunWorkspace } from '../workspace';
 
 export interface LabFailure {
