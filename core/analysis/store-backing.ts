@@ -13,14 +13,16 @@ import type { Step } from './summary';
  */
 export type Backing = 'server' | 'cast' | 'table' | 'private' | 'unknown';
 
-type Asked = Pick<Step, 'calls' | 'arity'>;
+type Asked = Pick<Step, 'calls' | 'arity' | 'within'>;
 
 const keeping = new Set(['Agent', ':rpc', ':erpc', ...serverModules, ...modulesThat('writes store')]);
 
 const known = onceInCode<string, ReadonlySet<Backing>>();
 
 export function backingOf(code: Code, call: Asked, hops = depth): ReadonlySet<Backing> {
-  return known(code, `${call.calls}/${call.arity} ${hops}`, () => {
+  // A name without a module means something else in each module.
+  const within = call.calls.includes('.') ? '' : call.within;
+  return known(code, `${within} ${call.calls}/${call.arity} ${hops}`, () => {
     const own = backingOfLibrary(code, call);
     if (own) return new Set(own);
     const callees = hops > 0 ? calleesOf(code, call) : [];

@@ -82,3 +82,26 @@ test('a change to a macro reaches the files that use it, if it changes what they
   assert.equal((await after({ 'lib/base.ex': macro('alias Shop.Cachex') }))[1], false);
   assert.deepEqual(await after({ 'lib/base.ex': macro('import Enum') }), [true, true]);
 });
+
+test('a finding does not depend on which file was linted first, where two modules import functions of one name', async (t) => {
+  const counterIn = (name: string, stored: string) => ({
+    [`lib/${name}_store.ex`]: `defmodule ${name}.Backend do
+  def store(key, value), do: ${stored}
+end
+defmodule ${name}.Store do
+  import ${name}.Backend
+  import Ecto.Query
+  def put(key, value), do: store(key, value)
+end`,
+    [`lib/${name}.ex`]: `defmodule ${name} do\n  def bump(key), do: ${name}.Store.put(key, ${name}.Store.get(key) + 1)\nend`,
+  });
+  const texts = { ...counterIn('Local', '{key, value}'), ...counterIn('Shared', 'GenServer.call(Shared.Server, {key, value})') };
+  const [cwd, home] = [directory(t, { 'mix.exs': mix, ...texts }), directory(t, {})];
+  await check({ cwd, home, paths: ['lib/Shared.ex'] });
+  const { report } = await check({ cwd, home });
+  assert.deepEqual(report, (await check({ cwd })).report);
+  assert.deepEqual(
+    report.results.map((result: { path: string }) => result.path),
+    ['lib/Shared.ex'],
+  );
+});
