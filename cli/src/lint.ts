@@ -62,13 +62,14 @@ export interface LintRequest {
   readonly fixing?: Fixing;
   /** The files that may be fixed; absent: all. */
   readonly fixable?: ReadonlySet<string>;
-  /** Where it is also looked for what was found already. */
+  /** The files at the commit of `--changed-since`. */
   readonly past?: RunWorkspace | undefined;
-  /** What holds besides the configurations of the past. */
+  /** The flags that apply to the files of `past` too. */
   readonly asked?: Asked;
   readonly cwd: string;
   readonly timings?: Timings;
   readonly threads?: Threads;
+  /** The paths of the files that were just lowered. */
   readonly lowered?: RunWorkspace['lowered'];
   readonly cache?: Cache | undefined;
   /** The report shows suggestions. */
@@ -125,7 +126,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
           );
     const previous = root === undefined ? undefined : await past?.workspace.projects.factsOf(root);
     const unneeded: typeof texts = [];
-    const speaking = new Map<Target, LintJob>();
+    const jobs = new Map<Target, LintJob>();
     for (const { target, text } of texts) {
       const { settings } = target;
       const candidates = timings.measure('find candidates', () => steps.candidates({ settings, text, project }));
@@ -133,12 +134,12 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (candidates.length === 0 && !watch) continue;
       const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;
       const job = { settings, text, project, candidates, previous, offering };
-      speaking.set(target, job);
+      jobs.set(target, job);
     }
-    threads?.announce([...speaking].flatMap(([{ file }, job]) => (steps.needsTree(job) ? codeOf(file, job.text) : [])));
+    threads?.announce([...jobs].flatMap(([{ file }, job]) => (steps.needsTree(job) ? codeOf(file, job.text) : [])));
     for (const { target } of unneeded) markDone(target);
-    for (const target of loweredFirst([...speaking.keys()], request.lowered ?? [])) {
-      const job = speaking.get(target) as LintJob;
+    for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
+      const job = jobs.get(target) as LintJob;
       // The IR of the files that the last one asked for is only freed between two turns of the event loop.
       await setImmediate();
       try {
@@ -151,7 +152,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       markDone(target);
     }
     for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
-    return new Map([...speaking.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as Linted]] : [])));
+    return new Map([...jobs.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as Linted]] : [])));
   };
 
   /** Fixes the texts of a group, and returns what is left to say. */
@@ -198,12 +199,14 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     }
     cache?.save(root);
     threads?.forget();
+    // The report needs the texts of files with findings, and `--changed-since` reads the others again.
     if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }
+  cache?.close();
   const files = targets.length - skipped.size - coverage.incomplete - coverage.templates;
   const [first, last] = [before.all(), after.all()];
-  const speaking = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
-  const old = past ? await findOld(speaking, request, past) : new Map();
+  const withFindings = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
+  const old = past ? await findOld(withFindings, request, past) : new Map();
   return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
 }
 

@@ -7,11 +7,11 @@ import type { Host } from './host';
 /** Files of one kind; the oldest goes first. */
 const maxEntries = 32;
 
-/** Keeps the newest of the files whose names match. */
-export function removeOldest(folder: string, names: RegExp): void {
+/** Keeps the newest of the files whose names match, and those that are `inUse`. */
+export function removeOldest(folder: string, names: RegExp, inUse: ReadonlySet<string> = new Set()): void {
   const files = readdirSync(folder).flatMap((name) => (names.test(name) ? [path.join(folder, name)] : []));
   const newestFirst = files.map((file) => ({ file, written: statSync(file).mtimeMs })).sort((a, b) => b.written - a.written);
-  for (const { file } of newestFirst.slice(maxEntries)) rmSync(file, { force: true });
+  for (const { file } of newestFirst.slice(maxEntries)) if (!inUse.has(path.basename(file))) rmSync(file, { force: true });
 }
 
 /** Where systems keep what can be made again. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { directory, mix, write } from '../cli/netsplit';
+import { directory, elapsed, mix, write } from '../cli/netsplit';
 import { check } from '../support/cached-runs';
 import { clearing, files, inTransaction } from '../support/cross-file';
 import { changingProject, randomFrom } from '../support/random-changes';
@@ -104,4 +104,14 @@ end`,
     report.results.map((result: { path: string }) => result.path),
     ['lib/Shared.ex'],
   );
+});
+
+test('a run over more projects than the cache keeps finds them all in it', async (t) => {
+  const projects = Array.from({ length: 34 }, (_, at) => [
+    [`app${at}/mix.exs`, mix],
+    [`app${at}/lib/a.ex`, elapsed],
+  ]);
+  const run = { cwd: directory(t, Object.fromEntries(projects.flat())), home: directory(t, {}), suggesting: false };
+  assert.ok((await check(run)).linted.includes('lib/a.ex'));
+  assert.deepEqual((await check(run)).linted, []);
 });

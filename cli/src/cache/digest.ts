@@ -1,3 +1,4 @@
+/** Digests of files, and hashes of answers. */
 import { createHash } from 'node:crypto';
 import { step } from '../../../core/elixir/step-budget';
 

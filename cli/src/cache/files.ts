@@ -9,11 +9,13 @@ import { writeFile } from '../write';
 import { digestLength, digestOf } from './digest';
 import type { Stored } from './stored';
 
-/** Neither throws: a home that is missing, full or read-only only means that the work is done again. */
+/** None throws: a home that is missing, full or read-only only means that the work is done again. */
 export interface CacheFiles {
   read(key: string): Stored | undefined;
   /** Replaces the file in one step, so of two runs at once the last one wins. */
   write(key: string, stored: Stored): void;
+  /** Removes the oldest files of other projects than those of this run, which may be more than are otherwise kept. */
+  evict(): void;
 }
 
 const maxSize = 256 * 1024 * 1024;
@@ -25,8 +27,11 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
   let build: string | undefined;
   const sealOf = (key: string, content: Buffer): string =>
     digestOf((build ??= digestOf(process.version, readFileSync(program))), key, content);
+  const used = new Set<string>();
+  let written: string | undefined;
   return {
     read(key) {
+      used.add(digestOf(key));
       try {
         const bytes = readRegularFile(path.join(folderOf(env), 'check', digestOf(key)), digestLength + maxSize);
         if ('kind' in bytes) return undefined;
@@ -46,9 +51,16 @@ export function openCacheFiles({ env, program }: Pick<Host, 'env' | 'program'>):
           for (const former of formerFolders) rmSync(path.join(folderOf(env), former), { recursive: true, force: true });
         const folder = realpathSync(named);
         writeFile(path.join(folder, digestOf(key)), bytes, 'anything', folder, 0o600);
-        removeOldest(folder, new RegExp(`^[0-9a-f]{${digestLength}}$`));
+        written = folder;
       } catch {
         // The next run does the work again.
+      }
+    },
+    evict() {
+      try {
+        if (written !== undefined) removeOldest(written, new RegExp(`^[0-9a-f]{${digestLength}}$`), used);
+      } catch {
+        // Another run is removing them.
       }
     },
   };

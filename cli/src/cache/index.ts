@@ -8,6 +8,8 @@ export interface Cache {
   of(root: string | undefined): ProjectCache;
   /** Writes it if something is new, and frees it. */
   save(root: string | undefined): void;
+  /** After the last project. */
+  close(): void;
 }
 
 export function openCache(files: CacheFiles, cwd: string): Cache {
@@ -24,5 +26,6 @@ export function openCache(files: CacheFiles, cwd: string): Cache {
       open.delete(keyOf(root));
       if (stored) files.write(keyOf(root), stored);
     },
+    close: files.evict,
   };
 }

@@ -23,12 +23,13 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
   const cached = <Value>(job: Omit<Job, 'project'>, kind: string, key: string, work: () => Value): Value =>
     cache.of(job.settings.root).remember(slotOf(job, kind, key), work);
 
-  /** What the other version of the project was asked is not recorded, so it may not have been asked anything. */
+  /** With `--changed-since`, findings are not cached: reads of the old version of the project are not recorded. */
   const findingsFor = (job: LintJob): StoredFindings | undefined =>
     job.previous ? undefined : cache.of(job.settings.root).find(findingsSlot(job));
 
   return {
     candidates: (job) => cached(job, 'candidates', job.settings.identity(), () => linter.candidates(job).map(({ id }) => id)).map(ruleOf),
+    // In a list, because undefined would count as a miss.
     problemOf: (job, quickly) =>
       cached<readonly [ReadProblem | undefined]>(job, quickly ? 'delimiters' : 'syntax', '', () => [linter.problemOf(job, quickly)])[0],
     needsTree: (job) => linter.needsTree(job) && !findingsFor(job),
@@ -41,6 +42,7 @@ export function withCache(linter: FileLinter, rules: readonly Rule[], cache: Cac
           ({ result }) => (job.previous ? undefined : toStored(result)),
         );
       const result = { findings: restored(known.findings), suppressed: restored(known.suppressed), failures: [], settled: [] };
+      // Without candidates no rule runs, and nothing is parsed.
       return { ...linter.lint({ ...job, candidates: [] }), result };
     },
   };

@@ -27,7 +27,7 @@ export interface ProjectCache extends Recorder {
 
 const derivedData = 'derived';
 
-/** In the place of answers. */
+/** Stored as the answer of a file that is missing, and of one that could not answer. No later answer equals the second. */
 const [noFile, unknown]: readonly [Hash, Hash] = [
   [0, 0],
   [0, 1],
@@ -40,6 +40,7 @@ export function createProjectCache(before: Stored): ProjectCache {
   let changed: ReadonlySet<string> = new Set();
   let validation = createValidation(emptyGraph, changed, new Map(), () => undefined);
   let storedSearches = new Map<string, SearchRead>();
+  /** The project has changed during the run, so nothing is read or written any more. */
   let isEnded = false;
 
   const results = new Map<string, Map<string, Result<Read>>>();
@@ -89,10 +90,11 @@ export function createProjectCache(before: Stored): ProjectCache {
     noteRead(read);
   }
 
-  const digests = new Map<string, readonly [text: string, digest: string]>();
+  /** Of every file that this run has met, by path. */
+  const met = new Map<string, readonly [text: string, digest: string]>();
   function digestOfText(path: string, text: string): string {
-    if (digests.get(path)?.[0] !== text) digests.set(path, [text, digestOf(text)]);
-    return digests.get(path)?.[1] as string;
+    if (met.get(path)?.[0] !== text) met.set(path, [text, digestOf(text)]);
+    return met.get(path)?.[1] as string;
   }
   const keyOf = ({ path, text, key }: Slot): string => `${digestOfText(path, text)} ${hashOf(key)}`;
 
@@ -100,7 +102,7 @@ export function createProjectCache(before: Stored): ProjectCache {
   function currentResults(): ReadonlyMap<string, ReadonlyMap<string, Result<Read | ReadId>>> {
     const all = new Map<string, Map<string, Result<Read | ReadId>>>(results);
     for (const [path, kinds] of stored.results) {
-      if (changed.has(path) || !digests.has(path)) continue;
+      if (changed.has(path) || !met.has(path)) continue;
       const holding = [...kinds].filter(([kind, { read }]) => !results.get(path)?.has(kind) && validation.holds(read));
       all.set(path, new Map<string, Result<Read | ReadId>>([...holding, ...(results.get(path) ?? [])]));
     }
