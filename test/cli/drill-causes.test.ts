@@ -35,7 +35,7 @@ test('a possible cause is in the report, the JSON and the picture of a saved his
   assert.deepEqual([drill.possibleCauses[0].path, drill.possibleCauses[0].line], ['ledger/book.ex', Number(line)]);
   assert.match(related.at(-1).message, /^Possible cause \(global-singleton-no-takeover\)/);
   assert.deepEqual(read(cwd, 'out.html').match(/Possible cause.+?\.ex:\d+/g), [
-    `Possible cause:</strong> <samp>lib/ledger/book.ex:${line}`,
+    `Possible cause:</strong> lib/ledger/book.ex:${line}`,
   ]);
 });
 
