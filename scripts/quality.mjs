@@ -55,9 +55,9 @@ misleading, or its advice would break something.
 | \`info\` | ${information.length} | ${shares(information)} |
 
 The first and the last row are all default findings in ${repositories.length} public repositories (${(lines / 1e6).toFixed(1)} million lines) that were chosen before the run and not used to
-write the rules. Two models labelled each finding from the code, without seeing the rule, and the stricter label counts. These rows predate e4dcad4.
+write the rules. Two models labelled each finding from the code, without seeing the rule, and the stricter label counts. These rows do not cover the warnings of the middle row.
 
-The middle row is every error or warning that 06273ee reports and e4dcad4 does not, in 141 public repositories, labelled by one model. Most of its minor
+The middle row is every error or warning that the wider rules for these four bugs add (commit 06273ee against e4dcad4), in 141 public repositories, labelled by one model. Most of its minor
 findings are lost updates whose writers rarely overlap.
 
 No row includes the fixes that were made for its wrong findings: only a new sample can measure those.
@@ -66,7 +66,7 @@ No row includes the fixes that were made for its wrong findings: only a new samp
 
 | Bugs | Found | Method |
 | --- | ---: | --- |
-| Reported incidents, held back | ${found(half('held back'))} | the code before the team's fix; a finding of any severity must name the cause |
+| Reported incidents, not used to write the rules | ${found(half('held back'))} | the code before the team's fix; a finding of any severity must name the cause |
 | Reported incidents, used to write the rules | ${found(half('built on'))} | the same |
 | Defects from an audit | ${found(audited)} | models searched eight repositories without seeing any finding, and another model tried to refute each defect |
 
@@ -74,7 +74,7 @@ A run without findings does not show that a project is sound.
 
 ## Fixes and suggestions
 
-A model read the first edit of each finding at e680e34, with its callers. It would merge ${share(samples, 'verdict', 'merge')} in small samples with one bug each, and
+A model read the first edit of each finding (at commit e680e34), with its callers. It would merge ${share(samples, 'verdict', 'merge')} in small samples with one bug each, and
 ${share(inPublic, 'verdict', 'merge')} drawn at random from public repositories, at most two per rule. The rejected edits are not offered.
 \`npm test -- elixir/four-bugs\` runs the four classic bugs on real nodes, before and after their edits.
 
