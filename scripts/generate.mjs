@@ -15,6 +15,7 @@ const { readSnippets, snippetsPage } = await importTypeScript('scripts/snippets/
 const snippets = readSnippets(root);
 const { recipesPage } = await importTypeScript('scripts/recipes/page.ts');
 const { cliPage } = await importTypeScript('scripts/cli/page.ts');
+const { namesSource } = await importTypeScript('scripts/cli/names.ts');
 const { rules } = await importTypeScript('core/rules/index.ts');
 const { editsOf, explain } = await importTypeScript('core/lint/explain.ts');
 const { explainRetired, retiredRules, retirementOf } = await importTypeScript('core/lint/retired.ts');
@@ -34,6 +35,7 @@ const files = new Map([
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', `# Rules\n\n${table()}\n\n${['race', 'drill'].map(reportedBy).join('')}Retired: ${links(retiredRules)}.\n`],
   ['docs/cli.md', cliPage()],
+  ['cli/src/names.ts', formatted('names.ts', namesSource())],
   ['docs/recipes.md', recipesPage()],
   ['docs/snippets.md', snippetsPage(snippets)],
   ['snippets/elixir.code-snippets', formatted('snippets.json', JSON.stringify(snippets))],

@@ -9,6 +9,7 @@ import { createFingerprints } from './format/fingerprint';
 import { writing, writtenBy } from './output-files';
 import { relativePath } from './paths';
 import { type Findings, findingsOf, severities } from './report';
+import { commandOfRule, type ReportingCommand, reportingCommands } from './rule-commands';
 import { writeFile } from './write';
 
 /** One known finding. `path` is relative to the directory of the baseline, so that it holds wherever the command is run. */
@@ -29,7 +30,7 @@ export interface Compared {
   readonly findings: Findings;
   /** How many are in the baseline. */
   readonly known: number;
-  /** How many of the baseline, of files that were linted, are found no more. */
+  /** How many of the baseline, of `check` and of files that were linted, are found no more. */
   readonly gone: number;
 }
 
@@ -62,13 +63,33 @@ export function readBaseline(given: string, cwd: string): Baseline {
   return { file, findings };
 }
 
-/** Writes all findings as a baseline, in their order, and returns how many there are. */
-export function writeBaseline(given: string, cwd: string, all: Findings): number {
+/** Replaces the entries of `command` with all findings, in their order. Returns their number, and that of the entries of other commands. */
+export function writeBaseline(
+  given: string,
+  cwd: string,
+  all: Findings,
+  command: ReportingCommand,
+): { readonly written: number; readonly kept: number } {
   const file = path.resolve(cwd, given);
-  const findings = knownFindings(all, file, cwd);
+  const own = knownFindings(all, file, cwd);
+  const existing = existingEntries(given, cwd);
+  // Grouped by command, so that the file does not depend on which one ran last.
+  const findings = reportingCommands.flatMap((each) =>
+    each === command ? own : existing.filter(({ rule }) => commandOfRule(rule) === each),
+  );
   const text = `${JSON.stringify({ version: 1, findings }, null, 2)}\n`;
   writing(writtenBy['write-baseline'], file, cwd, () => writeFile(file, text, 'anything', cwd));
-  return findings.length;
+  return { written: own.length, kept: findings.length - own.length };
+}
+
+/** A file that is missing or is no valid baseline has none. */
+function existingEntries(given: string, cwd: string): readonly KnownFinding[] {
+  try {
+    return readBaseline(given, cwd).findings;
+  } catch (error) {
+    if (error instanceof Failure) return [];
+    throw error;
+  }
 }
 
 /** What was found at another commit, by fingerprint, and how much it weighed there. */
@@ -102,7 +123,9 @@ export function withoutKnown(all: Findings, old: Old, baseline: Baseline | undef
     return findings.length + result.suppressed.length === 0 ? [] : [{ ...result, findings }];
   });
   const looked = new Set(linted.map((shown) => named(shown, file, cwd)));
-  const gone = entries.filter((entry) => looked.has(entry.path) && !found.has(entry.fingerprint)).length;
+  const gone = entries.filter(
+    (entry) => looked.has(entry.path) && !found.has(entry.fingerprint) && commandOfRule(entry.rule) === 'check',
+  ).length;
   return { findings: { results, documents: all.documents }, known, gone };
 }
 

@@ -22,7 +22,10 @@ export const sharedFlags = (formats: readonly string[], format: string, failOn =
   },
   rule: { value: 'ID=LEVEL', repeatable: true, help: 'set the level of a rule: off, hint, info, warning, error; may be repeated' },
   baseline: { value: 'PATH', help: 'report only findings that are not in this file' },
-  'write-baseline': { value: 'PATH', help: 'write all findings to this file instead of reporting them' },
+  'write-baseline': {
+    value: 'PATH',
+    help: 'write all findings to this file instead of reporting them;\nthe entries of the other commands stay',
+  },
   'fail-on': {
     value: 'SEVERITY',
     help: `lowest severity that makes the exit status 1:\nerror, warning, info, hint, never (default: ${failOn})`,

@@ -10,6 +10,7 @@ import { type FormatName, formats } from './format/formats';
 import type { ExitStatus, Host } from './host';
 import type { Findings, Note, Report, ReportedRule, Summary } from './report';
 import { compare, readReporting, reportOf, statusOf, writeOutputs } from './reporting';
+import type { ReportingCommand } from './rule-commands';
 import { parseLevels } from './settings';
 import { type Colours, coloursFor, plain } from './terminal';
 import { openWorkspace, type RunWorkspace } from './workspace';
@@ -35,9 +36,15 @@ export interface Reporter {
 }
 
 /** Checks the flags before the run. `rules` are those that the command reports, and `failOn` is the default of `--fail-on`. */
-export function openReporter(parsed: Parsed, host: Host, rules: readonly ReportedRule[], failOn?: Severity): Reporter {
+export function openReporter(
+  parsed: Parsed,
+  host: Host,
+  command: ReportingCommand,
+  rules: readonly ReportedRule[],
+  failOn?: Severity,
+): Reporter {
   const start = performance.now();
-  const reporting = readReporting(parsed, host, failOn);
+  const reporting = readReporting(parsed, host, command, failOn);
   const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, host.cwd);
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },

@@ -13,10 +13,12 @@ import type { LintRun } from './lint';
 import { checkOutputFiles, writing, writtenBy } from './output-files';
 import { type Coverage, type Findings, findingsOf, type Note, type Report, severities } from './report';
 import { repositoryRoot } from './repository';
+import type { ReportingCommand } from './rule-commands';
 import { readTool } from './tool';
 import { writeFile } from './write';
 
 export interface Reporting {
+  readonly command: ReportingCommand;
   readonly outputs: readonly { readonly format: FormatName; readonly path: string }[];
   readonly listsSuppressed: boolean;
   readonly baseline: string | undefined;
@@ -25,7 +27,7 @@ export interface Reporting {
 }
 
 /** `failOn` is the default of `--fail-on`. */
-export function readReporting(parsed: Parsed, host: Host, failOn: Severity = 'warning'): Reporting {
+export function readReporting(parsed: Parsed, host: Host, command: ReportingCommand, failOn: Severity = 'warning'): Reporting {
   refuseTogether(parsed, 'baseline', ['write-baseline']);
   const outputs = parsed.values('output-file').map((value) => {
     const colon = value.indexOf(':');
@@ -36,6 +38,7 @@ export function readReporting(parsed: Parsed, host: Host, failOn: Severity = 'wa
   });
   checkOutputFiles(parsed, host.cwd);
   return {
+    command,
     outputs,
     listsSuppressed:
       choiceOf(parsed, 'sarif-suppressed', ['include', 'omit'], host.env.GITHUB_ACTIONS === 'true' ? 'omit' : 'include') === 'include',
@@ -55,8 +58,9 @@ export function compare(
   host: Host,
 ): Compared {
   if (options.writeBaseline !== undefined) {
-    const known = writeBaseline(options.writeBaseline, host.cwd, findings);
-    host.note(`${counted(known, 'finding')} written to \`${options.writeBaseline}\`.`);
+    const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, options.command);
+    const others = kept > 0 ? ` Kept ${counted(kept, 'finding')} of other commands.` : '';
+    host.note(`${counted(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
     const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));
     return { findings: { ...findings, results }, known, gone: 0 };
   }

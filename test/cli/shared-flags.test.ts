@@ -5,6 +5,9 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
 import { formatNames } from '../../cli/src/format/formats';
+import { commandOfRule } from '../../cli/src/rule-commands';
+import { retiredRules } from '../../core/lint/retired';
+import { rules } from '../../core/rules/index';
 import { directory, elapsed, fixtures, inProcess, read, write } from './netsplit';
 import { validSarif } from './sarif';
 
@@ -91,3 +94,31 @@ for (const { name, args, rule, place } of reports) {
     assert.match((await run('explain', rule, cwd)).stdout, new RegExp(`^# ${rule}\n`));
   });
 }
+
+test('one baseline serves all commands: each replaces only its own entries, and misses none of the others', async (t) => {
+  const cwd = repository(t);
+  const entry = (rule: string) => ({ rule, path: 'app/lib/elapsed.ex', fingerprint: rule });
+  write(cwd, { 'known.json': JSON.stringify({ version: 1, findings: ['race-call-fails', 'no-such-rule'].map(entry) }) });
+  const writeAll = async (order: typeof reports) => {
+    for (const { name, args } of order)
+      assert.match((await run(name, `${args} --write-baseline known.json`, cwd)).stderr, /Kept \d+ finding/);
+    return read(cwd, 'known.json');
+  };
+  const text = await writeAll(reports);
+  for (const rule of ['race-call-fails', ...reports.map((each) => each.rule)]) assert.ok(text.includes(`"${rule}"`), rule);
+  assert.ok(!text.includes('no-such-rule'));
+  assert.equal(await writeAll([...reports].reverse()), text);
+  for (const { name, args } of reports) {
+    const { status, stderr } = await run(name, `${args} --format pretty --baseline known.json`, cwd);
+    assert.deepEqual([status, stderr], [0, ''], name);
+  }
+  write(cwd, { 'known.json': '{' });
+  assert.match((await run('doctor', 'app.log --write-baseline known.json', cwd)).stderr, /^1 finding written to `known\.json`\.\n/);
+});
+
+test('no rule of `check` has the id of a cause of `doctor`, or a baseline could not tell them apart', () => {
+  assert.deepEqual(
+    [...rules, ...retiredRules].map(({ id }) => id).filter((id) => commandOfRule(id) !== 'check'),
+    [],
+  );
+});

@@ -82,7 +82,7 @@ export function readOptions(parsed: Parsed, host: Host): Options {
   refuseTogether(parsed, 'apply-suggestion', ['fix', 'diff', 'why', 'changed-since', 'format']);
   const unsafe = parsed.has('unsafe-fixes');
   return {
-    ...readReporting(parsed, host),
+    ...readReporting(parsed, host, 'check'),
     paths: pathsOf(parsed),
     format: formatOf(parsed, formatNames, host.stdout.isTTY ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',

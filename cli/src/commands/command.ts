@@ -6,12 +6,12 @@ export interface Command {
   readonly summary: string;
   /** What `--help` shows. */
   readonly help: string;
+  readonly flags: Flags;
   /** Runs with the arguments that follow the command's name. A Failure ends it with status 2. */
   run(args: readonly string[], host: Host): Promise<ExitStatus>;
 }
 
-export interface Definition extends Pick<Command, 'summary' | 'help'> {
-  readonly flags: Flags;
+export interface Definition extends Pick<Command, 'summary' | 'help' | 'flags'> {
   run(parsed: Parsed, host: Host): Promise<ExitStatus>;
 }
 
@@ -20,6 +20,7 @@ export function defineCommand({ summary, help, flags, run }: Definition): Comman
   return {
     summary,
     help,
+    flags,
     async run(args, host) {
       const parsed = parseArguments(args, flags);
       if (!parsed.has('help')) return run(parsed, host);

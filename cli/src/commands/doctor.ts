@@ -70,7 +70,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   }
   const format = formatOf(parsed, formatNames, 'pretty');
   const rules = causeRules();
-  const { asked, write } = openReporter(parsed, host, rules, failOn);
+  const { asked, write } = openReporter(parsed, host, 'doctor', rules, failOn);
   const { directory, logs } = inputsOf(parsed, host.cwd);
   const opened = await findProject(parsed, directory, logs.length === 0, host.cwd);
   const reader = logs.length > 0 ? await readLogs(logs, parsed, host) : undefined;

@@ -49,6 +49,7 @@ Examples:
 `;
 
 export const drill = labCommand({
+  name: 'drill',
   summary: 'cut and kill a real cluster of the application, and show what breaks',
   help,
   flags: { ...ownFlags, ...sharedLabFlags },

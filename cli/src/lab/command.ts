@@ -42,10 +42,11 @@ export interface LabRun {
 }
 
 interface LabCommand extends Omit<Definition, 'run'> {
+  readonly name: 'race' | 'drill';
   run(parsed: Parsed, host: Host, run: LabRun): Promise<ExitStatus>;
 }
 
-export function labCommand({ run, ...definition }: LabCommand): Command {
+export function labCommand({ name, run, ...definition }: LabCommand): Command {
   return defineCommand({
     ...definition,
     async run(parsed, host) {
@@ -53,7 +54,7 @@ export function labCommand({ run, ...definition }: LabCommand): Command {
       try {
         return await withLab(host, async (lab) => {
           const { project, files } = projectAndFiles(parsed, host.cwd, lab);
-          const report = await openLabReporter(parsed, format, project, host);
+          const report = await openLabReporter(name, parsed, format, project, host);
           return run({ ...parsed, positionals: files }, host, { lab, project, report });
         });
       } catch (error) {
@@ -64,9 +65,15 @@ export function labCommand({ run, ...definition }: LabCommand): Command {
   });
 }
 
-async function openLabReporter(parsed: Parsed, format: LabFormat, project: LabProject, host: Host): Promise<LabRun['report']> {
+async function openLabReporter(
+  name: LabCommand['name'],
+  parsed: Parsed,
+  format: LabFormat,
+  project: LabProject,
+  host: Host,
+): Promise<LabRun['report']> {
   const { cwd } = host;
-  const { asked, write } = openReporter(parsed, host, labRules);
+  const { asked, write } = openReporter(parsed, host, name, labRules);
   const opened = await openConfigured(parsed, project.directory, cwd);
   return async (outcome) => {
     const shown = shownFrom(cwd, outcome.root);
