@@ -8,6 +8,14 @@ import type { RunWorkspace } from './workspace';
 
 export const isProjectDirectory = (given: string, cwd: string): boolean => existsSync(path.resolve(cwd, given, 'mix.exs'));
 
+export function isDirectory(given: string, cwd: string): boolean {
+  try {
+    return statSync(path.resolve(cwd, given)).isDirectory();
+  } catch {
+    return false;
+  }
+}
+
 /** The directory that a path is, or that it is in. A path that does not exist is a Failure. */
 export function directoryAt(given: string, cwd: string): string {
   const absolute = slashed(path.resolve(cwd, given));

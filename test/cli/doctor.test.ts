@@ -1,10 +1,12 @@
 /** `netsplit doctor` on logs and projects. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import path from 'node:path';
 import test from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { doctor } from '../../cli/src/commands/doctor';
 import { failingLogs, healthyLog } from '../support/logs';
-import { directory, mix, netsplit } from './netsplit';
+import { directory, inProcess, mix, netsplit } from './netsplit';
 
 const shortNames = failingLogs['short names']![0];
 const unexplained = failingLogs['a failed connection alone']![0];
@@ -66,7 +68,8 @@ test('bad input is an error that says what to do', async (t) => {
     [[], /no Mix project.*pass a file, or `-`/],
     [['-'], /standard input is empty/],
     [['none.log'], /`none\.log`: does not exist/],
-    [['logs'], /`logs`: is a directory/],
+    [['logs'], /no Mix project at `logs`.*pass a file, or `-`/],
+    [['logs', 'core.bin'], /`logs`: is a directory/],
     [['core.bin'], /`core\.bin` is binary/],
     [['cut.gz'], /gzip data is damaged/],
     [['logs/a.zip'], /zip archive.*`unzip -p`/],
@@ -106,4 +109,19 @@ test('the files of the project are diagnosed alone, and explain a log', async (t
   assert.equal(first.id, 'short-name-dials-long');
   assert.ok(first.evidence[0].place.path in misnamedRelease);
   assert.equal(JSON.parse(without.stdout).causes[0].id, 'base-name-differs');
+});
+
+test('a file of a project does not pass for a healthy log, and any of its directories names the project', async (t) => {
+  const files = { ...misnamedRelease, 'deploy/app.yaml': 'kind: Service\n', 'rel/app.log': healthyLog, 'deploy/log.yaml': shortNames };
+  const cwd = directory(t, Object.fromEntries(Object.entries(files).map(([file, text]) => [`shop/${file}`, text])));
+  const inShop = (...args: string[]) => inProcess(doctor, args, path.join(cwd, 'shop'));
+  for (const file of ['deploy/app.yaml', 'lib/shop/application.ex', 'Dockerfile', 'rel/env.sh.eex']) {
+    const stderr = `\`${file}\` is a file of a project, not a log. To diagnose the project, run \`netsplit doctor\`.\n`;
+    assert.deepEqual(await inShop(file), { status: 2, stdout: '', stderr });
+  }
+  assert.match((await inProcess(doctor, ['shop/mix.exs'], cwd)).stderr, /run `netsplit doctor shop`/);
+  assert.deepEqual([(await inShop('rel/app.log')).status, (await inShop('deploy/log.yaml')).status], [0, 1]);
+  const below = await inShop('lib');
+  assert.deepEqual([below.status, below.stdout], [1, (await inShop()).stdout]);
+  assert.match(below.stderr, /^diagnosing the whole Mix project that `lib` is in/);
 });

@@ -5,7 +5,7 @@ import type { Diagnosis } from '../../../design/investigate/diagnosis';
 import { createDoctor, diagnoseProject } from '../../../design/investigate/doctor';
 import { slashed } from '../../../server/src/disk.node';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
-import { readProject, summariesOf } from '../doctor/project';
+import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
 import { diagnosisText, observationText } from '../doctor/text';
 import { Failure } from '../failure';
 import { projectAt } from '../project';
@@ -35,7 +35,10 @@ export async function diagnose(cwd: string, text?: string, file?: string): Promi
   }
   if (!hasText) throw new Failure('The log is empty.');
   const root = await run.workspace.projects.rootOf(slashed(cwd));
-  return briefly(finishReading(reader, root === undefined ? undefined : await readProject(root, host, run)));
+  const diagnosis = finishReading(reader, root === undefined ? undefined : await readProject(root, host, run));
+  if (file !== undefined && (await mistakenForLog(diagnosis, [file], cwd)))
+    throw new Failure(`\`${file}\` is a file of a project, not a log. To diagnose the project, call \`doctor\` without arguments.`);
+  return briefly(diagnosis);
 }
 
 function briefly(diagnosis: Diagnosis): string {

@@ -7,15 +7,15 @@ import { type Flags, formatOf, type Parsed, refuseTogether } from '../arguments'
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';
 import { bytesOfFile, finishReading, metered, streamText } from '../doctor/input';
-import { readProject, summariesOf } from '../doctor/project';
+import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
 import { describeDiagnosis, diagnosisText, type FullDiagnosis, withShownPaths } from '../doctor/text';
 import { Failure } from '../failure';
 import { flagsAndStatus, lintProgressOf, sharedFlags, statusLineOf } from '../flags';
 import { formatNames } from '../format/formats';
 import { jsonReport } from '../format/json';
 import type { ExitStatus, Host } from '../host';
-import { shownFrom } from '../paths';
-import { isProjectDirectory, projectAt } from '../project';
+import { relativePath, shownFrom } from '../paths';
+import { isDirectory, isProjectDirectory, projectAt } from '../project';
 import { findingsOf } from '../report';
 import { openConfigured, openReporter } from '../reporter';
 import { printableLines } from '../terminal';
@@ -73,12 +73,20 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const { asked, write } = openReporter(parsed, host, 'doctor', rules, failOn);
   const { directory, logs } = inputsOf(parsed, host.cwd);
   const opened = await findProject(parsed, directory, logs.length === 0, host.cwd);
+  if (directory !== undefined && !parsed.has('project') && !isProjectDirectory(directory, host.cwd))
+    host.note(`diagnosing the whole Mix project that \`${directory}\` is in. To read logs, pass their files.`);
   const reader = logs.length > 0 ? await readLogs(logs, parsed, host) : undefined;
   const project = opened && (await readProject(opened.root, host, opened, lintProgressOf(parsed, host)));
   const diagnosis: FullDiagnosis =
     project && !reader
       ? { ...diagnoseProject(project), deployments: summariesOf(project.formation) }
       : finishReading(reader ?? createDoctor(), project);
+  const mistaken = await mistakenForLog(diagnosis, logs, host.cwd);
+  if (mistaken) {
+    const root = relativePath(host.cwd, mistaken.root);
+    const command = root === '' || root === '.' ? 'netsplit doctor' : `netsplit doctor ${root}`;
+    throw new Failure(`\`${mistaken.file}\` is a file of a project, not a log. To diagnose the project, run \`${command}\`.`);
+  }
 
   const shown = shownFrom(host.cwd, opened?.root ?? host.cwd);
   const textOf = (file: string) => {
@@ -105,7 +113,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return status;
 }
 
-/** The only argument may be the directory of a project. Otherwise all are logs. */
+/** The only argument may be a directory of a project. Otherwise all are logs. */
 function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | undefined; readonly logs: readonly string[] } {
   refuseTogether(parsed, 'no-project', ['project', 'config']);
   const logs = [...new Set(parsed.positionals)];
@@ -113,7 +121,7 @@ function inputsOf(parsed: Parsed, cwd: string): { readonly directory: string | u
   if (first === undefined && parsed.has('no-project'))
     throw new Failure('`--no-project` requires a log: pass a file, or `-` for standard input.');
   const isAlone = first !== undefined && first !== '-' && second === undefined && !parsed.has('project') && !parsed.has('no-project');
-  return isAlone && isProjectDirectory(first, cwd) ? { directory: first, logs: [] } : { directory: parsed.value('project'), logs };
+  return isAlone && isDirectory(first, cwd) ? { directory: first, logs: [] } : { directory: parsed.value('project'), logs };
 }
 
 /** Logs need no project, unless one is named. */
@@ -129,7 +137,7 @@ async function findProject(
   try {
     return { ...opened, root: await projectAt(directory, cwd, opened) };
   } catch (error) {
-    if (given !== undefined || !(error instanceof Failure)) throw error;
+    if (parsed.has('project') || !(error instanceof Failure)) throw error;
     if (isNeeded) throw new Failure(`${error.message} To diagnose a log, pass a file, or \`-\` for standard input.`);
     return undefined;
   }

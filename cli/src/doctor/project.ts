@@ -3,14 +3,17 @@ import path from 'node:path';
 import { formationOf } from '../../../core/project/formation/formation';
 import type { Formation, Row } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
+import { isElixir, kindOf } from '../../../core/project/manifests';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
+import type { Diagnosis } from '../../../design/investigate/diagnosis';
 import { doctorRules, type KnownProject } from '../../../design/investigate/doctor';
 import { lintProject, type Progress } from '../findings';
 import type { Host } from '../host';
 import { relativePath } from '../paths';
+import { directoryAt } from '../project';
 import { findingsOf } from '../report';
-import type { RunWorkspace } from '../workspace';
+import { openWorkspace, type RunWorkspace } from '../workspace';
 
 export interface DoctorProject extends KnownProject {
   readonly formation: Formation;
@@ -43,4 +46,20 @@ export function summariesOf(formation: Formation): readonly DeploymentSummary[] 
     title: titleOf(deployment),
     rows: rowsOf(deployment).map(({ place, ...row }) => ({ ...row, ...(place && { place: { path: place.path, line: place.line } }) })),
   }));
+}
+
+/** The first input that is an Elixir or deployment file of a project, if the inputs showed nothing: "no known cause" would pass for a verdict on it. */
+export async function mistakenForLog(
+  { source, causes }: Diagnosis,
+  files: readonly string[],
+  cwd: string,
+): Promise<{ readonly file: string; readonly root: string } | undefined> {
+  if (source !== 'log' || causes.length > 0) return undefined;
+  for (const file of files) {
+    if (file === '-' || /\.(?:log|txt)(?:\.\d+)?$/.test(file)) continue;
+    const { workspace } = await openWorkspace(cwd, [file]);
+    const root = await workspace.projects.rootOf(directoryAt(file, cwd));
+    if (root !== undefined && (isElixir(file) || kindOf(relativePath(root, path.resolve(cwd, file))))) return { file, root };
+  }
+  return undefined;
 }
