@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { applyEdits } from '../../core/text/positions';
 import { counted } from '../../core/text/words';
+import { safetyOf } from '../../core/workspace/fixing';
 import { slashed } from '../../server/src/disk.node';
 import { type Parsed, wholeNumber } from './arguments';
 import { Failure } from './failure';
@@ -22,12 +23,20 @@ export async function applySuggestion(request: LintRequest, line: number, choice
   const { before } = await lintTargets({ ...request, suggesting: true });
   const shown = request.targets[0]?.shown ?? '';
   const place = `${shown}:${line}`;
-  const suggesting = findingsOf(before)
-    .filter(({ path: file, finding }) => file === shown && suggestionsOf(finding).length > 0)
+  const inFile = findingsOf(before)
+    .filter(({ path: file }) => file === shown)
     .map(({ finding }) => ({ finding, line: regionOf(before, shown, finding.range).start.line }));
+  const suggesting = inFile.filter(({ finding }) => suggestionsOf(finding).length > 0);
   const offers = suggesting.filter((one) => one.line === line).flatMap(({ finding }) => suggestionsOf(finding));
   const offer = offers[choice - 1];
   if (offers.length === 0) {
+    const fixable = inFile.find((one) => one.line === line && one.finding.fix)?.finding;
+    if (fixable) {
+      const command = `netsplit check ${shown} --fix${safetyOf(fixable) === 'safe' ? '' : ' --unsafe-fixes'}`;
+      throw new Failure(
+        `the finding at ${place} has a fix, not a suggestion. \`${command}\` applies the fixes of that file; with \`--diff\` it only shows them.`,
+      );
+    }
     const lines = [...new Set(suggesting.map((one) => one.line))];
     const others = lines.length > 0 ? `Lines of this file that have one: ${lines.join(', ')}.` : 'No other line of this file has one.';
     throw new Failure(`no finding at ${place} has a suggestion. ${others}`);

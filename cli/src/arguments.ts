@@ -1,7 +1,9 @@
 /** Command lines: one table of flags says what is parsed and what the help shows. */
 import { parseArgs } from 'node:util';
 import { didYouMean } from '../../core/text/nearest';
+import { enumerated } from '../../core/text/words';
 import { Failure } from './failure';
+import { flagsOfCommands } from './names';
 
 export interface Flag {
   /** What the value is called in the help; absent for a flag without a value. */
@@ -48,7 +50,7 @@ export function parseArguments(args: readonly string[], flags: Flags): Parsed {
     if (token.kind === 'positional') positionals.push(token.value);
     if (token.kind !== 'option') continue;
     const flag = Object.hasOwn(flags, token.name) ? flags[token.name] : undefined;
-    if (!flag) throw new Failure(`unknown flag \`${token.rawName}\`.${didYouMean(token.rawName, namesOf(flags))}`);
+    if (!flag) throw new Failure(`unknown flag \`${token.rawName}\`.${adviceFor(token.name, token.rawName, flags)}`);
     const values = given.get(token.name) ?? [];
     if (flag.value === undefined) {
       if (token.value !== undefined) throw new Failure(`\`${token.rawName}\` takes no value, got \`${token.value}\`.`);
@@ -69,6 +71,15 @@ export function parseArguments(args: readonly string[], flags: Flags): Parsed {
   };
 }
 
+/** What an unknown flag may stand for: a format, a flag of this command, or one of another. */
+function adviceFor(name: string, rawName: string, flags: Flags): string {
+  // The help of `--format` begins with the formats.
+  const [formats = ''] = flags.format?.help.split('(') ?? [];
+  if (formats.split(/,? or |[,\s]+/).includes(name)) return ` Did you mean \`--format ${name}\`?`;
+  const owners = Object.entries(flagsOfCommands).flatMap(([command, names]) => (names.includes(name) ? `\`netsplit ${command}\`` : []));
+  return `${owners.length > 0 ? ` It is a flag of ${enumerated(owners)}.` : ''}${didYouMean(rawName, namesOf(flags))}`;
+}
+
 /** The arguments with every optional value that was left out as an empty one, so that what follows is not taken for it. */
 function withEmptyValues(args: readonly string[], flags: Flags): string[] {
   const end = args.indexOf('--');
@@ -86,15 +97,17 @@ export function choiceOf<T extends string>(parsed: Parsed, flag: string, choices
   return value === undefined ? fallback : asChoice(value, choices, `\`--${flag}\``);
 }
 
-/** `--format`, else `fallback`. */
+/** `--format`, else `fallback`. That also stands for `pretty` and `text` where a command has neither. */
 export function formatOf<T extends string>(parsed: Parsed, formats: readonly T[], fallback: T): T {
-  return asFormat(parsed.value('format') ?? fallback, formats, '`--format`');
+  const value = parsed.value('format') ?? fallback;
+  return isForPeople(value) && !formats.some(isForPeople) ? fallback : asFormat(value, formats, '`--format`');
 }
 
 /** `pretty` and `text` are two names of the format for people. */
+const isForPeople = (format: string): boolean => format === 'pretty' || format === 'text';
+
 export function asFormat<T extends string>(value: string, formats: readonly T[], where: string): T {
-  const names = ['pretty', 'text'];
-  return formats.find((format) => names.includes(value) && names.includes(format)) ?? asChoice(value, formats, where);
+  return formats.find((format) => isForPeople(value) && isForPeople(format)) ?? asChoice(value, formats, where);
 }
 
 /** Throws a Failure if `flag` is given with one of `others`. */

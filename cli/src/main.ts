@@ -8,6 +8,18 @@ import { runAsProcess } from './process';
 import { readTool } from './tool';
 import { tuneForCommands } from './v8-flags';
 
+/** What other tools call a command. */
+const usualNames: ReadonlyMap<string, string> = new Map([
+  ['lint', 'check'],
+  ['analyze', 'check'],
+  ['analyse', 'check'],
+  ['scan', 'check'],
+  ['fix', 'check --fix'],
+  ['design', 'decide'],
+  ['diagnose', 'doctor'],
+  ['version', '--version'],
+]);
+
 async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
   const [name, ...rest] = args;
   if (name === undefined) throw new Failure(`missing command.\n\n${help.trimEnd()}`);
@@ -26,7 +38,8 @@ async function run(args: readonly string[], host: Host): Promise<ExitStatus> {
 function commandCalled(name: string): Command {
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (command) return command;
-  const meant = didYouMean(name, Object.keys(commands));
+  const usual = usualNames.get(name);
+  const meant = usual ? ` Did you mean \`${usual}\`?` : didYouMean(name, Object.keys(commands));
   throw new Failure(
     `unknown command \`${name}\`.${meant || ' Run `netsplit --help` to list the commands, or `netsplit check PATH` to lint files.'}`,
   );

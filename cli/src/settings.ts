@@ -2,12 +2,12 @@
 
 import type { Level } from '../../core/lint/configuration';
 import { levels } from '../../core/lint/configuration';
-import { labRule } from '../../core/lint/lab-rules';
 import { retiredRule } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules as checkRules } from '../../core/rules/index';
 import { didYouMean } from '../../core/text/nearest';
 import { Failure } from './failure';
+import { commandOfRule } from './rule-commands';
 
 /** Reads `ID=level` of `--rule`. */
 export function parseLevels(values: readonly string[], rules: readonly Rule[]): ReadonlyMap<string, Level> {
@@ -27,8 +27,9 @@ export function parseLevels(values: readonly string[], rules: readonly Rule[]): 
 
 /** The sentence for a rule of another command. */
 function foreignRule(where: string, id: string): string | undefined {
-  const command = checkRules.some((rule) => rule.id === id) ? 'check' : labRule(id) && id.split('-')[0];
-  return command && `\`${where}\`: this command does not report \`${id}\`; \`netsplit ${command}\` does.`;
+  const command = commandOfRule(id);
+  if (command === 'check' && !checkRules.some((rule) => rule.id === id)) return undefined;
+  return `\`${where}\`: this command does not report \`${id}\`; \`netsplit ${command}\` does.`;
 }
 
 /** The sentence for a rule id that no rule has; `where` is what the user wrote. */

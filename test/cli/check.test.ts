@@ -78,6 +78,7 @@ test('wrong arguments: status 2, nothing on stdout, and a message that helps', a
     [['check', '--stdin-filename', 'a.ex', '-', 'b.ex'], /requires `-` as the only path/],
     [['check', '--stdin-filename', 'a.ex', '--fix', '-'], /use `--diff`/],
     [['chek'], /unknown command `chek`\. Did you mean `check`\?/],
+    [['lint'], /unknown command `lint`\. Did you mean `check`\?/],
     [['--verson'], /unknown flag `--verson` before a command\. Did you mean `--version`\?/],
     [[], /missing command[\s\S]*Usage: netsplit COMMAND/],
   ];

@@ -131,3 +131,13 @@ function contents(root: string): Readonly<Record<string, string>> {
       .map((file) => [file, readFileSync(path.join(root, file), 'utf8')]),
   );
 }
+
+test('--fix and --diff say when they leave out unsafe fixes', async (t) => {
+  const cwd = directory(t, {
+    'a.ex': elapsed.replace('    Time.diff', '    # netsplit:disable-next-line clock-wall-elapse\n    Time.diff'),
+  });
+  const run = (...args: string[]) => inProcess(check, ['--rule', 'clock-wall-elapsed=info', ...args], cwd);
+  assert.doesNotMatch((await run('--diff', '--unsafe-fixes')).stderr, /need review/);
+  for (const flag of ['--diff', '--fix'])
+    assert.match((await run(flag)).stderr, /^`--unsafe-fixes` includes the fixes that need review, for 1 finding\.$/m);
+});

@@ -36,6 +36,12 @@ test('the same mistake gets the same error, exit status 2 and no report', async 
   const cwd = repository(t);
   const mistakes: readonly (readonly [string, RegExp, (readonly string[])?])[] = [
     ['--fromat json', /^unknown flag `--fromat`\. Did you mean `--format`\?$/],
+    ['--json', /^unknown flag `--json`\. Did you mean `--format json`\?$/],
+    ['--html a.html', /^unknown flag `--html`\. It is a flag of `netsplit drill`\.$/, ['check', 'doctor', 'race']],
+    ['--shard 1/2', /^unknown flag `--shard`\. It is a flag of `netsplit race` and `netsplit drill`\.$/, ['check', 'doctor']],
+    ['app/mix.exs:2:3', /^`app\/mix\.exs:2:3`: a path takes no line\..+`--why app\/mix\.exs:2`/, ['check']],
+    ['--apply-suggestion app/lib/elapsed.ex:5', /has a fix, not a suggestion\. `netsplit check app\/lib\/elapsed\.ex --fix` /, ['check']],
+    ['--rule cookies-differ=off', /does not report `cookies-differ`; `netsplit doctor` does\.$/, ['check', 'race', 'drill']],
     ['--format', /^`--format` needs a value: `--format FORMAT`\.$/],
     ['--format jsn', /^`--format` must be one of pretty, concise, .+; got `jsn`\. Did you mean `json`\?$/],
     ['--fail-on fatal', /^`--fail-on` must be one of error, warning, info, hint, never; got `fatal`\.$/],
@@ -121,4 +127,11 @@ test('no rule of `check` has the id of a cause of `doctor`, or a baseline could 
     [...rules, ...retiredRules].map(({ id }) => id).filter((id) => commandOfRule(id) !== 'check'),
     [],
   );
+});
+
+test('review takes `text` and `pretty` for its default format', async (t) => {
+  const cwd = repository(t);
+  const usual = await run('review', 'app', cwd);
+  assert.equal(usual.status, 0);
+  for (const format of ['text', 'pretty']) assert.deepEqual(await run('review', `app --format ${format}`, cwd), usual);
 });

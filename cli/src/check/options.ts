@@ -1,4 +1,6 @@
 /** The flags of `netsplit check`, and what they ask for. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { type Flags, formatOf, type Parsed, refuseTogether, requireWith, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
 import { flagsAndStatus, lintProgressOf, sharedFlags } from '../flags';
@@ -80,6 +82,7 @@ export function readOptions(parsed: Parsed, host: Host): Options {
     throw new Failure('`--write-baseline` needs the findings of all files. Remove `--changed-since`.');
   requireWith(parsed, 'choice', ['apply-suggestion']);
   refuseTogether(parsed, 'apply-suggestion', ['fix', 'diff', 'why', 'changed-since', 'format']);
+  for (const given of parsed.positionals) refuseLine(given, host.cwd);
   const unsafe = parsed.has('unsafe-fixes');
   return {
     ...readReporting(parsed, host, 'check'),
@@ -91,4 +94,13 @@ export function readOptions(parsed: Parsed, host: Host): Options {
     changedSince: parsed.value('changed-since'),
     progress: lintProgressOf(parsed, host),
   };
+}
+
+/** A place that was copied from a report is no path. */
+function refuseLine(given: string, cwd: string): void {
+  const [, file, line] = /^(.+?):(\d{1,9})(?::\d{1,9})?:?$/.exec(given) ?? [];
+  if (file === undefined || existsSync(path.resolve(cwd, given)) || !existsSync(path.resolve(cwd, file))) return;
+  throw new Failure(
+    `\`${given}\`: a path takes no line. Pass \`${file}\` to lint the file, or \`--why ${file}:${line}\` to explain the line.`,
+  );
 }

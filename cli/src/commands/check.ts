@@ -5,6 +5,7 @@ import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { rules } from '../../../core/rules/index';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
 import { counted } from '../../../core/text/words';
+import { safetyOf } from '../../../core/workspace/fixing';
 import { decode, slashed } from '../../../server/src/disk.node';
 import { applySuggestion, readChoice } from '../apply-suggestion';
 import type { Parsed } from '../arguments';
@@ -22,7 +23,7 @@ import type { ExitStatus, Host } from '../host';
 import { type FixedFile, type LintRun, lintTargets } from '../lint';
 import { changedTargets, readPast } from '../past';
 import { relativePath } from '../paths';
-import { describeNote, describeSummary, type Findings, type Note, type Report } from '../report';
+import { describeNote, describeSummary, type Findings, findingsOf, type Note, type Report } from '../report';
 import { compare, reportOf, statusOf, writeOutputs } from '../reporting';
 import { byPath } from '../results';
 import { parseLevels } from '../settings';
@@ -175,7 +176,10 @@ function writeReport(report: Report, linted: LintRun, options: Options, host: Ho
   if (options.diff) host.stdout.write(linted.fixes.map((fix) => patchOf(fix, host)).join(''));
   else host.stdout.write(formats[options.format](report, coloursFor(host.stdout, host.env)));
   writeOutputs(options, host, (format) => formats[format](report, plain));
-  if (options.diff || options.format !== 'pretty') host.note(describeSummary(report));
+  if (!options.diff && options.format === 'pretty') return;
+  host.note(describeSummary(report));
+  const unsafe = options.fixing === 'safe' ? findingsOf(report).filter(({ finding }) => safetyOf(finding) === 'unsafe').length : 0;
+  if (unsafe > 0) host.note(`\`--unsafe-fixes\` includes the fixes that need review, for ${counted(unsafe, 'finding')}.`);
 }
 
 /** What a terminal shows has no control characters; what `git apply` reads cannot do without those of the code. */
