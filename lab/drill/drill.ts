@@ -4,10 +4,10 @@ import type { DrillHistory } from '../history/drill';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
+import { Estimate } from './estimate';
 import { chainsOf, outlineOf, sizeOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
-import { scenarios } from './scenarios/index';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
 import { configurationOf, listedNodes, traitsOf } from './traits';
@@ -66,30 +66,41 @@ async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: Dri
 
   const began = performance.now();
   const all = drills.flatMap(({ outline }) => Array.from({ length: outline.repeat }, () => outline.scenarios).flat());
-  let remainingSeconds = all.reduce((sum, name) => sum + scenarios[name].seconds, 0);
+  const estimate = new Estimate(all);
   let [finished, value] = [0, 0];
   let fatal: DrillHistory['stopped'];
   const histories: DrillHistory[] = [];
   try {
     for (const planned of drills) {
+      let step: string | undefined;
+      const showProgress = () => {
+        if (step === undefined) return;
+        const now = performance.now();
+        const left = Math.min(estimate.remainingMs(runner.capacity.clusters, now), budgetMs - (now - began));
+        onEvent({ type: 'progress', finished, total: all.length, text: step, remainingMs: Math.max(0, Math.round(left)) });
+      };
       const runner: Runner = new Runner(lab, planned, {
         traits,
         signal,
         nextValue: () => ++value,
+        onScenarioStart: (name) => estimate.start(name, performance.now()),
         onScenarioEnd(name) {
           finished++;
-          remainingSeconds -= scenarios[name].seconds;
+          estimate.end(name);
         },
         onStep(text) {
-          const estimate = Math.min((remainingSeconds * 1000) / runner.capacity.clusters, budgetMs - (performance.now() - began));
-          onEvent({ type: 'progress', finished, total: all.length, text, remainingMs: Math.max(0, Math.round(estimate)) });
+          step = text;
+          showProgress();
         },
       });
       const { history } = runner;
       if (fatal) history.stopped = fatal;
       else {
         onEvent({ type: 'started', drill: planned.outline });
-        await runner.run().catch((error) => {
+        // A step can take many seconds.
+        const ticker = setInterval(showProgress, 1000);
+        const running = runner.run().finally(() => clearInterval(ticker));
+        await running.catch((error) => {
           // A wrong expression is the fault of its own drill, so the others still run.
           const isOwn = error instanceof ExpressionError && drills.length > 1;
           const stop = stopOf(error, options.signal);

@@ -24,6 +24,8 @@ export interface RunnerOptions {
   readonly signal: AbortSignal;
   nextValue(): number;
   onStep(text: string): void;
+  /** It is next on its cluster. */
+  onScenarioStart(scenario: ScenarioName): void;
   /** It has run, or will not. */
   onScenarioEnd(scenario: ScenarioName): void;
 }
@@ -176,6 +178,7 @@ export class Runner {
   async #runChain(chain: readonly ScenarioName[], repetition: number): Promise<void> {
     let stage: Stage | undefined;
     for (const [index, name] of chain.entries()) {
+      this.options.onScenarioStart(name);
       const scenario = scenarios[name];
       const obstacle = scenario.obstacle?.(this.options.traits, stage);
       const needsCluster = !stage || stage.isDamaged || scenario.form !== undefined;

@@ -86,7 +86,8 @@ async function readEvents(input: Readable, progress: (message: string) => void):
   for await (const line of createInterface({ input })) {
     last = JSON.parse(line) as Event;
     if (last.type === 'message') progress(last.text);
-    if (last.type === 'progress') progress(`Scenario ${last.finished + 1} of ${last.total}, ${last.text ?? `run ${last.schedules}`}`);
+    if (last.type === 'progress')
+      progress(`Scenario ${Math.min(last.finished + 1, last.total)} of ${last.total}, ${last.text ?? `run ${last.schedules}`}`);
   }
   return last;
 }

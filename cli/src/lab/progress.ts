@@ -14,7 +14,7 @@ export interface Narration<Event extends LabEvent> {
   readonly isFrequent: boolean;
   /** The fields of an event in `--format events`, besides `type`. */
   json(event: Event, shown: Shown): object;
-  /** Is given every event. For `progress` it returns the middle of the status line. */
+  /** Is given every event. For `progress` it returns the end of the status line. */
   status(event: Event): readonly string[];
 }
 
@@ -66,14 +66,15 @@ export function shownProgress<Event extends LabEvent>(host: Host, narration: Nar
       if (messages++ === 0 || !isQuiet) note(text);
     },
     event(event) {
-      const middle = narration.status(event);
+      const details = narration.status(event);
       if (event.type !== 'progress' || isQuiet) return;
       const { finished, total, remainingMs } = event;
       const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
+      // The details come last, because a narrow terminal cuts the line off.
       const parts = [
         `Scenario ${Math.min(finished + 1, total)} of ${total}`,
-        ...middle,
         ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
+        ...details,
       ];
       if (statusLine) statusLine.show(parts.join(', '));
       else if (isDue()) note(oneLine(parts.join(', ')));
