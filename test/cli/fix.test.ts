@@ -3,8 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
+import { check } from '../../cli/src/commands/check';
 import { writeFixed } from '../../cli/src/fix';
-import { clean, directory, elapsed, elapsedFixed, fixture, netsplit, read, write } from './netsplit';
+import { clean, directory, elapsed, elapsedFixed, fixture, inProcess, netsplit, read, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 /** A finding whose fix is unsafe, and one whose fix is safe. */
@@ -133,10 +134,8 @@ function contents(root: string): Readonly<Record<string, string>> {
 }
 
 test('--fix and --diff say when they leave out unsafe fixes', async (t) => {
-  const cwd = directory(t, {
-    'a.ex': elapsed.replace('    Time.diff', '    # netsplit:disable-next-line clock-wall-elapse\n    Time.diff'),
-  });
-  const run = (...args: string[]) => inProcess(check, ['--rule', 'clock-wall-elapsed=info', ...args], cwd);
+  const cwd = directory(t, { 'a.ex': both });
+  const run = (...args: string[]) => inProcess(check, args, cwd);
   assert.doesNotMatch((await run('--diff', '--unsafe-fixes')).stderr, /need review/);
   for (const flag of ['--diff', '--fix'])
     assert.match((await run(flag)).stderr, /^`--unsafe-fixes` includes the fixes that need review, for 1 finding\.$/m);

@@ -84,7 +84,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const mistaken = await mistakenForLog(diagnosis, logs, host.cwd);
   if (mistaken) {
     const root = relativePath(host.cwd, mistaken.root);
-    const command = root === '' || root === '.' ? 'netsplit doctor' : `netsplit doctor ${root}`;
+    const command = root === '.' ? 'netsplit doctor' : `netsplit doctor ${root}`;
     throw new Failure(`\`${mistaken.file}\` is a file of a project, not a log. To diagnose the project, run \`${command}\`.`);
   }
 

@@ -54,10 +54,11 @@ export async function mistakenForLog(
   files: readonly string[],
   cwd: string,
 ): Promise<{ readonly file: string; readonly root: string } | undefined> {
-  if (source !== 'log' || causes.length > 0) return undefined;
-  for (const file of files) {
-    if (file === '-' || /\.(?:log|txt)(?:\.\d+)?$/.test(file)) continue;
-    const { workspace } = await openWorkspace(cwd, [file]);
+  // `kindOf` takes nearly any file in `rel` for a script.
+  const candidates = files.filter((file) => file !== '-' && !/\.(?:log|txt)(?:\.\d{1,9})?$/.test(file));
+  if (source !== 'log' || causes.length > 0 || candidates.length === 0) return undefined;
+  const { workspace } = await openWorkspace(cwd, candidates);
+  for (const file of candidates) {
     const root = await workspace.projects.rootOf(directoryAt(file, cwd));
     if (root !== undefined && (isElixir(file) || kindOf(relativePath(root, path.resolve(cwd, file))))) return { file, root };
   }
