@@ -1,8 +1,10 @@
 /** docs/cli.md: what the commands share, from `shared.md`, then the help of each. */
 import { readFileSync } from 'node:fs';
 import { commands, help } from '../../cli/src/commands/index';
+import { flagsAndStatus, sharedFlags } from '../../cli/src/flags';
+import { formatNames } from '../../cli/src/format/formats';
 
-/** It stands once on the page, as `check` words it. */
+/** It stands once on the page, with the defaults of all four commands. */
 const sharedPart = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+\n\n/m;
 
 export function cliPage(): string {
@@ -11,12 +13,13 @@ export function cliPage(): string {
     const link = sharedPart.test(command.help) ? '\n\nIt also takes [the shared flags](#shared-flags).' : '';
     return `## netsplit ${name}\n\n${fenced(command.help.replace(sharedPart, ''))}${link}`;
   });
-  const flags = fenced(sharedPart.exec(commands.check?.help ?? '')?.[0] ?? '');
+  const shared = sharedFlags(formatNames, 'pretty; for check without a terminal, concise', 'warning; for doctor, info');
+  const flags = fenced(sharedPart.exec(`${flagsAndStatus({}, shared)}\n\n`)?.[0] ?? '');
   return `# Command line
 
 <!-- Written by \`npm run generate\` from the help in cli/src and from scripts/cli/shared.md. -->
 
-The blocks on this page are the output of \`netsplit --help\` and \`netsplit COMMAND --help\`. For \`.netsplit.json\`, see [Configuration](configuration.md).
+The blocks on this page come from \`netsplit --help\` and \`netsplit COMMAND --help\`. For \`.netsplit.json\`, see [Configuration](configuration.md).
 
 ${names.join(' · ')}
 
