@@ -34,9 +34,7 @@ test('a possible cause is in the report, the JSON and the picture of a saved his
   const [{ drill, related }] = JSON.parse(read(cwd, 'out.json')).findings;
   assert.deepEqual([drill.possibleCauses[0].path, drill.possibleCauses[0].line], ['ledger/book.ex', Number(line)]);
   assert.match(related.at(-1).message, /^Possible cause \(global-singleton-no-takeover\)/);
-  assert.deepEqual(read(cwd, 'out.html').match(/Possible cause.+?\.ex:\d+/g), [
-    `Possible cause:</strong> lib/ledger/book.ex:${line}`,
-  ]);
+  assert.deepEqual(read(cwd, 'out.html').match(/Possible cause.+?\.ex:\d+/g), [`Possible cause:</strong> lib/ledger/book.ex:${line}`]);
 });
 
 test('two leaders in examples/election are traced to the election, which is in another module', async () => {
