@@ -1,13 +1,16 @@
 /** The releases in this folder, and what each one promised. docs/formats.md says how to add one. */
+import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
-import { directory } from '../cli/netsplit';
+import { directory, netsplit, read, write } from '../cli/netsplit';
 
 /** A command line that worked in a release, run in `project` with the files of that release. */
 export interface Call {
   readonly args: string;
   readonly note?: string;
+  /** It starts nodes, so `test/lab` runs it. */
+  readonly needsElixir?: boolean;
   /** Files to write first. */
   readonly write?: Readonly<Record<string, string>>;
   readonly input?: string;
@@ -56,4 +59,20 @@ export function fieldsOf(value: unknown, prefix = '', depth = Number.POSITIVE_IN
 export function missing(names: string, present: readonly string[]): readonly string[] {
   const known = new Set(present);
   return names.split(' ').filter((name) => !known.has(name));
+}
+
+/** Fails if the call no longer does what it did in the release. */
+export async function check(t: TestContext, release: string, call: Call, env: Readonly<Record<string, string>> = {}): Promise<void> {
+  const cwd = projectOf(t, release);
+  write(cwd, call.write ?? {});
+  const { status, stdout, stderr } = await netsplit(call.args.split(' '), { cwd, env, input: call.input ?? '' });
+  assert.equal(status, call.status ?? 0, stderr + stdout);
+  if (call.says) assert.match(stdout, new RegExp(call.says));
+  if (call.never) assert.doesNotMatch(stdout, new RegExp(call.never, 'm'));
+  if (call.once) assert.equal(read(cwd, call.once.file).split(call.once.text).length - 1, 1);
+  if (call.fields) {
+    const documents = call.args.includes('jsonl') ? stdout.trim().split('\n') : [stdout];
+    const fields = documents.flatMap((text) => fieldsOf(JSON.parse(text)));
+    assert.deepEqual(missing(call.fields, fields), []);
+  }
 }

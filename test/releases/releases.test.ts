@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import test, { type TestContext } from 'node:test';
+import test from 'node:test';
 import Ajv from 'ajv';
-import { netsplit, read, write } from '../cli/netsplit';
-import { type Call, contractOf, fieldsOf, missing, projectOf, releases } from './contract';
+import { netsplit, read } from '../cli/netsplit';
+import { check, contractOf, missing, projectOf, releases } from './contract';
 import { offeredNames } from './offered';
 
 test('every name that a release offered is still there', async (t) => {
@@ -25,13 +25,16 @@ test('every name that a release offered is still there', async (t) => {
 for (const release of releases) {
   test(`the command lines of ${release}`, { concurrency: availableParallelism() }, async (t) => {
     await Promise.all(
-      contractOf(release).calls.map((call) => t.test(`${call.args}${call.note ? ` (${call.note})` : ''}`, (t) => check(t, release, call))),
+      contractOf(release)
+        .calls.filter((call) => !call.needsElixir)
+        .map((call) => t.test(`${call.args}${call.note ? ` (${call.note})` : ''}`, (t) => check(t, release, call))),
     );
   });
 
   test(`the baseline of ${release} matches every finding, however its message is worded today`, async (t) => {
     const cwd = projectOf(t, release);
-    const { findings: stored } = JSON.parse(read(cwd, 'baseline.json'));
+    // A call of the contract tries the entries of a drill.
+    const stored = JSON.parse(read(cwd, 'baseline.json')).findings.filter(({ rule }: { rule: string }) => !rule.startsWith('drill-'));
     assert.notEqual(stored.length, 0);
     await netsplit(['check', '--strict', '--write-baseline', 'today.json'], { cwd });
     const today = JSON.parse(read(cwd, 'today.json')).findings.map(JSON.stringify);
@@ -52,19 +55,4 @@ for (const release of releases) {
       assert.ok(ajv.validate(setting, rules), ajv.errorsText());
     }
   });
-}
-
-async function check(t: TestContext, release: string, call: Call): Promise<void> {
-  const cwd = projectOf(t, release);
-  write(cwd, call.write ?? {});
-  const { status, stdout, stderr } = await netsplit(call.args.split(' '), { cwd, input: call.input ?? '' });
-  assert.equal(status, call.status ?? 0, stderr + stdout);
-  if (call.says) assert.match(stdout, new RegExp(call.says));
-  if (call.never) assert.doesNotMatch(stdout, new RegExp(call.never, 'm'));
-  if (call.once) assert.equal(read(cwd, call.once.file).split(call.once.text).length - 1, 1);
-  if (call.fields) {
-    const documents = call.args.includes('jsonl') ? stdout.trim().split('\n') : [stdout];
-    const fields = documents.flatMap((text) => fieldsOf(JSON.parse(text)));
-    assert.deepEqual(missing(call.fields, fields), []);
-  }
 }
