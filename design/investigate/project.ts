@@ -1,8 +1,8 @@
 /** What a project's files say about the causes of the catalogue. */
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../../core/project/formation/model';
+import { mask } from '../../core/text/mask';
 import { causeOf, hypotheses } from './causes';
 import type { Diagnosis, Observation } from './diagnosis';
-import { mask } from './log/mask';
 import type { Suspect } from './log/suspects';
 import type { Placeholders } from './placeholders';
 

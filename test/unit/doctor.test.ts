@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Contradiction, Deployment, Formation } from '../../core/project/formation/model';
+import { mask } from '../../core/text/mask';
 import { hypotheses } from '../../design/investigate/causes';
 import { createDoctor, diagnoseProject, type KnownProject } from '../../design/investigate/doctor';
-import { mask } from '../../design/investigate/log/mask';
 import { symptoms } from '../../design/investigate/symptoms';
 import { diagnoseText } from '../support/diagnose';
 import { collectors, failingLogs, healthyLog, wrapAt } from '../support/logs';

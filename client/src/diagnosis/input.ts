@@ -1,6 +1,6 @@
 /** What a diagnosis reads: the selection, the clipboard or a file, in chunks. */
 import { type Disposable, env, FileType, type TextEditor, Uri, workspace } from 'vscode';
-import { mask } from '../../../design/investigate/log/mask';
+import { mask } from '../../../core/text/mask';
 import { createDecoder } from './decoder';
 
 /** Reads a file of the disk. Browsers have none. */

@@ -1,8 +1,9 @@
 /** Finds known lines in a stream of text, in linear time and bounded memory. */
+
+import { mask } from '../../../core/text/mask';
 import { cleanLine } from './clean';
 import { createLineSplitter } from './lines';
 import type { Log, LogLine, Sighting } from './log-line';
-import { mask } from './mask';
 import { compileTemplate, longestMatch, type Match, type Template } from './template';
 import { elapsed, timeOf } from './time';
 

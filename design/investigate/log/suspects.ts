@@ -1,10 +1,11 @@
 /** What the lines of a log suggest, collected for each cause. */
+
+import { mask } from '../../../core/text/mask';
 import { hypotheses } from '../causes';
 import type { Likelihood, Observation } from '../diagnosis';
 import type { Placeholders } from '../placeholders';
 import { peerOf } from './context';
 import type { Log, LogLine, Sighting, Suspicion } from './log-line';
-import { mask } from './mask';
 import { hostOf } from './node-names';
 
 /** A cause with its support, before it is ranked. */
