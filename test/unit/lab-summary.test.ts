@@ -5,8 +5,6 @@ import { shownProgress } from '../../cli/src/lab/progress';
 import { raceNarration } from '../../cli/src/race/progress';
 import { coverage } from '../../cli/src/race/text';
 import { openStatusLine } from '../../cli/src/status-line';
-import { Estimate } from '../../lab/drill/estimate';
-import { scenarios as drillScenarios } from '../../lab/drill/scenarios/index';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
 const summaryOf = (...scenarios: string[][]) =>
@@ -43,16 +41,4 @@ test('progress has an estimate: on a terminal in one line, in a log now and then
   assert.deepEqual(shown(true), [`\r\x1b[K${first}`, `\r\x1b[K${second}`]);
   assert.deepEqual(shown(false), [second]);
   assert.deepEqual(shown(true, true), []);
-});
-
-test('the estimate of a drill counts down within a scenario, but not past what is still to run', () => {
-  const [cut, kill] = [drillScenarios.cut.seconds * 1000, drillScenarios.kill.seconds * 1000];
-  const estimate = new Estimate(['cut', 'kill']);
-  estimate.start('cut', 0);
-  const alone = [0, 3000, cut + 5000].map((now) => estimate.remainingMs(1, now));
-  assert.deepEqual(alone, [cut + kill, cut + kill - 3000, kill]);
-  estimate.start('kill', 0);
-  assert.equal(estimate.remainingMs(2, 1000), Math.max(cut, kill) - 1000);
-  estimate.end('cut');
-  assert.equal(estimate.remainingMs(2, 1000), kill - 1000);
 });

@@ -1,0 +1,76 @@
+/** The time left of a drill and of a race, on runs that are played with made-up times. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { noteTime, type Timetable, timeLeft, timetableOf } from '../../lab/drill/estimate';
+import { defaultChains } from '../../lab/drill/scenarios/index';
+import type { ScenarioName } from '../../lab/history/drill';
+import { timeLeft as raceTimeLeft } from '../../lab/race/estimate';
+
+const three = { nodes: 3, repeat: 1 };
+const atStart = (...drills: Timetable[]) => timeLeft(drills, 0, 0);
+
+/** Runs the chains as the runner does. Returns the estimate as a share of the true time left, each time that a scenario has ended. */
+function play(drill: Timetable, durationOf: (name: ScenarioName, usualMs: number) => number): readonly number[] {
+  const free = Array.from({ length: drill.clusters }, () => 0);
+  const events = drill.chains.flatMap((chain) => {
+    const cluster = free.indexOf(Math.min(...free));
+    return chain.flatMap(({ name, usualMs }) => {
+      const began = free[cluster]!;
+      free[cluster] = began + durationOf(name, usualMs);
+      return [[name, 'began', began] as const, [name, 'ended', free[cluster]] as const];
+    });
+  });
+  const end = Math.max(...free);
+  return events
+    .sort((a, b) => a[2] - b[2])
+    .flatMap(([name, what, at]) => {
+      noteTime(drill, name, what, at);
+      return what === 'ended' && at < 0.8 * end ? [timeLeft([drill], 0, at) / (end - at)] : [];
+    });
+}
+
+test('the time left of a drill follows its pace, slow or quick, on one cluster or several', () => {
+  for (const clusters of [1, 2, 3])
+    for (const slowness of [0.7, 1, 5]) {
+      const shares = play(timetableOf(three, defaultChains, clusters), (_, usualMs) => usualMs * slowness);
+      assert.ok(shares.length > 3 && shares.every((share) => share > 0.6 && share < 1.3), `${clusters} ${slowness}: ${shares}`);
+    }
+});
+
+test('a repetition is expected to take as long as the one before', () => {
+  const shares = play(timetableOf({ nodes: 3, repeat: 4 }, [['kill', 'cut']], 1), (name) => (name === 'cut' ? 90_000 : 3000));
+  assert.deepEqual(new Set(shares.slice(1)), new Set([1]));
+});
+
+test('a chain is not divided among clusters, drills follow each other, and more nodes take longer', () => {
+  const chain = (clusters: number, nodes = 3) => timetableOf({ nodes, repeat: 1 }, [['cut', 'rolling']], clusters);
+  assert.equal(atStart(chain(3)), atStart(chain(1)));
+  assert.equal(atStart(chain(3), chain(3)), 2 * atStart(chain(1)));
+  assert.ok(atStart(chain(1, 9)) > 2 * atStart(chain(1)));
+});
+
+test('it counts down within a scenario, and rises while that is overdue', () => {
+  const drill = timetableOf(three, [['cut', 'kill']], 1);
+  const whole = atStart(drill);
+  noteTime(drill, 'cut', 'began', 0);
+  assert.equal(timeLeft([drill], 0, 3000), whole - 3000);
+  assert.ok(timeLeft([drill], 0, 8 * whole) > timeLeft([drill], 0, 4 * whole));
+  assert.ok(timeLeft([drill], 0, 4 * whole) > whole);
+});
+
+test('neither a scenario that was skipped nor a drill that was given up changes the pace', () => {
+  const [first, second] = [timetableOf(three, [['replace', 'cut', 'kill']], 1), timetableOf(three, [['cut']], 1)];
+  for (const what of ['began', 'ended'] as const) noteTime(first, 'replace', what, 0);
+  noteTime(first, 'cut', 'began', 0);
+  assert.equal(timeLeft([first, second], 1, 500_000), atStart(second));
+});
+
+test('the time left of races follows the schedules in the queue and the latest scenarios', () => {
+  const pace = { durations: [], elapsedMs: 0, runs: 0, queued: 0, waiting: 0 };
+  assert.equal(raceTimeLeft({ ...pace, elapsedMs: 1000, runs: 10, queued: 30, waiting: 2 }), 3000 + 2 * 4000);
+  // Its serial orders run, so it has no queue yet.
+  assert.equal(raceTimeLeft({ ...pace, durations: [4000, 4000], elapsedMs: 1000, runs: 2, waiting: 1 }), 3000 + 4000);
+  const durations = [...Array(9).fill(100), 5000, 5000, 5000];
+  assert.equal(raceTimeLeft({ ...pace, durations, waiting: 3 }), 4 * 5000);
+  assert.ok(raceTimeLeft({ ...pace, durations: [100], elapsedMs: 60_000, runs: 50, waiting: 4 }) > 60_000);
+});
