@@ -96,7 +96,7 @@ export async function isolateDatabases(
   for (const group of groups) {
     for (const { name } of group.filter(({ readOnly }) => !readOnly)) {
       run.progress(`Migrating ${name}`);
-      const structure = project.loadsStructure && name === group[0].name;
+      const structure = JSON.stringify(project.aliases.projects).includes('ecto.load') && name === group[0].name;
       await keeper.call(migrate, { repo: name, structure }).catch(explain((reason) => migrationAdvice(name, reason, project.mixEnv)));
     }
   }

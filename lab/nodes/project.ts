@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
+import type { Aliases } from './aliases';
 import type { Command, Environment } from './child';
 import { digest, entriesOf, remove, withLock } from './directories';
 import { missingVariable } from './explain';
@@ -26,8 +27,7 @@ interface Description {
   readonly dependencies: readonly string[];
   readonly consolidated: string;
   readonly config: string;
-  /** Whether an alias runs `ecto.load`, so that the migrations may start from a dumped structure. */
-  readonly loadsStructure: boolean;
+  readonly aliases: Aliases;
 }
 
 export interface Project extends Description {

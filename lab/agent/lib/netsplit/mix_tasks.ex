@@ -18,7 +18,7 @@ defmodule Mix.Tasks.Netsplit.Build do
       dependencies: Enum.map(Mix.Project.deps_apps() -- Map.keys(own), ebin),
       consolidated: Mix.Project.consolidation_path(),
       config: Path.expand(config[:config_path]),
-      loadsStructure: Enum.any?([aliases() | child_aliases()], &(&1 =~ "ecto.load"))
+      aliases: Netsplit.Database.Aliases.read()
     })
   end
 
@@ -30,13 +30,6 @@ defmodule Mix.Tasks.Netsplit.Build do
         not String.starts_with?(path, Mix.Project.deps_path() <> "/"),
         into: %{},
         do: {name, path}
-  end
-
-  defp aliases, do: inspect(Mix.Project.config()[:aliases], limit: :infinity)
-
-  defp child_aliases do
-    for {name, path} <- Mix.Project.apps_paths() || [],
-        do: Mix.Project.in_project(name, path, fn _ -> aliases() end)
   end
 end
 

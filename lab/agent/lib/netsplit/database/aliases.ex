@@ -1,0 +1,35 @@
+defmodule Netsplit.Database.Aliases do
+  @moduledoc "Reads, in a Mix task, what decides where `mix ecto.migrate` finds its migrations."
+
+  @type project :: %{application: atom, aliases: %{atom => [[String.t()]]}}
+
+  @doc "The aliases of the project and its children, and the directory of each application."
+  @spec read() :: %{projects: [project], directories: %{atom => Path.t()}}
+  def read do
+    children =
+      for {name, path} <- Mix.Project.apps_paths() || [],
+          do: Mix.Project.in_project(name, path, fn _ -> current() end)
+
+    paths = Map.merge(Mix.Project.deps_paths(), Mix.Project.apps_paths() || %{})
+    directories = Map.new(paths, fn {name, path} -> {name, Path.relative_to_cwd(path)} end)
+    %{projects: [current() | children], directories: directories}
+  end
+
+  defp current do
+    config = Mix.Project.config()
+
+    aliases =
+      for {name, tasks} <- config[:aliases] || [], into: %{} do
+        {name, for(task <- List.wrap(tasks), is_binary(task), do: words(task))}
+      end
+
+    %{application: config[:app], aliases: aliases}
+  end
+
+  # Mix reports an open quote only when the alias runs.
+  defp words(task) do
+    OptionParser.split(task)
+  rescue
+    RuntimeError -> []
+  end
+end
