@@ -1,37 +1,11 @@
 /** What `netsplit race` found: plain data for the reports and the editor. Types only. */
-import type { Severity } from '../../core/lint/rule';
-import type { Place } from '../history/place';
-import type { NodeCount, Side } from '../history/race';
+import type { NodeCount } from '../history/race';
+import type { RaceFailure } from './reported';
 import type { FailureKind, Plan, Scenario } from './scenario';
 
+export type { RaceFailure, ShownStep } from './reported';
+
 export type Status = 'passed' | 'failed' | 'skipped' | 'inconclusive' | 'not-run';
-
-export interface ShownStep {
-  readonly side: Side;
-  /** The node's label: `a` or `b`. */
-  readonly node: string;
-  /** The module of the process, if it is not the call's own. */
-  readonly process?: string;
-  readonly label: string;
-  readonly place?: Place;
-}
-
-export interface RaceFailure {
-  readonly rule: string;
-  readonly severity: Severity;
-  readonly kind: FailureKind;
-  readonly message: string;
-  /** The write. */
-  readonly place: Place;
-  readonly nodes: NodeCount;
-  readonly calls: Readonly<Record<Side, string>>;
-  readonly steps: readonly ShownStep[];
-  readonly differences: readonly string[];
-  /** Of two failures at one line, the one with the lower rank is shown. */
-  readonly rank: number;
-  /** Absent if the arguments of a recorded call cannot be written down. */
-  readonly raceFile?: { readonly name: string; readonly text: string };
-}
 
 export interface ScenarioResult {
   readonly scenario: Scenario;

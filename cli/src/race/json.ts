@@ -1,11 +1,12 @@
 /** A run of `netsplit race` for programs: the JSON of `check` with the scenarios added, and the stream of events. See docs/lab.md. */
-import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
+import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
 import { amountsOf } from '../lab/text';
 import type { Shown } from '../paths';
 import type { Report } from '../report';
+import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
 import { coverage, statuses } from './text';
 
@@ -31,8 +32,4 @@ export function jsonScenario({ id, name, place }: Scenario, shown: Shown): objec
 
 export function jsonResult({ scenario, failures, ...rest }: ScenarioResult, shown: Shown): object {
   return { ...jsonScenario(scenario, shown), ...rest, failures: failures.map((failure) => jsonFailure(failure, shown)) };
-}
-
-function jsonFailure({ place, steps, rank: _, ...rest }: RaceFailure, shown: Shown): object {
-  return { ...rest, ...jsonPlace(place, shown), steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })) };
 }

@@ -1,14 +1,14 @@
 /** A run of `netsplit race` for people: each failure with its two columns of steps, then what was and was not covered. */
 
 import { counted } from '../../../core/text/words';
-import type { RaceFailure, RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
-import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
+import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
+import { amountsOf, describeAmounts } from '../lab/text';
 import type { Shown } from '../paths';
 import type { Report } from '../report';
 import { type Colours, oneLine } from '../terminal';
-import { type RaceFinding, raceFindingsOf } from './findings';
+import { findingText } from './failure';
+import { raceFindingsOf } from './findings';
 
-const mostSteps = 40;
 const mostListed = 10;
 
 export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours): string {
@@ -16,47 +16,6 @@ export function formatRace(report: Report, race: RaceReport, shown: Shown, colou
     .sort((a, b) => a.finding.failure.rank - b.finding.failure.rank)
     .map(({ path, finding }) => `${findingText(report, path, finding, shown, colours)}\n\n`);
   return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverage(race, shown).map(oneLine)].join('\n')}\n`;
-}
-
-function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours): string {
-  const { failure, occurrences } = finding;
-  const names = occurrences.map(
-    ({
-      source: {
-        scenario: { name, place },
-      },
-    }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name),
-  );
-  return [
-    ...findingHead(report, path, finding, colours),
-    '',
-    ...columns(failure, shown, colours),
-    '',
-    ...failure.differences.map((text) => `  ${oneLine(text)}`),
-    colours.dim(`  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more at this line` : ''}`),
-  ].join('\n');
-}
-
-/** A column for each call. A step says where it ran if that is not the call's own process. */
-export function columns({ steps, nodes }: Pick<RaceFailure, 'steps' | 'nodes'>, shown: Shown, colours: Colours): readonly string[] {
-  const rows = steps.map(({ side, node, process, label, place }, index) => {
-    const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
-    const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);
-    return { number: String(index + 1), side, what, where: place ? oneLine(`${shown(place.path)}:${place.line}`) : '' };
-  });
-  const kept = withoutMiddle(rows, mostSteps, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
-  const widest = (side: string, part: 'what' | 'where') =>
-    Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
-  const [a, b] = ['a', 'b'].map((side) => (nodes === 2 ? `node ${side}` : `call ${side}, on one node`)) as [string, string];
-  const width = Math.max(a.length, widest('a', 'what') + 2 + widest('a', 'where')) + 3;
-  const gutter = String(rows.length).length + 2;
-  return [
-    colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(width)}${nodes === 2 ? b : 'call b'}`),
-    ...kept.map(({ number, side, what, where }) => {
-      const cell = where === '' ? what : `${what.padEnd(widest(side, 'what'))}  ${colours.dim(where)}`;
-      return `${colours.dim(number.padStart(gutter))}  ${side === 'b' ? ' '.repeat(width) : ''}${cell}`;
-    }),
-  ];
 }
 
 export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];

@@ -1,0 +1,55 @@
+/** One failure of `netsplit race`, for people and for programs. */
+import type { RaceFailure } from '../../../lab/race/result';
+import { jsonPlace } from '../lab/findings';
+import { findingHead, withoutMiddle } from '../lab/text';
+import type { Shown } from '../paths';
+import type { Report } from '../report';
+import { type Colours, oneLine } from '../terminal';
+import type { RaceFinding } from './findings';
+
+const mostSteps = 40;
+
+export function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours): string {
+  const { failure, occurrences } = finding;
+  const names = occurrences.map(
+    ({
+      source: {
+        scenario: { name, place },
+      },
+    }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name),
+  );
+  return [
+    ...findingHead(report, path, finding, colours),
+    '',
+    ...columns(failure, shown, colours),
+    '',
+    ...failure.differences.map((text) => `  ${oneLine(text)}`),
+    colours.dim(`  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more at this line` : ''}`),
+  ].join('\n');
+}
+
+/** A column for each call. A step says where it ran if that is not the call's own process. */
+function columns({ steps, nodes }: Pick<RaceFailure, 'steps' | 'nodes'>, shown: Shown, colours: Colours): readonly string[] {
+  const rows = steps.map(({ side, node, process, label, place }, index) => {
+    const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
+    const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);
+    return { number: String(index + 1), side, what, where: place ? oneLine(`${shown(place.path)}:${place.line}`) : '' };
+  });
+  const kept = withoutMiddle(rows, mostSteps, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
+  const widest = (side: string, part: 'what' | 'where') =>
+    Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
+  const [a, b] = ['a', 'b'].map((side) => (nodes === 2 ? `node ${side}` : `call ${side}, on one node`)) as [string, string];
+  const width = Math.max(a.length, widest('a', 'what') + 2 + widest('a', 'where')) + 3;
+  const gutter = String(rows.length).length + 2;
+  return [
+    colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(width)}${nodes === 2 ? b : 'call b'}`),
+    ...kept.map(({ number, side, what, where }) => {
+      const cell = where === '' ? what : `${what.padEnd(widest(side, 'what'))}  ${colours.dim(where)}`;
+      return `${colours.dim(number.padStart(gutter))}  ${side === 'b' ? ' '.repeat(width) : ''}${cell}`;
+    }),
+  ];
+}
+
+export function jsonFailure({ place, steps, rank: _, ...rest }: RaceFailure, shown: Shown): object {
+  return { ...rest, ...jsonPlace(place, shown), steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })) };
+}

@@ -1,0 +1,32 @@
+/** A failure as the reports and the editor get it. Types only. */
+import type { Severity } from '../../core/lint/rule';
+import type { Place } from '../history/place';
+import type { NodeCount, Side } from '../history/race';
+import type { FailureKind } from './scenario';
+
+export interface ShownStep {
+  readonly side: Side;
+  /** The node's label: `a` or `b`. */
+  readonly node: string;
+  /** The module of the process, if it is not the call's own. */
+  readonly process?: string;
+  readonly label: string;
+  readonly place?: Place;
+}
+
+export interface RaceFailure {
+  readonly rule: string;
+  readonly severity: Severity;
+  readonly kind: FailureKind;
+  readonly message: string;
+  /** The write. */
+  readonly place: Place;
+  readonly nodes: NodeCount;
+  readonly calls: Readonly<Record<Side, string>>;
+  readonly steps: readonly ShownStep[];
+  readonly differences: readonly string[];
+  /** Of two failures at one line, the one with the lower rank is shown. */
+  readonly rank: number;
+  /** Absent if the arguments of a recorded call cannot be written down. */
+  readonly raceFile?: { readonly name: string; readonly text: string };
+}
