@@ -24,6 +24,7 @@ export type SpanKind =
   | 'none'
   | 'agree'
   | 'wrong'
+  | 'failing'
   | 'sees'
   | 'acknowledged'
   | 'indeterminate'

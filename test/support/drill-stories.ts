@@ -139,6 +139,8 @@ export function twoLeaders(): Story {
 export function lostGames(): Story {
   const labels = [...'abcdefghi'];
   const games = (label: Label) => Array.from({ length: 50 }, (_, index) => `{:game, "${label}${index}"}`);
+  const names = labels.flatMap((label) => holding(label, 'Shop.Game', games(label)).names);
+  const seenFrom = (label: Label) => ({ ...holding(label, 'Shop.Game', games(label)), names });
   const writes = Array.from({ length: 10_000 }, (_, value) => {
     const [since, label] = [4000 + Math.round(value * 1.6), labels[value % 9]!];
     const isCut = since >= 6000 && since < 15_000;
@@ -149,7 +151,7 @@ export function lostGames(): Story {
   const events: DrillEvent[] = [
     scenario(0, 'kill-in-cut'),
     ...boot(labels.join('')),
-    look(3500, Object.fromEntries(labels.map((label) => [label, holding(label, 'Shop.Game', games(label))]))),
+    look(3500, Object.fromEntries(labels.map((label) => [label, seenFrom(label)]))),
     { at: 3600, type: 'judged', since: 3000, settled: true },
     ...writes.map(({ isLost: _, ...write }) => write),
     links(6000, 'silent', 'abcd', 'efghi'),
@@ -157,10 +159,7 @@ export function lostGames(): Story {
     links(15_000, 'open'),
     { at: 15_200, type: 'report', node: 'e', report: { kind: 'crash', module: 'Shop.Lobby', reason: 'timeout' } },
     node(17_000, 'a', 'killed'),
-    look(
-      20_500,
-      Object.fromEntries(labels.slice(1).map((label) => [label, { ...holding(label, 'Shop.Game', games(label)), observed: { values } }])),
-    ),
+    look(20_500, Object.fromEntries(labels.slice(1).map((label) => [label, { ...seenFrom(label), observed: { values } }]))),
     { at: 50_000, type: 'judged', since: 20_100, settled: false },
   ];
   const steps = [

@@ -108,7 +108,7 @@ test('views, observed values, invariants and calls that hang show what each node
   const scene = firstScene(staysSplit());
   assert.deepEqual(
     scene.summaries.map((row) => `${row.title}: ${row.spans.at(-1)?.label}`),
-    ['Mnesia: nodes disagree', 'observed: nodes disagree', 'stock is never negative: false on a', 'Shop.Sync calls: blocked on a, b'],
+    ['stock is never negative: false on a', 'Shop.Sync calls: blocked on a, b', 'Mnesia: nodes disagree', 'observed: nodes disagree'],
   );
   assert.deepEqual(spansOf(rowOf(scene, 'b', 'Mnesia')), ['9100-19000 sees sees b, c']);
 });
@@ -118,7 +118,10 @@ test('nine nodes, 450 names, 10,000 writes and repetitions make a small picture 
   const picture = draw({ history: { ...history, clusters: Array.from({ length: 5 }, () => ({ ...history.clusters[0]! })) }, result });
   assert.equal(picture.scenes.length, 1);
   const scene = picture.scenes[0]!;
-  assert.deepEqual(spansOf(scene.summaries[0]), ['3500-17000 one', '17000-50000 none 50 of 450 without a holder']);
+  assert.deepEqual(spansOf(scene.summaries.find(({ title }) => title === 'Shop.Game')), [
+    '3500-17000 one',
+    '17000-50000 none 50 of 450 without a holder',
+  ]);
   const fates = (label: string) =>
     rowOf(scene, label, 'writes')
       ?.spans.filter(({ kind }) => kind !== 'acknowledged')
@@ -149,11 +152,12 @@ test('what flaps hundreds of times is joined, and what was wrong still shows', (
 test('of many modules, the one that failed is drawn first, and the rest are counted', () => {
   const all = Array.from({ length: 40 }, (_, index) => holding('a', `Shop.M${index}`, [`:n${index}`]));
   const together = { names: all.flatMap(({ names }) => names), processes: Object.assign({}, ...all.map(({ processes }) => processes)) };
+  const names = together.names.filter(({ name }) => name !== ':n31');
   const scene = sceneWith(
-    look(2000, { a: together }),
+    look(2000, { a: together, b: { names: together.names }, c: { names: together.names } }),
     { at: 2100, type: 'judged', since: 2000, settled: true },
     node(3000, 'b', 'killed'),
-    look(3100, { a: { ...together, names: together.names.filter(({ name }) => name !== ':n31') } }),
+    look(3100, { a: { ...together, names }, c: { names } }),
     { at: 9100, type: 'judged', since: 3000, settled: false },
   );
   assert.deepEqual(blamedOf(scene), [':n31 none']);

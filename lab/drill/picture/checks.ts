@@ -88,7 +88,7 @@ function views(looks: ReadonlyMap<Label, Look>, { sharedViews }: Baseline): read
 
 function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undefined, baseline: Baseline): readonly Reading[] {
   const textOf = (one: Observation) => ('text' in one ? one.text : 'error' in one ? one.error : counted(one.values.length, 'value'));
-  const digestOf = (one: Observation) => ('digest' in one ? one.digest : textOf(one));
+  const digestOf = (one: Observation) => ('digest' in one ? one.digest : 'values' in one ? [...one.values].sort().join() : one.error);
   const summaryOf = (all: readonly Observation[]): Value => {
     if (all.some((one) => 'error' in one)) return { kind: 'wrong', label: 'cannot be read' };
     if (expected && all.some((one) => digestOf(one) !== digestOf(expected)))
@@ -100,7 +100,7 @@ function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undef
     const byNode = mapped(seen, (one) => ({ kind: 'sees', label: shortened(textOf(one), 60), short: shortened(textOf(one), 16) }));
     return {
       title,
-      isAbout: ({ kind }) => kind.startsWith('state-') || kind === 'write-missing',
+      isAbout: ({ kind }) => ['state-lost', 'state-differs', 'state-unreadable'].includes(kind),
       summary,
       byNode: summary === agreed ? new Map() : byNode,
     };

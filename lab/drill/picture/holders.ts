@@ -5,6 +5,7 @@ import type { Label, Look, Pid, Process, Timeline } from '../../history/drill';
 import type { Baseline } from '../../oracles/drill/baseline';
 import type { ClusterState } from '../../oracles/drill/cluster-state';
 import { belongsToNode, subjectOf } from '../../oracles/drill/names';
+import type { Problem } from '../../oracles/drill/problem';
 import { isRole, liveHolders, liveProcesses, nodeOf, replay } from '../../oracles/drill/state';
 import { record, recordOnNodes, type Track, type Value } from './spans';
 
@@ -25,6 +26,8 @@ interface Name {
   /** Without a holder, whether it has done its work. */
   isRetired: boolean;
 }
+
+const ofHolders: readonly Problem['kind'][] = ['overlap', 'two-holders', 'twin', 'runs-twice', 'no-holder', 'no-leader', 'runs-nowhere'];
 
 function titleOf({ names, module }: Group): string {
   return (names.length > 1 ? module : names[0]?.title) ?? '';
@@ -75,14 +78,17 @@ export function holdersOf(timeline: Timeline, baseline: Baseline): readonly Trac
     }
     for (const group of groups.values()) note(group, event.at);
   }
-  return [...groups.values()].map((group) => ({
-    title: titleOf(group),
-    isAbout: ({ subject, module }) =>
-      (module !== undefined && module === group.module) || group.names.some((name) => name.subject === subject),
-    names: group.names.length,
-    summary: group.summary,
-    byNode: group.byNode,
-  }));
+  return [...groups.values()].map((group) => {
+    const isNamed = ({ subject }: Problem) => group.names.some((name) => name.subject === subject);
+    return {
+      title: titleOf(group),
+      isAbout: (problem) => ofHolders.includes(problem.kind) && isNamed(problem),
+      isNear: (problem) => (problem.module !== undefined && problem.module === group.module) || isNamed(problem),
+      names: group.names.length,
+      summary: group.summary,
+      byNode: group.byNode,
+    };
+  });
 }
 
 function isRunning({ nodes }: ClusterState, node: Label): boolean {

@@ -9,7 +9,8 @@ import { checksOf } from './checks';
 import { holdersOf } from './holders';
 import { sceneOf } from './scene';
 import type { Track } from './spans';
-import { writesOf, writeVerdicts } from './writes';
+import { verdictsOf } from './verdicts';
+import { writesOf } from './writes';
 
 export type { Picture };
 
@@ -50,7 +51,8 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const sightings = examination.sightings.filter(({ scenario }) => scenario === run.scenario);
     const writes = writesOf(timeline, hasFailed ? examination : { lost: new Set(), duplicated: new Set() });
     indexes.set(key, scenes.length);
-    const material = { events: timeline.events, tracks: [...tracks, ...writeVerdicts(timeline, sightings)], writes, sightings };
+    const verdicts = verdictsOf(history, timeline, sightings, tracks, { from, to });
+    const material = { events: timeline.events, tracks: [...tracks, ...verdicts], writes, sightings };
     return scenes.push(sceneOf(material, { from, to })) - 1;
   }
 
@@ -62,7 +64,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const { rule, severity, message, place, scenario } = failure;
     const run = runOf(failure);
     const possibleCauses = failure.possibleCauses?.map((cause) => ({ ...cause, ...sourceAt(cause.place) }));
-    const shown = run && failure.at < run.from ? { from: run.origin, to: run.to } : run;
+    const shown = run && { from: failure.at < run.from ? run.origin : run.from, to: Math.max(run.to, Math.ceil(failure.at)) };
     const hasEarlier = run && shown && failure.steps.some(({ at }) => at < shown.from);
     return {
       ...{ rule, severity, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },

@@ -1,8 +1,10 @@
 /** A stretch of a cluster's life as lanes: its faults, its crashes, the names that matter most, and its writes. */
-import type { Cut, Lane, Mark, Row, Scene, SpanKind, Stretch } from '../../../core/picture/types';
+import type { Cut, Lane, Mark, Row, Scene, Stretch } from '../../../core/picture/types';
 import { shortened } from '../../../core/text/words';
 import type { DrillEvent, Label, NodeState, Report } from '../../history/drill';
+import { causesOf } from '../../oracles/drill/causes';
 import type { Sighting } from '../../oracles/drill/index';
+import { lookMs, showsAt, withBlame } from './blame';
 import { type Change, isAlarming, slotOf, spansIn, type Track, thinned, type Value } from './spans';
 import { type Write, writeSpans } from './writes';
 
@@ -35,21 +37,21 @@ export function sceneOf({ events, tracks, writes, sightings }: Material, window:
     (a, b) => a.length - b.length || a.localeCompare(b),
   );
   const ranked = rank(tracks, window, sightings);
-  const summarised = ranked.slice(0, 6);
-  const drawn = summarised
-    .filter(({ track, blamed }) => track.byNode.size > 0 && (blamed.size > 0 || track.names > 0))
-    .slice(0, nodes.length > 5 ? 2 : 3);
-  const rowOf = ({ track, blamed }: Ranked, changes: readonly Change[]): Row => ({
-    title: track.title,
-    spans: thinned(spansIn(changes, window), window).map((span) => (blamed.has(span.kind) ? { ...span, isBlamed: true } : span)),
-  });
+  // What a headline names is drawn however many there are.
+  const first = (some: readonly Ranked[], most: number) => some.filter(({ isHeadline }, index) => isHeadline || index < most);
+  const summarised = first(ranked, 6);
+  const drawn = first(
+    summarised.filter(({ track, isBlamed }) => track.byNode.size > 0 && (isBlamed || track.names > 0)),
+    nodes.length > 5 ? 2 : 3,
+  );
+  const rowOf = ({ track, own }: Ranked, node?: Label): Row => {
+    const changes = node === undefined ? track.summary : (track.byNode.get(node) ?? []);
+    return { title: track.title, spans: thinned(withBlame(spansIn(changes, window), own, node), window) };
+  };
   const lanes = nodes.map((node): Lane => {
     const own = events.filter((event) => 'node' in event && event.node === node);
     const written = writes.filter((write) => write.node === node);
-    const rows = [
-      ...drawn.map((each) => rowOf(each, each.track.byNode.get(node) ?? [])),
-      { title: 'writes', spans: writeSpans(written, window) },
-    ];
+    const rows = [...drawn.map((each) => rowOf(each, node)), { title: 'writes', spans: writeSpans(written, window) }];
     return {
       node,
       states: spansIn(own.flatMap(stateChange), window),
@@ -63,33 +65,33 @@ export function sceneOf({ events, tracks, writes, sightings }: Material, window:
     ...window,
     cuts,
     lanes: bySide(lanes.filter(isPresent), cuts.at(-1)),
-    summaries: summarised.map((each) => rowOf(each, each.track.summary)),
+    summaries: summarised.map((each) => rowOf(each)).filter(({ spans }) => spans.length > 0),
     namesNotDrawn: ranked.slice(summarised.length).reduce((sum, { track }) => sum + track.names, 0),
   };
 }
 
 interface Ranked {
   readonly track: Track;
-  /** What was wrong with it when an oracle objected. */
-  readonly blamed: ReadonlySet<SpanKind>;
+  /** The problems that it draws. */
+  readonly own: readonly Sighting[];
+  readonly isBlamed: boolean;
+  readonly isHeadline: boolean;
 }
-
-/** The oracles and the picture may see a change one look apart. */
-const lookMs = 500;
 
 /** First what a failure is about, then what was wrong for a while, then what moved. A check that always held is left out. */
 function rank(tracks: readonly Track[], window: Stretch, sightings: readonly Sighting[]): readonly Ranked[] {
+  const headlines = new Set(causesOf(sightings).map(({ sightings: [first] }) => first));
   return tracks
     .flatMap((track) => {
       const spans = [track.summary, ...track.byNode.values()].flatMap((changes) => spansIn(changes, window));
       const wrong = spans.filter(isAlarming);
       const own = sightings.filter(({ problem }) => track.isAbout(problem));
-      const times = new Set(own.flatMap(({ problem, at }) => (problem.kind === 'crash' ? [] : [at])));
-      const isBlamed = ({ from, to }: Stretch) => [...times].some((at) => from <= at && at - lookMs <= to);
-      const blamed = new Set(wrong.filter(isBlamed).map(({ kind }) => kind));
-      if (track.names === 0 ? blamed.size === 0 && wrong.every(({ from, to }) => to - from < lookMs) : spans.length === 0) return [];
-      const score = 8 * Number(blamed.size > 0) + 4 * Number(own.length > 0) + 2 * Number(wrong.length > 0 && track.names > 0);
-      return [{ track, blamed, score: score + Number(spans.some(({ to }) => to < window.to)) }];
+      const shown = own.filter((sighting) => wrong.some((span) => showsAt(span, sighting)));
+      const [isBlamed, isHeadline] = [shown.length > 0, shown.some((sighting) => headlines.has(sighting))];
+      if (track.names === 0 ? !isBlamed && wrong.every(({ from, to }) => to - from < lookMs) : spans.length === 0) return [];
+      const isNear = own.length > 0 || sightings.some(({ problem }) => track.isNear?.(problem));
+      const reasons = [isHeadline, isBlamed, isNear, wrong.length > 0 && track.names > 0, spans.some(({ to }) => to < window.to)];
+      return [{ track, own, isBlamed, isHeadline, score: reasons.reduce((sum, holds) => 2 * sum + Number(holds), 0) }];
     })
     .sort((a, b) => b.score - a.score);
 }

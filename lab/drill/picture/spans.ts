@@ -14,7 +14,10 @@ export interface Change<Held = Value> {
 /** A name, the names of one module, or a check, over the life of a cluster. */
 export interface Track {
   readonly title: string;
+  /** Whether it draws what is wrong in this problem. */
   isAbout(problem: Problem): boolean;
+  /** Whether the problem has to do with its processes. */
+  isNear?(problem: Problem): boolean;
   /** How many names or roles it stands for: none for a check. */
   readonly names: number;
   /** For the whole cluster. */
@@ -32,7 +35,7 @@ export function record(changes: Change[], at: number, value: Value | undefined):
 }
 
 /** A node without a value has none from now on. */
-export function recordOnNodes(byNode: Track['byNode'], at: number, values: ReadonlyMap<Label, Value>): void {
+export function recordOnNodes(byNode: Track['byNode'], at: number, values: ReadonlyMap<Label, Value | undefined>): void {
   for (const node of values.keys()) if (!byNode.has(node)) byNode.set(node, []);
   for (const [node, changes] of byNode) record(changes, at, values.get(node));
 }
@@ -50,7 +53,7 @@ export function slotOf(at: number, { from, to }: Stretch): number {
   return Math.max(0, Math.min(slots - 1, Math.floor((slots * (at - from)) / Math.max(1, to - from))));
 }
 
-const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'lost', 'duplicated'];
+const alarming: readonly SpanKind[] = ['many', 'none', 'shares', 'twin', 'wrong', 'failing', 'lost', 'duplicated'];
 
 export function isAlarming({ kind }: Value): boolean {
   return alarming.includes(kind);
@@ -63,7 +66,7 @@ export function thinned(spans: readonly Span[], window: Stretch): readonly Span[
   for (const span of spans) {
     const last = result.at(-1);
     if (!last || slotOf(last.from, window) !== slotOf(span.to, window)) result.push(span);
-    else result[result.length - 1] = { ...(isAlarming(last) ? last : span), from: last.from, to: span.to };
+    else result[result.length - 1] = { ...(isAlarming(last) && !span.isBlamed ? last : span), from: last.from, to: span.to };
   }
   return result;
 }

@@ -1,8 +1,8 @@
 /** The writes of a node as a few spans, however many there are. */
 import type { Span, Stretch } from '../../../core/picture/types';
 import type { Label, Timeline } from '../../history/drill';
-import type { Examination, Sighting } from '../../oracles/drill/index';
-import { slotOf, slots, type Track } from './spans';
+import type { Examination } from '../../oracles/drill/index';
+import { slotOf, slots } from './spans';
 
 /** The worst first. */
 const fates = ['lost', 'duplicated', 'indeterminate', 'acknowledged'] as const;
@@ -17,17 +17,6 @@ export function writesOf({ events }: Timeline, { lost, duplicated }: Pick<Examin
     if (event.type !== 'write') return [];
     const { node, since, at, value, outcome } = event;
     return [{ node, from: since, to: at, fate: lost.has(value) ? 'lost' : duplicated.has(value) ? 'duplicated' : outcome }];
-  });
-}
-
-/** The wait in which writes were found lost or duplicated. They may have been made in an earlier scenario. */
-export function writeVerdicts({ events }: Timeline, sightings: readonly Sighting[]): readonly Track[] {
-  return sightings.flatMap(({ problem, at }): Track[] => {
-    const wait = events.find((event) => event.type === 'judged' && event.at === at);
-    if (!problem.kind.startsWith('write-') || wait?.type !== 'judged') return [];
-    const fate = problem.kind.replace('write-', '');
-    const value = { kind: fate === 'duplicated' ? fate : 'lost', label: `${problem.count} ${fate}` } as const;
-    return [{ title: 'writes', isAbout: (other) => other === problem, names: 0, summary: [{ at: wait.since, value }], byNode: new Map() }];
   });
 }
 

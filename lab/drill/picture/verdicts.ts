@@ -1,0 +1,126 @@
+/** A track for each problem that no other track shows, from what the oracles said: so the picture has whatever a headline names. */
+import type { SpanKind, Stretch } from '../../../core/picture/types';
+import { counted, shortened } from '../../../core/text/words';
+import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
+import { causesOf } from '../../oracles/drill/causes';
+import { type Problem, problemsNow, type Sighting } from '../../oracles/drill/index';
+import { cascadeMs } from '../../oracles/drill/lifecycle';
+import { showsAt } from './blame';
+import { type Change, record, recordOnNodes, spansIn, type Track, type Value } from './spans';
+
+interface Wording {
+  readonly label: string;
+  readonly kind?: SpanKind;
+  /** Of its row, in place of the subject. */
+  title?(subject: string): string;
+  /** Its headline names no node. */
+  readonly isOfCluster?: true;
+}
+
+/** A kind that is not here is labelled with its first detail. */
+const wordings: Readonly<Partial<Record<Problem['kind'], Wording>>> = {
+  'application-exits': { kind: 'failing', label: 'exceeds its restart limit' },
+  'boot-fails': { kind: 'failing', label: 'fails to start' },
+  crash: { kind: 'failing', label: 'crashes' },
+  'no-mesh': { label: 'not fully connected', title: () => 'connections' },
+  deadlock: { label: 'deadlocked', title: (subject) => `${subject} chain` },
+  stuck: { label: 'blocked', title: (subject) => `${subject} chain` },
+  'name-unknown': { label: 'not found', title: (subject) => `${subject} lookup` },
+  'no-holder': { kind: 'none', label: 'without a holder', isOfCluster: true },
+  'no-leader': { kind: 'none', label: 'without a holder', isOfCluster: true },
+  'runs-nowhere': { kind: 'none', label: 'runs on no node', isOfCluster: true },
+  twin: { label: 'runs twice', isOfCluster: true },
+  'write-lost': { kind: 'lost', label: 'lost', title: () => 'writes', isOfCluster: true },
+  'write-duplicated': { kind: 'duplicated', label: 'duplicated', title: () => 'writes', isOfCluster: true },
+  'write-missing': { label: 'missing', title: () => 'stored writes' },
+};
+
+export function verdictsOf(
+  history: DrillHistory,
+  timeline: Timeline,
+  sightings: readonly Sighting[],
+  others: readonly Track[],
+  window: Stretch,
+): readonly Track[] {
+  const groups = new Map<string, [Sighting, ...Sighting[]]>();
+  const consequences = new Set(causesOf(sightings).flatMap((cause) => cause.consequences));
+  const exited = new Set(sightings.flatMap(({ problem }) => (isOfNode(problem) ? [problem.module] : [])));
+  for (const sighting of sightings) {
+    const { kind, module, subject } = sighting.problem;
+    const key = `${kind} ${module ?? subject}`;
+    // The track of an exit has the crashes that led to it.
+    const isCovered = kind === 'crash' && consequences.has(sighting) && exited.has(module);
+    if (kind !== 'unknown' && !isCovered && !groups.get(key)?.push(sighting)) groups.set(key, [sighting]);
+  }
+  const missing = [...groups.values()].filter((group) => !group.every((sighting) => isShown(sighting, others, window)));
+  const looks = missing.some(([{ lasting }]) => lasting) ? problemsOver(history, timeline, window) : [];
+  return missing.map((group) => {
+    const [{ problem: first, lasting }] = group;
+    const subjects = new Set(group.map(({ problem }) => problem.subject));
+    const isAbout = ({ kind, subject }: Problem) => kind === first.kind && subjects.has(subject);
+    const { title = (name: string) => name, isOfCluster } = wordings[first.kind] ?? {};
+    const name = subjects.size > 1 || isOfNode(first) ? (first.module ?? first.subject) : first.subject;
+    const track: Track = { title: title(name), isAbout, names: 0, summary: [], byNode: new Map() };
+    const changes = lasting ? looks.map(({ at, value = [] }) => ({ at, value: value.filter(isAbout) })) : stretchesOf(group, timeline);
+    for (const { at, value: problems = [] } of changes) {
+      const nodes = isOfCluster ? [] : problems.flatMap((problem) => problem.nodes);
+      if (lasting || nodes.length === 0) record(track.summary, at, describe(problems, subjects.size > 1));
+      const on = (node: Label) => problems.filter((problem) => problem.nodes.includes(node));
+      recordOnNodes(track.byNode, at, new Map([...new Set(nodes)].map((node) => [node, describe(on(node), subjects.size > 1, node)])));
+    }
+    return track;
+  });
+}
+
+/** The state of the node shows these. */
+function isOfNode({ kind }: Problem): boolean {
+  return ['application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs'].includes(kind);
+}
+
+function isShown(sighting: Sighting, tracks: readonly Track[], window: Stretch): boolean {
+  const { problem } = sighting;
+  if (isOfNode(problem)) return problem.module === undefined || !wordings[problem.kind];
+  const own = tracks.filter((track) => track.isAbout(problem));
+  const shows = (changes: readonly Change[] = [], node?: Label) => spansIn(changes, window).some((span) => showsAt(span, sighting, node));
+  if (wordings[problem.kind]?.isOfCluster || problem.nodes.length === 0)
+    return own.some(({ summary, byNode }) => shows(summary) || [...byNode].some(([node, changes]) => shows(changes, node)));
+  return problem.nodes.every((node) => own.some(({ byNode }) => shows(byNode.get(node), node)));
+}
+
+/** What the oracles found wrong in the window, whenever a node saw something new. A look that a node missed changes nothing. */
+function problemsOver(history: DrillHistory, timeline: Timeline, { from, to }: Stretch): readonly Change<readonly Problem[]>[] {
+  const events: DrillEvent[] = [];
+  let isStale = true;
+  return timeline.events.flatMap((event) => {
+    events.push(event);
+    isStale ||= event.type !== 'look' || Object.keys(event.changed).length > 0;
+    if (event.type !== 'look' || !isStale || event.at < from || event.at > to) return [];
+    const value = problemsNow(history, { ...timeline, events });
+    isStale = value.some(({ key }) => key === 'unanswered');
+    return isStale ? [] : [{ at: event.at, value }];
+  });
+}
+
+/** For problems that are events. An exit begins with the first crash that led to it. */
+function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): readonly Change<readonly Problem[]>[] {
+  const stretches = sightings.map(({ problem, at }) => {
+    const isCause = (event: DrillEvent) =>
+      event.type === 'report' && problem.nodes.includes(event.node) && 'module' in event.report && event.report.module === problem.module;
+    const cause = isOfNode(problem) ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event)) : undefined;
+    return { problem, from: cause?.at ?? at - 1, to: at };
+  });
+  return stretches
+    .flatMap(({ from, to }) => [from, to])
+    .sort((a, b) => a - b)
+    .map((at) => ({ at, value: stretches.flatMap(({ problem, from, to }) => (from <= at && at < to ? [problem] : [])) }));
+}
+
+/** For a node, or else for the cluster. A problem's count is that of the cluster. */
+function describe(problems: readonly Problem[], hasSeveral: boolean, node?: Label): Value | undefined {
+  const [first] = problems;
+  if (!first) return undefined;
+  const { kind = 'wrong', label = shortened(first.details[0] ?? first.subject, 80) } = wordings[first.kind] ?? {};
+  const subjects = new Set(problems.map(({ subject }) => subject)).size;
+  const amount = hasSeveral ? counted(subjects, 'name') : node === undefined || first.nodes.length === 1 ? first.count : undefined;
+  return amount === undefined ? { kind, label } : { kind, label: `${amount} ${label}`, short: label };
+}

@@ -1,0 +1,153 @@
+/** For each kind of problem that an oracle reports, a history that has it, and what the picture must then show. */
+import type { DrillHistory, Look, NodeState, Process } from '../../lab/history/drill';
+import type { ruleOf } from '../../lab/oracles/drill/causes';
+import { type Cluster, type Design, historyOf, type Plant, placeOf, processOf } from './drill-model';
+
+export interface Headline {
+  readonly history: () => DrillHistory;
+  /** `WHERE: ROW: LABEL` of what is red at the time of the failure. `WHERE` is a node or `cluster`. */
+  readonly red: readonly string[];
+}
+
+export const plain: Design = { nodes: 3, scenarios: ['cut'], registry: 'global', delay: 1, data: 'none', dice: [5] };
+
+const planted = (plant: Plant, red: readonly string[], design: Partial<Design> = {}): Headline => ({
+  history: () => historyOf({ ...plain, ...design }, [plant]),
+  red,
+});
+const everywhere = (change: (look: Look, label: string, cluster: Cluster) => Partial<Look>): Plant => ({
+  distort: (look, label, cluster) => ({ ...look, ...change(look, label, cluster) }),
+});
+const on = (node: string, change: (look: Look, cluster: Cluster) => Partial<Look>): Plant =>
+  everywhere((look, label, cluster) => (label === node ? change(look, cluster) : {}));
+const without = ({ names, processes }: Look, module: string) => ({
+  names: names.filter(({ pid }) => !pid.endsWith(module)),
+  processes: Object.fromEntries(Object.entries(processes).filter(([, process]) => process.module !== module)),
+});
+const running = ({ processes }: Look, more: Readonly<Record<string, Process>>) => ({ processes: { ...processes, ...more } });
+const stored = ({ observed }: Look, change: (values: readonly number[]) => readonly number[]) =>
+  observed && 'values' in observed ? { observed: { values: change(observed.values) } } : {};
+const crash = (cluster: Cluster, node: string) =>
+  cluster.report(node, { kind: 'crash', module: 'Peers', reason: '{:erpc, :timeout}', place: placeOf('Peers') });
+const becomes = (state: NodeState, reason?: string): Plant => ({
+  act(cluster) {
+    cluster.emit({ type: 'node', node: 'd', state: 'booting' });
+    cluster.at += 2000;
+    cluster.emit({ type: 'node', node: 'd', state, ...(reason && { reason }) });
+  },
+});
+
+export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>> = {
+  'application-exits': planted(
+    {
+      act(cluster) {
+        for (let times = 0; times < 4; times++, cluster.at += 700) crash(cluster, 'c');
+        cluster.report('c', { kind: 'supervisor-gave-up', supervisor: 'Root', module: 'Peers', place: placeOf('Peers') });
+        cluster.leave('c', 'exited');
+      },
+    },
+    ['c: state: exited', 'c: Peers: exceeds its restart limit'],
+  ),
+  'boot-fails': planted(becomes('boot-failed', 'failed to start child: Peers'), ['d: state: boot failed', 'd: Peers: fails to start']),
+  'boot-hangs': planted(becomes('boot-hung'), ['d: state: boot hangs']),
+  'stop-hangs': planted(becomes('stop-hung'), ['d: state: stop hangs']),
+  'no-mesh': planted(
+    everywhere(({ peers }, label) => ({ peers: label === 'b' ? peers : ['b'] })),
+    ['a', 'c', 'cluster'].map((where) => `${where}: connections: not fully connected`),
+  ),
+  deadlock: planted(
+    everywhere((look, label) => {
+      const [module, callee] = label === 'a' ? ['Audit', 'c'] : ['Sync', 'a'];
+      return label === 'b' ? {} : running(look, { [`${label}/x`]: processOf(module, { waits: { id: '1', on: `${callee}/x` } }) });
+    }),
+    ['a: Audit calls: waits for node c', 'c: Audit chain: deadlocked'],
+  ),
+  stuck: planted(
+    on('c', (look) => running(look, { 'c/x': processOf('Sync', { waits: { id: '1', on: 'c/y' } }), 'c/y': { module: 'Tracker' } })),
+    ['c: Sync calls: waits for node c'],
+  ),
+  'mnesia-split': planted(
+    on('c', ({ views }) => ({ views: views.map((view) => (view.kind === 'mnesia' ? { ...view, members: ['c'] } : view)) })),
+    ['c: Mnesia: sees c', 'cluster: Mnesia: nodes disagree'],
+  ),
+  overlap: planted(
+    on('c', ({ names }) => ({ names: [...names, { registry: 'role', name: 'leader', pid: 'c' }] })),
+    ['b: leader: leader, also on c', 'c: leader: leader, also on b'],
+  ),
+  'always-false': planted(
+    on('c', () => ({ broken: ['in stock'] })),
+    ['c: in stock: false'],
+  ),
+  'no-holder': planted(
+    everywhere((look) => without(look, 'Billing')),
+    ['cluster: Billing: no holder'],
+  ),
+  'no-leader': planted(
+    everywhere(({ names }) => ({ names: names.filter(({ registry }) => registry !== 'role') })),
+    ['cluster: leader: no holder'],
+  ),
+  'runs-nowhere': planted(
+    everywhere((look) => without(look, 'Clock')),
+    ['cluster: Clock: no holder'],
+  ),
+  'two-holders': planted(
+    on('c', (look) => ({
+      names: look.names.map((holder) => (holder.name === 'Billing' ? { ...holder, pid: 'c/x' } : holder)),
+      ...running(look, { 'c/x': processOf('Billing') }),
+    })),
+    ['b: Billing: Billing, also on c', 'c: Billing: Billing, also on b'],
+  ),
+  twin: planted(
+    on('a', (look, cluster) => running(look, { [cluster.pid('a', 'Billing')]: processOf('Billing') })),
+    ['a: Billing: runs on without its name'],
+  ),
+  'runs-twice': planted(
+    on('c', (look) => running(look, { 'c/x': processOf('Clock') })),
+    ['b: Clock: Clock, also on c', 'c: Clock: Clock, also on b'],
+  ),
+  'name-unknown': planted(
+    on('c', ({ names }) => ({ names: names.filter(({ pid }) => !pid.endsWith('Worker') || pid.startsWith('c')) })),
+    ['c: Worker lookup: 2 names not found', 'cluster: Worker lookup: 2 names not found'],
+  ),
+  'views-differ': planted(
+    on('c', ({ views }) => ({ views: views.filter(({ kind }) => kind !== 'pg') })),
+    ['c: :workers members: sees none', 'cluster: :workers members: nodes disagree'],
+  ),
+  'write-lost': planted(
+    everywhere((look) => stored(look, (values) => values.slice(1))),
+    ['cluster: writes: 1 lost'],
+    { data: 'writes' },
+  ),
+  'write-missing': planted(
+    on('c', (look) => stored(look, (values) => values.slice(2))),
+    ['c: stored writes: 2 missing'],
+    { data: 'writes' },
+  ),
+  'write-duplicated': planted(
+    everywhere((look) => stored(look, (values) => [1, ...values])),
+    ['cluster: writes: 1 duplicated'],
+    { data: 'writes' },
+  ),
+  'state-lost': planted(
+    on('c', () => ({ observed: { text: '[]', digest: 'd0' } })),
+    ['c: observed: []', 'cluster: observed: changed from [1, 2]'],
+    { data: 'state' },
+  ),
+  'state-unreadable': planted(
+    on('c', () => ({ observed: { error: 'exit: timeout' } })),
+    ['c: observed: exit: timeout', 'cluster: observed: cannot be read'],
+    { data: 'state' },
+  ),
+  // The nodes have equally many values.
+  'state-differs': planted(
+    {
+      ...everywhere((look, label) => stored(look, (values) => [...values, label === 'c' ? 9998 : 9999])),
+      act(cluster) {
+        for (const value of [9998, 9999]) cluster.emit({ type: 'write', since: cluster.at, node: 'b', value, outcome: 'indeterminate' });
+      },
+    },
+    ['cluster: observed: nodes disagree'],
+    { data: 'writes' },
+  ),
+  crash: planted({ act: (cluster) => crash(cluster, 'c') }, ['c: Peers: crashes']),
+};

@@ -1,0 +1,61 @@
+/** The picture of a drill shows what its headline names, in red, at the nodes and the time concerned. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Row, Span } from '../../core/picture/types';
+import { judge } from '../../lab/drill/judge';
+import { pictureOf } from '../../lab/drill/picture/picture';
+import type { DrillHistory } from '../../lab/history/drill';
+import { ruleOf } from '../../lab/oracles/drill/causes';
+import { examine } from '../../lab/oracles/drill/index';
+import { headlines, plain } from '../support/drill-headlines';
+import { historyOf, processOf } from '../support/drill-model';
+
+/** Each failure with what is red in its scene at its time. */
+function drawn(history: DrillHistory) {
+  const result = judge(history);
+  const { failures, scenes } = pictureOf(history, result);
+  return result.failures.map(({ rule, message, at }, index) => {
+    const { lanes, summaries } = scenes[failures[index]!.scene!]!;
+    const isRed = ({ from, to, kind, isBlamed }: Span) => (isBlamed || kind === 'broken') && from <= at + 1 && at - 1 <= to;
+    const redIn = (where: string, rows: readonly Row[]) =>
+      rows.flatMap(({ title, spans }) => spans.filter(isRed).map(({ label }) => `${where}: ${title}: ${label}`));
+    const inLanes = lanes.flatMap(({ node, states, rows }) => redIn(node, [{ title: 'state', spans: states }, ...rows]));
+    return { rule, message, red: [...inLanes, ...redIn('cluster', summaries)] };
+  });
+}
+
+for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
+  test(`the picture shows ${kind}`, () => {
+    const headline = headlines[kind];
+    assert.ok(headline, 'Plant this kind in test/support/drill-headlines.ts.');
+    const history = headline.history();
+    assert.ok(examine(history, history.clusters[0]!).sightings.some(({ problem }) => problem.kind === kind));
+    const { message, red } = drawn(history).find(({ rule }) => rule === ruleOf[kind])!;
+    const named = /(?:on|from|:) nodes? (\w(?:(?:, | and )\w)*)\b/.exec(message)?.[1]?.split(/, | and /) ?? [];
+    const absent = [
+      ...headline.red.filter((each) => !red.includes(each)),
+      ...named.filter((node) => !red.some((each) => each.startsWith(`${node}: `))),
+    ];
+    assert.deepEqual(absent, [], [message, ...red].join('\n'));
+  });
+}
+
+test('more failures than the picture has rows for are all drawn', () => {
+  const modules = [...'ABCDEFGHI'].map((letter) => `Shop.${letter}`);
+  const history = historyOf(plain, [
+    {
+      act(cluster) {
+        for (const module of modules) cluster.report('c', { kind: 'crash', module, reason: 'boom', place: processOf(module).place! });
+      },
+    },
+  ]);
+  assert.deepEqual(
+    drawn(history).map(({ red }, index) => red.includes(`c: ${modules[index]}: crashes`)),
+    modules.map(() => true),
+  );
+});
+
+test('nothing is red in the picture of a correct application', () => {
+  const history = historyOf({ ...plain, scenarios: ['cut', 'kill'], data: 'writes' });
+  assert.doesNotMatch(JSON.stringify(pictureOf(history, judge(history))), /isBlamed/);
+});
