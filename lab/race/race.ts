@@ -5,6 +5,8 @@ import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { isInShard, type Shard } from '../shard';
 import { OutOfTime, type Stop, stopOf } from '../stop';
+import { watchChanges } from './changes';
+import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NothingShared } from './examine';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { Runner, ScenarioError } from './runner';
@@ -44,6 +46,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
     options.progress?.('Starting two nodes');
     const runner = await boot();
+    await watchChanges(runner.nodes[0], lab);
     const unpaused = await runner.instrument(dependencies);
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
@@ -100,9 +103,10 @@ async function runScenarios(
       if (now - start > budgetMs) throw new OutOfTime();
       if (limits.scenarioMs !== undefined && now - began > limits.scenarioMs)
         throw new ScenarioError(`the scenario takes more than ${limits.scenarioMs / 1000} s.`);
-      const here = ((now - began) / Math.max(runs++, 1)) * (examination?.queued ?? 0);
-      const each = results.length > 0 ? (began - start) / results.length : now - began + here;
-      const remainingMs = Math.round(Math.min(here + each * (scenarios.length - results.length - 1), budgetMs - (now - start)));
+      const durations = results.map(({ durationMs }) => durationMs);
+      const waiting = scenarios.length - results.length - 1;
+      const left = timeLeft({ durations, elapsedMs: now - began, runs: runs++, queued: examination?.queued ?? 0, waiting });
+      const remainingMs = Math.round(Math.min(left, budgetMs - (now - start)));
       onEvent?.({ type: 'progress', finished: results.length, total: scenarios.length, schedules: runs - 1, remainingMs });
     };
 

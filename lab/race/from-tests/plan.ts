@@ -5,6 +5,7 @@ import type { Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
 import type { Lab } from '../../lab';
 import { type NoArgument, request } from '../../nodes/protocol';
+import { watchChanges } from '../changes';
 import type { Planner } from '../race';
 import type { RecordedState } from '../scenario';
 import { selectPairs } from './pairs';
@@ -79,6 +80,7 @@ async function record(lab: Lab, { scratches }: Database, { directory }: Recordin
     // A fixed order, so that each shard of a CI matrix finds the same scenarios.
     args: ['--seed', '0', ...files],
     beforeStart: async (vm) => {
+      await watchChanges(vm, lab);
       for (const { id } of scratches) columns[id] = JSON.parse(await vm.call(query, { repo: id, sql: columnsQuery }));
       unrecorded = await vm.call(start, { directory, scratches, maxSnapshotBytes });
     },

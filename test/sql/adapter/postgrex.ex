@@ -73,20 +73,24 @@ defmodule Postgrex.Protocol do
 
   # The server says which type each parameter has, and only a value of that type is accepted.
   def execute!(connection, sql, values) do
-    {:ok, _status, types, columns} = call!(connection, {:prepare, {"", sql}})
+    {:ok, _status, types, _columns} = call!(connection, {:prepare, {"", sql}})
     if length(types) != length(values), do: raise(ArgumentError, "wrong number of parameters")
     encoded = Enum.zip_with(types, values, &Types.encode/2)
 
     case call!(connection, {:execute, {"", encoded}}) do
-      {:ok, {_command, rows}} when columns != [] ->
-        %{
-          num_rows: length(rows),
-          rows: Enum.map(rows, fn row -> Enum.map(row, &Types.decode/1) end)
-        }
+      {:ok, {{tag, messages}, rows}} ->
+        result(tag, messages, Enum.map(rows, fn row -> Enum.map(row, &Types.decode/1) end))
 
-      {:ok, {_command, count}} ->
-        %{num_rows: if(is_integer(count), do: count, else: 0), rows: nil}
+      {:ok, {:nyi, {tag, messages}}} ->
+        result(tag, messages, nil)
     end
+  end
+
+  defp result(tag, messages, rows) do
+    [command | _] = words = String.split(String.downcase(tag))
+    count = with {count, ""} <- Integer.parse(List.last(words)), do: count, else: (_ -> 0)
+    count = if rows, do: length(rows), else: count
+    %{command: String.to_atom(command), num_rows: count, rows: rows, messages: messages}
   end
 
   # The driver's own functions have a fixed timeout of five seconds.
@@ -103,6 +107,54 @@ defmodule Postgrex.Protocol do
       raise DBConnection.ConnectionError, "connection closed or timed out"
   end
 end
+
+# The driver exits at a notice. This replaces its reader, and passes notices with the command tag.
+conflicts = Code.get_compiler_option(:ignore_module_conflict)
+Code.put_compiler_option(:ignore_module_conflict, true)
+
+defmodule :pgsql_socket do
+  use GenServer
+
+  def start_link({:gen_tcp, socket}, driver, binary?),
+    do: GenServer.start_link(__MODULE__, {socket, driver, binary?})
+
+  @impl true
+  def init({socket, driver, binary?}) do
+    :inet.setopts(socket, active: true)
+    {:ok, %{driver: driver, binary?: binary?, buffer: "", notices: []}}
+  end
+
+  @impl true
+  def handle_info({:tcp, _socket, data}, state), do: {:noreply, read(state.buffer <> data, state)}
+
+  def handle_info(_closed, state) do
+    send(state.driver, {:socket, nil, :closed})
+    {:stop, :tcp_close, state}
+  end
+
+  defp read(<<code, size::32, rest::binary>>, state) when byte_size(rest) >= size - 4 do
+    {packet, rest} = :erlang.split_binary(rest, size - 4)
+    read(rest, %{state | notices: pass(code, packet, state)})
+  end
+
+  defp read(buffer, state), do: %{state | buffer: buffer}
+
+  defp pass(?N, packet, state), do: [Map.new(:pgsql_util.errordesc(packet, true)) | state.notices]
+
+  defp pass(code, packet, %{driver: driver, notices: notices} = state) do
+    case :pgsql_proto.decode_packet(code, packet, state.binary?) do
+      {:ok, {:command_complete, tag}} ->
+        send(driver, {:pgsql, {:command_complete, {tag, notices}}})
+
+      {:ok, message} ->
+        send(driver, {:pgsql, message})
+    end
+
+    if code == ?C, do: [], else: notices
+  end
+end
+
+Code.put_compiler_option(:ignore_module_conflict, conflicts)
 
 defmodule Postgrex.Notifications do
   def child_spec(options),

@@ -12,6 +12,10 @@ defmodule Postgrex.Types do
     do: <<value::64>>
 
   def encode(:float8, value) when is_number(value), do: <<value::float>>
+
+  def encode(:timestamp, %NaiveDateTime{} = time),
+    do: <<NaiveDateTime.diff(time, ~N[2000-01-01 00:00:00], :microsecond)::64>>
+
   def encode(:jsonb, value), do: IO.iodata_to_binary([1, :jiffy.encode(json(value), [:use_nil])])
   def encode(:_text, values) when is_list(values), do: array(:text, 25, values)
   def encode(:_int8, values) when is_list(values), do: array(:int8, 20, values)

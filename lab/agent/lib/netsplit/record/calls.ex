@@ -112,22 +112,20 @@ defmodule Netsplit.Record.Calls do
 
   @doc "Wraps `DBConnection.Holder.handle/4`, through which every statement passes."
   @spec statement(atom, list, function) :: term
-  def statement(_, [_, :handle_execute, [%{statement: sql} | _] | _] = args, body) do
-    result = apply(body, args)
+  def statement(_, [_, callback, parameters | _] = args, body) do
+    reply = apply(body, args)
 
-    with %{} = call <- Process.get(@key) do
-      {id, write?} = Log.statement(IO.iodata_to_binary(sql))
-      Process.put(@key, add_statement(call, id, write? and changed_rows?(result)))
+    if sql = Netsplit.Changes.sql(callback, parameters) do
+      {tables, reply} = Netsplit.Changes.take(reply, sql)
+
+      if tables || callback == :handle_execute,
+        do: update(&add_statement(&1, Log.statement(sql), tables != nil))
+
+      reply
+    else
+      reply
     end
-
-    result
   end
-
-  def statement(_, args, body), do: apply(body, args)
-
-  defp changed_rows?({:ok, _query, result, _state}), do: changed_rows?(result)
-  defp changed_rows?(%{num_rows: count}), do: count > 0
-  defp changed_rows?(_error), do: false
 
   defp add_statement(call, id, wrote?) do
     writers = if wrote?, do: Enum.uniq(call.stack ++ call.writers), else: call.writers

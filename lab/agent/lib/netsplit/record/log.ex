@@ -4,8 +4,6 @@ defmodule Netsplit.Record.Log do
   environments are files in `data/`, named by their content, so that the log stays small.
   """
 
-  @write ~r/\A\s*(INSERT|UPDATE|DELETE|MERGE|WITH\b.*\b(INSERT INTO|DELETE FROM|UPDATE \S+ (AS \S+ )?SET))\b/is
-
   @doc "Starts the process that owns the file and the table. It lives as long as the node."
   @spec start(Path.t()) :: :ok
   def start(directory) do
@@ -39,18 +37,13 @@ defmodule Netsplit.Record.Log do
   @spec called?(module) :: boolean
   def called?(module), do: :ets.member(__MODULE__, {:called, module})
 
-  @doc "The number of an SQL statement, and whether it writes. Its text is logged once."
-  @spec statement(String.t()) :: {pos_integer, boolean}
+  @doc "The number of an SQL statement. Its text is logged once."
+  @spec statement(String.t()) :: pos_integer
   def statement(sql) do
-    case :ets.lookup(__MODULE__, {:statement, sql}) do
-      [{_, known}] ->
-        known
-
-      [] ->
-        id = :ets.update_counter(__MODULE__, :next_statement, 1)
-        event("statement", %{id: id, sql: sql})
-        tap({id, sql =~ @write}, &:ets.insert(__MODULE__, {{:statement, sql}, &1}))
-    end
+    once({:statement, sql}, fn ->
+      id = :ets.update_counter(__MODULE__, :next_statement, 1)
+      tap(id, &event("statement", %{id: &1, sql: sql}))
+    end)
   end
 
   @doc "Computes a value once for each key."

@@ -1,0 +1,113 @@
+defmodule Netsplit.Changes do
+  @moduledoc """
+  Tells which tables a statement changed, as the server reports it.
+
+  A trigger on each table of the scratch database sends a notice, which arrives with the statement's
+  result. So it takes no query of its own, and sees writes in CTEs, functions, procedures, triggers
+  and cascades, in a transaction or not. For a table without the trigger there is the command tag.
+  """
+
+  @code "NS001"
+  @commands [:insert, :update, :delete, :merge]
+
+  # INFO is sent whatever `client_min_messages` is. The setting keeps it to one notice for each
+  # statement and table. The functions get no schema of their own, which would look like a tenant.
+  @watch """
+  DO $watch$ DECLARE home text := quote_ident(coalesce(current_schema(), 'public')); BEGIN
+    IF EXISTS (SELECT FROM pg_proc WHERE proname = 'netsplit_changed') THEN RETURN; END IF;
+    EXECUTE format($f$ CREATE FUNCTION %s.netsplit_changed() RETURNS trigger LANGUAGE plpgsql AS $$
+      DECLARE stamp text := extract(epoch FROM statement_timestamp()); BEGIN
+        IF current_setting('netsplit.t' || TG_RELID, true) IS DISTINCT FROM stamp THEN
+          PERFORM set_config('netsplit.t' || TG_RELID, stamp, true);
+          RAISE INFO USING ERRCODE = '#{@code}', DETAIL = left(current_query(), 100), MESSAGE = (
+            SELECT CASE WHEN nspname = 'public' THEN '' ELSE nspname || '.' END || relname
+            FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+            WHERE c.oid = coalesce(pg_partition_root(TG_RELID), TG_RELID));
+        END IF;
+        RETURN NULL;
+      END $$ $f$, home);
+    EXECUTE format($f$ CREATE FUNCTION %1$s.netsplit_watch(target oid) RETURNS void LANGUAGE plpgsql AS $$
+      BEGIN
+        IF EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+          WHERE c.oid = target AND relkind = 'r' AND nspname !~ '^pg_' AND nspname <> 'information_schema'
+            AND has_table_privilege(target, 'TRIGGER')
+            AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = target AND tgname = 'netsplit_changed')
+            AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = target AND deptype = 'e'))
+        THEN
+          EXECUTE 'CREATE TRIGGER netsplit_changed AFTER INSERT OR UPDATE OR DELETE ON ' || target::regclass
+            || ' FOR EACH ROW EXECUTE FUNCTION ' || %2$L;
+          EXECUTE 'CREATE TRIGGER netsplit_truncated AFTER TRUNCATE ON ' || target::regclass
+            || ' EXECUTE FUNCTION ' || %2$L;
+        END IF;
+      EXCEPTION WHEN insufficient_privilege OR feature_not_supported THEN NULL;
+      END $$ $f$, home, home || '.netsplit_changed()');
+    EXECUTE format($f$ DO $$ BEGIN PERFORM %s.netsplit_watch(oid) FROM pg_class WHERE relkind = 'r'; END $$ $f$, home);
+    BEGIN
+      EXECUTE format($f$ CREATE FUNCTION %1$s.netsplit_created() RETURNS event_trigger LANGUAGE plpgsql AS $$
+        BEGIN
+          PERFORM %1$s.netsplit_watch(objid) FROM pg_event_trigger_ddl_commands()
+          WHERE object_type = 'table' AND NOT in_extension;
+        EXCEPTION WHEN insufficient_privilege THEN NULL;
+        END $$ $f$, home);
+      EXECUTE format($f$ CREATE EVENT TRIGGER netsplit_created ON ddl_command_end
+        WHEN TAG IN ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO') EXECUTE FUNCTION %s.netsplit_created() $f$, home);
+    EXCEPTION WHEN insufficient_privilege THEN NULL;
+    END;
+  END $watch$
+  """
+
+  @doc """
+  Adds the triggers to a Repo's scratch database, before the application starts. Tables that are
+  created later get them only if the user is a superuser.
+  """
+  @spec watch(%{repo: String.t()}) :: nil
+  def watch(%{repo: repo}) do
+    watch = & &1.query!(@watch, [], log: false, timeout: :infinity)
+    Netsplit.Database.with_repo(Module.concat([repo]), watch)
+    nil
+  end
+
+  @doc """
+  Takes the notices out of what `DBConnection.Holder.handle/4` returned for `sql`. The tables are
+  `nil` if no row changed, and `[]` if only the command tag says that some did.
+  """
+  @spec take(reply, String.t()) :: {[String.t()] | nil, reply} when reply: term
+  def take(%{messages: messages, command: command, num_rows: count} = result, sql)
+      when is_list(messages) do
+    {notices, others} = Enum.split_with(messages, &(&1[:code] == @code))
+    # Postgrex hands the notices of a statement that failed to the next one.
+    tables = for %{message: name, detail: text} <- notices, same?(text, sql), uniq: true, do: name
+    changed? = tables != [] or (command in @commands and is_integer(count) and count > 0)
+    {if(changed?, do: Enum.sort(tables)), %{result | messages: others}}
+  end
+
+  def take(results, sql) when is_list(results) do
+    {tables, results} = results |> Enum.map(&take(&1, sql)) |> Enum.unzip()
+    tables = Enum.reject(tables, &is_nil/1)
+    {if(tables != [], do: Enum.uniq(Enum.concat(tables))), results}
+  end
+
+  def take(reply, sql) when elem(reply, 0) in [:ok, :cont, :halt] and tuple_size(reply) > 2 do
+    index = tuple_size(reply) - 2
+    {tables, result} = take(elem(reply, index), sql)
+    {tables, put_elem(reply, index, result)}
+  end
+
+  def take(other, _sql), do: {nil, other}
+
+  defp same?(sent, sql), do: String.starts_with?(sql, sent) or String.starts_with?(sent, sql)
+
+  @doc "The SQL that a callback of DBConnection runs, if it can change rows. Deferred triggers run at `COMMIT`."
+  @spec sql(atom, list) :: String.t() | nil
+  def sql(:handle_commit, _parameters), do: "COMMIT"
+
+  def sql(callback, [query | _]) when callback in [:handle_execute, :handle_fetch] do
+    case query do
+      %{statement: sql} when is_binary(sql) or is_list(sql) -> IO.iodata_to_binary(sql)
+      %{query: %{} = copying} -> sql(callback, [copying])
+      _other -> nil
+    end
+  end
+
+  def sql(_callback, _parameters), do: nil
+end

@@ -1,0 +1,11 @@
+/** Has the server report which tables each statement changes. `Netsplit.Changes` tells how. */
+import type { Lab } from '../lab';
+import { request } from '../nodes/protocol';
+import type { Vm } from '../nodes/vm';
+
+const watch = request<{ repo: string }, null>('Netsplit.Changes', 'watch');
+
+/** Call it before the application starts in that VM. A second call changes nothing. */
+export async function watchChanges(vm: Pick<Vm, 'call'>, { database }: Lab): Promise<void> {
+  for (const { id } of database?.scratches ?? []) await vm.call(watch, { repo: id });
+}
