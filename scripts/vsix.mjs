@@ -1,8 +1,8 @@
 // The extension as one file: only what it needs, in a folder of its own, so that nothing else can get in.
-import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createVSIX } from '@vscode/vsce';
-import { root } from './bundles.mjs';
+import { importTypeScript, root } from './bundles.mjs';
 
 /** Files and folders of the repository that are shipped. */
 const shipped = [
@@ -32,6 +32,7 @@ export async function packageExtension(file) {
   const stage = path.join(root, 'out/vsix');
   rmSync(stage, { recursive: true, force: true });
   for (const part of shipped) cpSync(path.join(root, part), path.join(stage, part), { recursive: true });
+  await rewordPages(path.join(stage, 'docs/rules'));
   cpSync(path.join(root, page), path.join(stage, 'README.md'));
   writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
 
@@ -39,6 +40,15 @@ export async function packageExtension(file) {
   const { size } = statSync(file);
   if (size > budget) throw new Error(`The extension weighs ${size} bytes compressed; ${budget} are allowed.`);
   return size;
+}
+
+/** The pages of the rules are written for the command line. */
+async function rewordPages(folder) {
+  const { inEditor } = await importTypeScript('client/webview/wording.ts');
+  for (const name of readdirSync(folder)) {
+    const file = path.join(folder, name);
+    writeFileSync(file, inEditor(readFileSync(file, 'utf8'), /^(?:race|drill)(?=-)/.exec(name)?.[0]));
+  }
 }
 
 /** Without what is only for development and for npm. */

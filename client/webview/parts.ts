@@ -17,9 +17,9 @@ export function sign(tone: Tone): TemplateResult {
   return html`${unsafeHTML(signHtml(tone))}`;
 }
 
-/** On the page of a race or a drill that has passed since. */
-export function passedNotice(hasPassed: boolean | undefined): TemplateResult {
-  return html`<div role="status">${hasPassed ? html`<p class="callout good">${sign('good')} The last run passed. This page shows an earlier one.</p>` : nothing}</div>`;
+/** On the page of a race or a drill whose last run has no result. */
+export function outdatedNotice(why: string | undefined): TemplateResult {
+  return html`<div role="status">${why ? html`<p class="callout caution">${sign('caution')} ${why} This page shows an earlier one.</p>` : nothing}</div>`;
 }
 
 export function section(heading: string, content: unknown): TemplateResult {

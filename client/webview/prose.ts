@@ -1,9 +1,12 @@
 /** Texts of the core on the page: always as text nodes, with `code` between back ticks. */
 import { html, type TemplateResult } from 'lit';
+import { inEditor } from './wording';
 
 /** A sentence in which what stands between back ticks is code. */
 export function prose(text: string): readonly (string | TemplateResult)[] {
-  return text.split('`').map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part));
+  return inEditor(text)
+    .split('`')
+    .map((part, index) => (index % 2 === 1 ? html`<code>${part}</code>` : part));
 }
 
 /** A list of sentences. */

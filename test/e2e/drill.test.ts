@@ -95,6 +95,8 @@ step('the application is drilled without its drill files, and with nothing to ch
   await runItem('Drill the application');
   await row('Drill the application (survived, nothing checked)').locator('.codicon-testing-skipped-icon').waitFor(slow);
   await heading(name).waitFor({ state: 'hidden' });
+  assert.equal(await shown().locator('.good').count(), 0);
+  assert.doesNotMatch(String(await shown().locator('main').textContent()), /--[a-z]/);
   await workbench.picture('drill-survived');
 });
 

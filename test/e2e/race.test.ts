@@ -65,7 +65,7 @@ openWindow({
   settings: {
     'editor.minimap.enabled': false,
     'workbench.colorTheme': 'Dark Modern',
-    'netsplit.race.arguments': ['--call-timeout', '5m'],
+    'netsplit.race.callTimeout': '5m',
     'netsplit.race.env': { ...postgres.env, XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
   },
   viewport: { width: 1500, height: 900 },
@@ -135,7 +135,10 @@ step('the squiggle follows its line, and is cleared when the fixed code passes',
   await workbench.line(':ets.update_counter').waitFor();
   await shown().getByRole('button', { name: 'Run again' }).click();
   await row(/Hits.hit\/1 with itself.*Passed/).waitFor(slow);
-  await shown().getByText('The last run passed').waitFor();
+  await shown().locator('.callout.good').getByText('schedules ran').waitFor();
+  await shown().getByText('Not covered:').waitFor();
+  assert.doesNotMatch(String(await shown().locator('main').textContent()), /races with itself|--[a-z]/);
+  await workbench.picture('race-passed');
   await workbench.run('View: Focus Problems');
   await workbench.page.locator('.markers-panel').getByText('No problems have been detected').waitFor();
 });
@@ -149,6 +152,19 @@ step('scenarios from the tests appear as they run, and their failure can be save
   assert.match(await fileWith('test/netsplit/shop_sell.race.exs', 'end'), /a Shop\.sell\(1\)/);
   await row('shop_sell.race.exs').waitFor();
   await workbench.picture('race-from-tests');
+});
+
+step('after a fix the recorded call is another scenario, whose pass the page shows', async () => {
+  const fixed = files['lib/shop.ex'].replace(
+    / {4}\[\[stock.*\n.*\n/,
+    '    Shop.Repo.query!("UPDATE items SET stock = stock - 1 WHERE id = $1", [id])\n',
+  );
+  writeProject({ 'lib/shop.ex': fixed }, folder);
+  await workbench.page.getByRole('tab', { name: /^Race/ }).click();
+  await shown().getByRole('button', { name: 'Run again' }).click();
+  await shown().locator('.callout.good').waitFor(slow);
+  await shown().getByRole('heading', { level: 1, name: 'Shop.sell/1 with itself' }).waitFor();
+  writeProject({ 'lib/shop.ex': files['lib/shop.ex'] }, folder);
 });
 
 step('a cancelled run keeps what it has found, and leaves no database', async () => {

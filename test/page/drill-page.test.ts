@@ -7,6 +7,7 @@ import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import { holding, look, lostGames, node, type Story, scenario, staysSplit, storyOf, twoLeaders } from '../support/drill-stories';
 import { closeBrowser, type Opening, openPage, openStatic, picture, themeNames, violations } from './browser';
+import { outdated } from './samples';
 
 after(closeBrowser);
 
@@ -34,10 +35,10 @@ test('the markers match the steps, and the keyboard reaches every link and butto
   assert.deepEqual(complaints, []);
 });
 
-test('it says when the drill has passed since, and survives a reload', async () => {
+test('it says when the last run had no result, and survives a reload', async () => {
   const { page, tell, reload } = await open(undefined);
-  await tell({ type: 'drill', shown: { ...shown(twoLeaders()), hasPassed: true } });
-  await page.getByRole('status').getByText('The last run passed').waitFor();
+  await tell({ type: 'drill', shown: { ...shown(twoLeaders()), outdated } });
+  await page.getByRole('status').getByText(outdated).waitFor();
   await reload();
   await page.getByRole('heading', { name: /Split brain/ }).waitFor();
 });
@@ -100,7 +101,7 @@ test('the file has no script, loads nothing, follows the colour scheme, and is a
 
 for (const theme of themeNames) {
   test(`the page is accessible in ${theme}`, async () => {
-    const opened = await open({ ...shown(twoLeaders()), hasPassed: true }, { theme, width: 760, height: 720 });
+    const opened = await open({ ...shown(twoLeaders()), outdated }, { theme, width: 760, height: 720 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`drill-${theme}`);
   });

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isRaceRequest } from '../../client/webview/race/messages';
 import { closeBrowser, type Opening, openPage, themeNames, violations } from './browser';
-import { raceFailure as failure, shownRace as shown } from './samples';
+import { raceFailure as failure, outdated, passedRace, shownRace as shown } from './samples';
 
 after(closeBrowser);
 
@@ -35,19 +35,44 @@ test('each step is in the column of its call, and the keyboard reaches every but
   assert.deepEqual(complaints, []);
 });
 
-test('it offers to save only what is not saved and can be, says when the race has passed, and survives a reload', async () => {
+test('it offers to save only what is not saved and can be, says when the last run had no result, and survives a reload', async () => {
   const { page, tell, reload } = await open(undefined);
   const { raceFile: _, ...unsavable } = failure;
   const save = page.getByRole('button', { name: 'Save as a race file' });
   await tell({ type: 'race', shown: { ...shown, failure: unsavable } });
   await page.getByText('It cannot be saved').waitFor();
   assert.equal(await save.count(), 0);
-  await tell({ type: 'race', shown: { ...shown, isSaved: true, hasPassed: true } });
-  await page.getByRole('status').getByText('The last run passed').waitFor();
+  await tell({ type: 'race', shown: { ...shown, isSaved: true, outdated } });
+  await page.getByRole('status').getByText(outdated).waitFor();
   await reload();
-  await page.getByRole('status').getByText('The last run passed').waitFor();
+  await page.getByRole('status').getByText(outdated).waitFor();
   assert.equal(await save.count(), 0);
   assert.equal(await page.getByText('It cannot be saved').count(), 0);
+});
+
+test('a pass replaces the failure with what it covered, and nothing else is green', async () => {
+  const { page, tell, reload, complaints } = await open(shown);
+  const count = (selector: string) => page.locator(selector).count();
+  await tell({ type: 'race', shown: passedRace });
+  await page.locator('.callout.good').getByText('14 schedules ran').waitFor();
+  await reload();
+  assert.deepEqual(await page.locator('li').allTextContents(), [
+    'Not compared: orders.token.',
+    'Not covered: other arguments and starting states.',
+  ]);
+  assert.deepEqual([await count('.title .good'), await count('.bad, table')], [1, 0]);
+  for (const status of ['skipped', 'inconclusive', 'survived']) {
+    await tell({
+      type: 'race',
+      shown: { ...passedRace, outcome: { status, reason: `it is ${status}.\n\n    <b>output`, tried: [], coverage: [] } },
+    });
+    await page.getByText(`It is ${status}.`).waitFor();
+    assert.deepEqual([await count('.good, b'), await count('pre')], [0, 1]);
+  }
+  await tell({ type: 'race', shown: { ...passedRace, outdated } });
+  await page.getByText(outdated).waitFor();
+  assert.equal(await count('.good'), 0);
+  assert.deepEqual(complaints, []);
 });
 
 test('text from the application stays text, and long text keeps both columns on a narrow page', async () => {
@@ -65,8 +90,12 @@ test('text from the application stays text, and long text keeps both columns on 
 
 for (const theme of themeNames) {
   test(`it is accessible in ${theme}`, async () => {
-    const opened = await open({ ...shown, hasPassed: true }, { theme, width: 760, height: 620 });
+    const opened = await open({ ...shown, outdated }, { theme, width: 760, height: 620 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`race-${theme}`);
+    await opened.tell({ type: 'race', shown: passedRace });
+    await opened.page.getByText('Passed:').waitFor();
+    assert.deepEqual(await violations(opened.page), []);
+    await opened.picture(`race-passed-${theme}`);
   });
 }

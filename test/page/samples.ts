@@ -42,6 +42,19 @@ export const shownRace: ShownRace = {
   isSaved: false,
 };
 
+export const outdated = 'The last run ended before it had a result.';
+
+const { failure: _, ...withoutFailure } = shownRace;
+
+export const passedRace: ShownRace = {
+  ...withoutFailure,
+  outcome: {
+    status: 'passed',
+    tried: ['14 schedules ran: all with up to 2 forced switches, on two nodes.'],
+    coverage: ['Not covered: other arguments and starting states.', 'Not compared: orders.token.'],
+  },
+};
+
 export function reviewOf(project: string): ReviewDocument {
   return documentOf(
     JSON.parse(execFileSync(process.execPath, ['dist/cli.js', 'review', '--format', 'json', project], { encoding: 'utf8' })),
@@ -70,8 +83,8 @@ export const samples = {
   simulator: scripted('simulator'),
   review: (opening) => openStatic(reviewHtml(reviewOf('examples/election')), opening),
   diagnosis: scripted('diagnosis', { format: diagnosisFormat, investigation, root: 'file:///shop', logs: { '': 'file:///app.log' } }),
-  race: scripted('race', { ...shownRace, hasPassed: true }),
-  drill: scripted('drill', { format: drillFormat, root: 'file:///shop', item: 'drill', picture, hasPassed: true }),
+  race: scripted('race', { ...shownRace, outdated }),
+  drill: scripted('drill', { format: drillFormat, root: 'file:///shop', item: 'drill', picture, outdated }),
   'drill file': (opening) =>
     openStatic(
       htmlOf([picture], ({ path }) => `https://page.test/${path}`),

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
+import { resultFor } from '../../client/src/lab/later-run';
 import { tools } from '../../client/src/lab/tools';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
@@ -212,4 +213,14 @@ test('the confirmation and the setting name the Mix environment that a drill use
   assert.equal(tools.drill.mixEnv, drillMixEnv);
   const { properties } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.configuration;
   assert.ok(properties['netsplit.drill.env'].markdownDescription.includes(`\`MIX_ENV\` is \`${drillMixEnv}\``));
+});
+
+test('an open page follows its item, or the worst scenario of its name once a fix has replaced that item', () => {
+  const ran = (item: string, name: string, status: 'passed' | 'skipped' | 'failed') => ({
+    item,
+    result: { id: item, name, status, failures: [] },
+  });
+  const all = [ran('1', 'buy', 'passed'), ran('2', 'buy', 'skipped'), ran('3', 'sell', 'failed')];
+  const itemFor = (item: string, isGone: boolean) => resultFor({ item, name: 'buy', isGone }, all)?.item;
+  assert.deepEqual([itemFor('1', false), itemFor('0', false), itemFor('0', true)], ['1', undefined, '2']);
 });

@@ -97,7 +97,8 @@ async function openLabReporter(
       },
       format === 'events' ? undefined : format,
     );
-    if (format === 'events') writeEvent(host, { type: 'report', ...outcome.json(written.report, shown) });
+    const said = problems.length > 0 && { problems: problems.map(({ message }) => message) };
+    if (format === 'events') writeEvent(host, { type: 'report', ...outcome.json(written.report, shown), ...said });
     return written;
   };
 }

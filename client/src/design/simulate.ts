@@ -34,5 +34,5 @@ export async function simulate(context: ExtensionContext, argument?: unknown): P
   }
   if (copy !== true || play === true) return openSimulator(context, parsed.scenario);
   await env.clipboard.writeText(`${JSON.stringify(toFile(parsed.scenario), null, 2)}\n`);
-  return tell({ done: true, text: 'Copied the scenario. Run it with `netsplit simulate --scenario FILE.json`.' });
+  return tell({ done: true, text: 'Copied the scenario as JSON.' });
 }

@@ -9,6 +9,7 @@ import {
   type ShownInvestigation,
   shownFormat,
 } from '../../webview/diagnosis/messages';
+import { inEditor } from '../../webview/wording';
 import { tell } from '../design/outcome';
 import { saveSection, writeSection } from '../knowledge-base';
 import { openLine } from '../panels';
@@ -55,7 +56,7 @@ async function perform(request: DiagnosisRequest, shown: ShownInvestigation, vie
       return save(shown, viewColumn);
     case 'open-markdown': {
       const { heading, body } = investigationSection(investigation);
-      const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${body}` });
+      const document = await workspace.openTextDocument({ language: 'markdown', content: `${heading}\n\n${inEditor(body)}` });
       await window.showTextDocument(document, { viewColumn });
     }
   }

@@ -47,7 +47,7 @@ export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 export const pageOf = (origin: Origin, { picture }: DrillResult): ShownDrill => ({ format: shownFormat, ...origin, picture });
 
 export function createDrillPresenter(context: ExtensionContext, runAgain: RunAgain): DrillPresenter {
-  const { show, passed } = createDrillPanel(context, ({ item, picture }) => runAgain(item, picture.name));
+  const { show, update } = createDrillPanel(context, ({ item, picture }) => runAgain(item, picture.name));
   return {
     tool: 'drill',
     showCommand: showDrillCommand,
@@ -89,7 +89,9 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     isShown: isShownDrill,
     choiceOf: ({ picture }) => ({ label: picture.name, detail: picture.status.replace('-', ' ') }),
     show,
-    passed,
+    update,
+    nameOf: ({ picture }) => picture.name,
+    pageAfter: (_, origin, result) => pageOf(origin, result),
   };
 }
 

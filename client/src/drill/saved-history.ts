@@ -26,9 +26,7 @@ export async function openHistory(cli: LabCli, presenter: DrillPresenter, projec
 
 async function pickFile(): Promise<Uri | undefined> {
   const defaultUri = workspace.workspaceFolders?.[0]?.uri;
-  return (
-    await window.showOpenDialog({ title: 'Open a file that netsplit drill --history wrote', ...(defaultUri && { defaultUri }) })
-  )?.[0];
+  return (await window.showOpenDialog({ title: 'Open the history of a drill', ...(defaultUri && { defaultUri }) }))?.[0];
 }
 
 /** The project whose files the page links to. A history from CI is often outside of it. */

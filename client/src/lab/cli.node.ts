@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type ExtensionContext, Uri } from 'vscode';
 import type { LabCli, LabEvent, Report, ScenarioResult } from './cli';
+import { inEditorWords } from './events';
 
 export function createLabCli({ extensionUri, subscriptions }: ExtensionContext): LabCli {
   const program = Uri.joinPath(extensionUri, 'dist', 'server.js').fsPath;
@@ -14,7 +15,8 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
   });
   return {
     mixEnv: process.env.MIX_ENV,
-    async run({ tool, cwd, args, env }, onEvent, token) {
+    async run(invocation, onEvent, token) {
+      const { tool, cwd, args, env } = invocation;
       const child = spawn(process.execPath, [program, tool, ...args, '--format', 'events'], {
         cwd,
         env: { ...process.env, ...env, ELECTRON_RUN_AS_NODE: '1' },
@@ -26,7 +28,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
       const cancellation = token.onCancellationRequested(() => child.kill());
       child.stderr.setEncoding('utf8').on('data', (text: string) => (errors = (errors + text).slice(-4000)));
       createInterface({ input: child.stdout }).on('line', (line) => {
-        const event: Parameters<typeof onEvent>[0] = eventOf(line);
+        const event: Parameters<typeof onEvent>[0] = inEditorWords(eventOf(line), invocation);
         hasEnded ||= event.type === 'report' || event.type === 'error';
         onEvent(event);
       });
@@ -36,7 +38,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
       });
       running.delete(child);
       cancellation.dispose();
-      if (!hasEnded) onEvent({ type: 'error', message: errors.trim() || `netsplit ${tool} ${end}.` });
+      if (!hasEnded) onEvent(inEditorWords({ type: 'error', message: errors.trim() || `netsplit ${tool} ${end}.` }, invocation));
     },
   };
 }

@@ -34,6 +34,8 @@ export interface Finding {
 export interface Report {
   readonly findings: readonly Finding[];
   readonly stopped?: string;
+  /** Why the run cannot say that nothing was found. */
+  readonly problems?: readonly string[];
 }
 
 export interface Progress extends Readonly<Record<'finished' | 'total' | 'remainingMs', number>> {

@@ -1,6 +1,7 @@
 /** Whether the editor may run a project: only on a disk, in a trusted workspace, and after one confirmation there. */
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
 import type { Invocation, LabCli } from './cli';
+import { settingsOf } from './settings';
 import { type ToolName, tools } from './tools';
 
 /** Whether the tool, or else both, can run in this window. If not, a message says why. */
@@ -29,9 +30,9 @@ export async function confirm(
   tool: ToolName,
   root: Uri,
 ): Promise<Invocation | undefined> {
-  const settings = workspace.getConfiguration(`netsplit.${tool}`, root);
-  const args = [settings.get<unknown>('arguments') ?? []].flat().map(String);
-  const env = Object.fromEntries(Object.entries(settings.get<object>('env') ?? {}).map(([name, value]) => [name, String(value)]));
+  const settings = workspace.getConfiguration('netsplit', root);
+  const { args, described } = settingsOf(tool, (setting) => settings.get(setting));
+  const env = Object.fromEntries(Object.entries(settings.get<object>(`${tool}.env`) ?? {}).map(([name, value]) => [name, String(value)]));
   const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || tools[tool].mixEnv;
   const key = `${tool}.confirmed:${root}`;
   // The values may be secrets, so only their hash is stored.
@@ -41,7 +42,7 @@ export async function confirm(
     const detail = [
       `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${tools[tool].effect}`,
       'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real.',
-      ...(args.length > 0 ? [`Arguments from the settings: ${args.join(' ')}`] : []),
+      ...described,
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
       'You are asked once for this project and these settings.',
     ].join('\n\n');

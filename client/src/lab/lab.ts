@@ -35,7 +35,7 @@ function registerRefusals(): readonly Disposable[] {
       async (file: ReproduceArguments) => (await saveForFinding(file)) && canRun(undefined, 'drill'),
     ),
     commands.registerCommand(openHistoryCommand, () => {
-      void window.showErrorMessage('A browser cannot draw a drill history. Open it on a desktop, or use the file that `--html` writes.');
+      void window.showErrorMessage('A browser cannot draw a drill history. Open it on a desktop or in a codespace.');
     }),
   ];
 }
@@ -85,7 +85,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     const saved = await saveForFinding(file);
     if (!saved) return;
     if (saved.hasPlaceholder) return void window.showInformationMessage('Replace each TODO, then run the drill with the button beside it.');
-    const why = 'The drill file is not in a Mix project of this workspace. Run it with `netsplit drill`.';
+    const why = 'The drill file is not in a Mix project of this workspace. Open its project’s folder to run it.';
     await runFound('drill', ({ id }) => id === `file ${saved.uri}`, why);
   }
 

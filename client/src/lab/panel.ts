@@ -1,15 +1,13 @@
-/** The panel of a race or a drill: it opens beside the code, and says when its item has passed since. */
+/** The panel of a race or a drill, which opens beside the code. */
 import { type ExtensionContext, ViewColumn, window } from 'vscode';
-import { createResultPanel, type ResultPage } from '../result-panel';
+import { createResultPanel, type ResultPage, type ResultPanel } from '../result-panel';
 import type { ToolName } from './tools';
 
-export interface RunPanel<Shown> {
+export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
   show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
-  /** If the page shows the result of this item, it says that this has passed since. */
-  passed(item: string): void;
 }
 
-export function createRunPanel<Shown extends { readonly item: string; readonly hasPassed?: true }>(
+export function createRunPanel<Shown>(
   context: ExtensionContext,
   { tool, title, ...page }: Pick<ResultPage<Shown>, 'isShown' | 'receive'> & { readonly tool: ToolName; readonly title: string },
 ): RunPanel<Shown> {
@@ -17,6 +15,6 @@ export function createRunPanel<Shown extends { readonly item: string; readonly h
   return {
     show: (shown, options) =>
       panel.show(shown, { ...options, viewColumn: window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active }),
-    passed: (item) => panel.update((shown) => (shown.item === item ? { ...shown, hasPassed: true } : undefined)),
+    update: panel.update,
   };
 }

@@ -8,6 +8,8 @@ export interface Origin {
   readonly root: string;
   /** The id of its item in the Testing view. */
   readonly item: string;
+  /** Why the page has no result of the item's last run. */
+  readonly outdated?: string;
 }
 
 export type FailureOf<Result extends ScenarioResult> = Result['failures'][number];
@@ -38,8 +40,12 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   isShown(value: unknown): value is Shown;
   choiceOf(shown: Shown): { readonly label: string; readonly detail: string };
   show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
-  /** A later run of this item had no failure. */
-  passed(item: string): void;
+  /** Changes the page if it is open. `change` returns undefined to leave it. */
+  update(change: (shown: Shown) => Shown | undefined): void;
+  /** The name of the scenario that a page shows. */
+  nameOf(shown: Shown): string;
+  /** What an open page becomes when its scenario has run again. The report is there once the run has ended. */
+  pageAfter(shown: Shown, origin: Origin, result: Result, report: Whole | undefined): Shown;
 }
 
 /** Runs the item with this id again. The name is for the message if it is gone. */

@@ -3,6 +3,7 @@ import { Location, Position, type TestItem, TestMessage, type TestRun, Uri } fro
 import type { Place } from '../../../core/picture/types';
 import type { LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
+import { resultFor } from './later-run';
 import type { FailureOf, Origin, Presenter } from './presenter';
 import type { Squiggles } from './squiggles';
 import { childrenOf, kindOf, markSurvived, rootOf, type Tree, withDescendants } from './tree';
@@ -32,6 +33,8 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   const root = rootOf(job.project);
   const items = new Map<string, TestItem>();
   const results = new Map<string, Result>();
+  /** The items that this run is for, with those that it removes. */
+  const asked = new Set(job.targets.flatMap(withDescendants).map(({ id }) => id));
   const outcome: Results<unknown, Shown>['outcome'] = { findings: [], pages: [] };
   const originOf = ({ id }: TestItem): Origin => ({ root: root.toString(), item: id });
   const write = (text: string, item?: TestItem) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'), undefined, item);
@@ -95,9 +98,36 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
       run.errored(item, new TestMessage(`Inconclusive: ${presenter.reasonOf(result)}`), durationMs);
     else if (status === 'passed') run.passed(item, durationMs);
     else run.skipped(item);
-    if (status !== 'passed' && status !== 'survived') return;
-    squiggles.clear((other) => other === item.id);
-    if (status === 'passed') presenter.passed(item.id);
+    if (status === 'passed' || status === 'survived') squiggles.clear((other) => other === item.id);
+    updatePage();
+  }
+
+  /** An open page shows the last run of its item, or says why it does not. `end` is the report, or the error in its place. */
+  function updatePage(end?: Whole | string): void {
+    presenter.update((shown) => {
+      if (shown.root !== root.toString()) return undefined;
+      const isGone =
+        end !== undefined && kindOf({ id: shown.item }) === 'scenario' && !withDescendants(job.project).some(({ id }) => id === shown.item);
+      const all = [...results.values()].map((result) => ({ item: items.get(result.id)?.id ?? '', result }));
+      const ran = resultFor({ item: shown.item, name: presenter.nameOf(shown), isGone }, all);
+      const wasCutShort = ran?.result.status === 'not-run' || (ran?.result.status === 'inconclusive' && run.token.isCancellationRequested);
+      if (ran && !wasCutShort) {
+        const page = presenter.pageAfter(
+          shown,
+          { root: shown.root, item: ran.item },
+          ran.result,
+          typeof end === 'object' ? end : undefined,
+        );
+        // Of several pages, the one that is open stays.
+        outcome.pages.sort((a, b) => Number(b.item === page.item) - Number(a.item === page.item));
+        return JSON.stringify(page) === JSON.stringify(shown) ? undefined : page;
+      }
+      if (end === undefined || !(ran || asked.has(shown.item))) return undefined;
+      return {
+        ...shown,
+        outdated: isGone && !ran ? 'The last run no longer had this scenario.' : 'The last run ended before it had a result.',
+      };
+    });
   }
 
   /** Only the report has findings, to which the configuration and suppression comments have been applied. */
@@ -121,6 +151,19 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     if (summary.length > 0) write(summary.join('\n'));
     const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));
     if (whole.stopped === 'error' && reason !== undefined) outcome.error = reason;
+    refuseGreen(whole.problems ?? []);
+    updatePage(whole);
+  }
+
+  /** A parent is green if its children passed or were skipped. It must not be where the run as a whole could not tell. */
+  function refuseGreen(problems: readonly string[]): void {
+    const isSaid = [...results.values()].some(({ status }) => status === 'inconclusive');
+    if (problems.length === 0 || isSaid || run.token.isCancellationRequested) return;
+    write(problems.join('\n'));
+    const isJudged = (item: TestItem) =>
+      [...results.values()].some(({ id, status }) => items.get(id) === item && (status === 'passed' || status === 'failed'));
+    for (const item of job.unwritten ? [job.unwritten] : job.targets)
+      if (!isJudged(item)) run.errored(item, new TestMessage(`Inconclusive: ${problems.join('\n')}`));
   }
 
   function fail(message: string): void {
@@ -133,6 +176,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
       if (run.token.isCancellationRequested) run.skipped(item);
       else run.errored(item, new TestMessage(message));
     }
+    updatePage(message);
   }
   const isPlanned = (item: TestItem) => [...items.values()].includes(item);
   const hasFinished = (item: TestItem) => [...results.keys()].some((id) => items.get(id) === item);

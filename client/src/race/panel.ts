@@ -1,4 +1,4 @@
-/** The one panel that shows a race that failed, and does what its links and buttons ask. */
+/** The one panel that shows a race, and does what its links and buttons ask. */
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
@@ -20,12 +20,12 @@ export function createRacePanel(context: ExtensionContext, runAgain: (shown: Sho
         case 'open-place':
           return openLine(Uri.joinPath(root, message.path), message.line, column);
         case 'save-race':
-          if (shown.failure.raceFile) await saveLabFile(root, shown.failure.raceFile, column);
+          if (shown.failure?.raceFile) await saveLabFile(root, shown.failure.raceFile, column);
           return;
         case 'run-race':
           return runAgain(shown);
         case 'explain-race':
-          return commands.executeCommand(explainCommand, shown.failure.rule);
+          return commands.executeCommand(explainCommand, shown.failure?.rule);
       }
     },
   });

@@ -1,9 +1,10 @@
 /** The results of `netsplit race` as texts and as the race page. See docs/lab.md. */
 import type { ExtensionContext } from 'vscode';
 import type { Place } from '../../../core/picture/types';
+import { counted } from '../../../core/text/words';
 import { type Failure, isShownRace, type ShownRace, shownFormat } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';
-import type { Presenter, RunAgain } from '../lab/presenter';
+import type { Origin, Presenter, RunAgain } from '../lab/presenter';
 import { kindOf } from '../lab/tree';
 import { createRacePanel } from './panel';
 
@@ -13,6 +14,9 @@ interface RaceResult extends ScenarioResult {
   readonly reason?: string;
   readonly failures: readonly Failure[];
   readonly schedules: number;
+  readonly switches: number;
+  readonly nodes: readonly number[];
+  readonly accepted: readonly string[];
   readonly notes: readonly string[];
   readonly durationMs: number;
 }
@@ -24,7 +28,7 @@ interface RaceReport extends Report {
 }
 
 export function createRacePresenter(context: ExtensionContext, runAgain: RunAgain): Presenter<RaceResult, RaceReport, ShownRace> {
-  const { show, passed } = createRacePanel(context, ({ item, scenario }) => runAgain(item, scenario.name));
+  const { show, update } = createRacePanel(context, ({ item, scenario }) => runAgain(item, scenario.name));
   return {
     tool: 'race',
     showCommand: showRaceCommand,
@@ -37,21 +41,49 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
       ...notes,
     ],
     detailsOf: (failure) => [...failure.differences, '', ...stepLines(failure)],
-    summaryOf: ({ coverage, unexercised }) => [
-      ...coverage,
-      ...(unexercised.length > 0 ? ['No test exercised these writing functions:'] : []),
-      ...unexercised.map(({ name, path, line }) => `  ${name}  ${path}:${line}`),
-    ],
+    summaryOf,
     causeOf: ({ race }) => ({ failure: race, scenarios: race.scenarios }),
-    pageOfFailure({ root, item }, { name, notes, path, line }, failure) {
-      const scenario = { name, notes, ...(path !== undefined && line !== undefined && { path, line }) };
-      return { format: shownFormat, root, item, scenario, failure, isSaved: kindOf({ id: item }) === 'race' };
-    },
+    pageOfFailure: (origin, result, failure) => ({ ...pageOf(origin, result), failure }),
     isShown: isShownRace,
-    choiceOf: ({ failure }) => ({ label: `${failure.path}:${failure.line}`, detail: failure.message }),
+    choiceOf: ({ failure, scenario }) => ({
+      label: failure ? `${failure.path}:${failure.line}` : scenario.name,
+      detail: failure?.message ?? '',
+    }),
     show,
-    passed,
+    update,
+    nameOf: ({ scenario }) => scenario.name,
+    pageAfter(shown, origin, result, report) {
+      const { status, reason, failures } = result;
+      if (status === 'failed') {
+        const failure = failures.find(({ rule }) => rule === shown.failure?.rule) ?? failures[0];
+        return { ...pageOf(origin, result), ...(failure && { failure }) };
+      }
+      const outcome = { status, ...(reason !== undefined && { reason }), tried: triedIn(result), coverage: report?.coverage ?? [] };
+      return { ...pageOf(origin, result), outcome };
+    },
   };
+}
+
+function pageOf({ root, item }: Origin, { name, notes, path, line }: RaceResult): ShownRace {
+  const scenario = { name, notes, ...(path !== undefined && line !== undefined && { path, line }) };
+  return { format: shownFormat, root, item, scenario, isSaved: kindOf({ id: item }) === 'race' };
+}
+
+function triedIn({ status, schedules, switches, nodes, accepted }: RaceResult): readonly string[] {
+  if (status !== 'passed') return [];
+  const where = nodes.map((count) => (count === 1 ? 'on one node' : 'on two nodes')).join(' and ');
+  return [
+    `${counted(schedules, 'schedule')} ran: all with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}, ${where}.`,
+    ...(accepted.length > 0 ? [`These kinds of failure occurred, and are accepted: ${accepted.join(', ')}.`] : []),
+  ];
+}
+
+function summaryOf({ coverage, unexercised }: RaceReport): readonly string[] {
+  return [
+    ...coverage,
+    ...(unexercised.length > 0 ? ['No test exercised these writing functions:'] : []),
+    ...unexercised.map(({ name, path, line }) => `  ${name}  ${path}:${line}`),
+  ];
 }
 
 function stepLines({ steps, nodes }: Failure): readonly string[] {

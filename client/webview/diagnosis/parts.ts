@@ -3,6 +3,7 @@ import { html, type TemplateResult } from 'lit';
 import { splitAtPlaceholders } from '../../../design/investigate/placeholders';
 import type { ToExtension } from '../messages';
 import { linkButton } from '../parts';
+import { inEditor } from '../wording';
 import type { DiagnosisRequest, ShownInvestigation } from './messages';
 
 export interface Page extends ShownInvestigation {
@@ -18,7 +19,9 @@ export function placeLink(page: Page, { path, line }: { readonly path: string; r
 
 /** As `prose`, with the placeholders in its code marked. */
 export function proseWithPlaceholders(text: string): readonly unknown[] {
-  return text.split('`').map((part, index) => (index % 2 === 1 ? html`<code>${marked(part)}</code>` : part));
+  return inEditor(text)
+    .split('`')
+    .map((part, index) => (index % 2 === 1 ? html`<code>${marked(part)}</code>` : part));
 }
 
 function marked(code: string): readonly unknown[] {

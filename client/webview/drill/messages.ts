@@ -12,12 +12,12 @@ export interface ShownDrill {
   /** The id of its item in the Testing view. Empty for a saved history without a drill file. */
   readonly item: string;
   readonly picture: Picture;
-  /** A later run of the drill passed. */
-  readonly hasPassed?: true;
+  /** Why this is not the picture of the drill's last run. */
+  readonly outdated?: string;
 }
 
 /** Raise it when `ShownDrill` changes: a page that was kept in another format is closed. */
-export const shownFormat = 1;
+export const shownFormat = 2;
 
 export type DrillRequest = OpenPlace | { readonly type: 'run-drill' } | { readonly type: 'explain-drill'; readonly rule: string };
 

@@ -3,7 +3,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
 import { bodyOf, type Host, headerOf } from '../../../core/picture/page';
 import { escaped } from '../../../core/text/svg';
-import { passedNotice } from '../parts';
+import { outdatedNotice } from '../parts';
 import { runResultPage } from '../result-page';
 import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from './messages';
 
@@ -21,7 +21,7 @@ export function runDrill(root: HTMLElement): void {
 }
 
 /** `core/picture` escapes every text of the drill. */
-function pageView({ picture, item, hasPassed }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
+function pageView({ picture, item, outdated }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
   const follow = ({ target }: Event): void => {
     const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
     if (isDrillRequest(request)) ask(request);
@@ -30,7 +30,7 @@ function pageView({ picture, item, hasPassed }: ShownDrill, ask: (request: Drill
     <header>
       ${unsafeHTML(headerOf(picture, host))}
       ${item === '' ? nothing : html`<div class="actions"><vscode-button @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button></div>`}
-      ${passedNotice(hasPassed)}
+      ${outdatedNotice(outdated)}
     </header>
     ${unsafeHTML(bodyOf(picture, host))}
   </main>`;

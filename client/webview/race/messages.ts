@@ -21,6 +21,15 @@ export interface Failure extends Place {
   readonly raceFile?: RaceFile;
 }
 
+/** A run of the scenario that had no failure. */
+export interface Outcome {
+  readonly status: 'passed' | 'survived' | 'skipped' | 'inconclusive' | 'not-run';
+  readonly reason?: string;
+  /** What was tried in this scenario, and what the whole run did and did not cover. */
+  readonly tried: readonly string[];
+  readonly coverage: readonly string[];
+}
+
 /** The page keeps it over a reload of the window. */
 export interface ShownRace {
   readonly format: typeof shownFormat;
@@ -29,15 +38,17 @@ export interface ShownRace {
   /** The id of its item in the Testing view. */
   readonly item: string;
   readonly scenario: Partial<Place> & { readonly name: string; readonly notes: readonly string[] };
-  readonly failure: Failure;
+  /** One of the two. */
+  readonly failure?: Failure;
+  readonly outcome?: Outcome;
   /** The scenario is a whole race of a race file, so there is nothing to save. */
   readonly isSaved: boolean;
-  /** A later run of the scenario passed. */
-  readonly hasPassed?: true;
+  /** Why this is not the result of the scenario's last run. */
+  readonly outdated?: string;
 }
 
 /** Raise it when `ShownRace` changes: a page that was kept in another format is closed. */
-export const shownFormat = 1;
+export const shownFormat = 2;
 
 export type RaceRequest = OpenPlace | { readonly type: 'save-race' | 'run-race' | 'explain-race' };
 
@@ -47,6 +58,6 @@ export function isRaceRequest(value: unknown): value is RaceRequest {
 }
 
 export function isShownRace(value: unknown): value is ShownRace {
-  const { format, failure } = Object(value) as Partial<ShownRace>;
-  return format === shownFormat && Array.isArray(failure?.steps);
+  const { format, failure, outcome } = Object(value) as Partial<ShownRace>;
+  return format === shownFormat && Array.isArray(failure?.steps ?? outcome?.tried);
 }

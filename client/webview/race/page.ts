@@ -1,10 +1,11 @@
-/** The page of a race that failed: the steps of both calls side by side, and what they left. Every text becomes a text node. */
+/** The page of a race: the steps of a failure side by side and what they left, or what a later run covered. Every text becomes a text node. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Place } from '../../../core/picture/types';
-import { eyebrow, linkButton, listSection, passedNotice, section, sign, title } from '../parts';
+import { capital } from '../../../core/text/words';
+import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, sign, title } from '../parts';
 import { bullets, prose } from '../prose';
 import { runResultPage } from '../result-page';
-import { isShownRace, type RaceRequest, type ShownRace, type Step } from './messages';
+import { type Failure, isShownRace, type Outcome, type RaceRequest, type ShownRace, type Step } from './messages';
 
 interface Page extends ShownRace {
   ask(request: RaceRequest): void;
@@ -14,13 +15,51 @@ export function runRace(root: HTMLElement): void {
   runResultPage(root, { type: 'race', isShown: isShownRace, view: (shown, ask) => pageView({ ...shown, ask }), arrivesUnasked: true });
 }
 
-function pageView(page: Page): TemplateResult {
-  const { failure, scenario, isSaved, hasPassed, ask } = page;
-  const canSave = !isSaved && failure.raceFile !== undefined;
-  const where = scenario.path === undefined ? nothing : html` · ${placeLink(page, scenario)}`;
+function pageView(page: Page): TemplateResult | typeof nothing {
+  if (page.failure) return failureView(page, page.failure);
+  return page.outcome ? outcomeView(page, page.outcome) : nothing;
+}
+
+const verdicts: Readonly<Record<Outcome['status'], string>> = {
+  passed: 'Passed: no schedule that was tried shows a race.',
+  survived: 'Not a pass: none of your code was checked.',
+  skipped: 'Not a pass: the race was skipped.',
+  inconclusive: 'Inconclusive: the race could not tell.',
+  'not-run': 'Not run.',
+};
+
+function outcomeView(page: Page, { status, reason, tried, coverage }: Outcome): TemplateResult {
+  const { scenario, outdated, ask } = page;
+  const tone = status === 'passed' && !outdated ? 'good' : 'caution';
+  const [cause = '', ...output] = reason?.split('\n') ?? [];
   return html`<main class="page race">
     <header>
-      ${eyebrow('Prove', html`Race · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${where}`)}
+      ${eyebrow('Prove', html`Race${whereOf(page)}`)}
+      ${title(scenario.name, tone)}
+      <div class="callout ${tone}" role="status"><p><strong>${verdicts[status]}</strong></p>${[capital(cause), ...tried].map((line) => (line ? html`<p>${prose(line)}</p>` : nothing))}</div>
+      ${output.length > 0 ? listing('the output', output.join('\n').replace(/^\n+/, '')) : nothing}
+      <div class="actions"><vscode-button @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button></div>
+      ${outdatedNotice(outdated)}
+    </header>
+    ${listSection('Notes', scenario.notes, bullets)}
+    ${listSection(
+      'What the run did and did not cover',
+      coverage.filter((line) => !scenario.notes.includes(line)),
+      bullets,
+    )}
+  </main>`;
+}
+
+function whereOf(page: Page): TemplateResult | typeof nothing {
+  return page.scenario.path === undefined ? nothing : html` · ${placeLink(page, page.scenario)}`;
+}
+
+function failureView(page: Page, failure: Failure): TemplateResult {
+  const { scenario, isSaved, outdated, ask } = page;
+  const canSave = !isSaved && failure.raceFile !== undefined;
+  return html`<main class="page race">
+    <header>
+      ${eyebrow('Prove', html`Race · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
       ${title(prose(failure.message), 'bad')}
       <p>${placeLink(page, failure)} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       <div class="actions">
@@ -28,16 +67,16 @@ function pageView(page: Page): TemplateResult {
         <vscode-button ?secondary=${canSave} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
       </div>
       ${isSaved || canSave ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
-      ${passedNotice(hasPassed)}
+      ${outdatedNotice(outdated)}
     </header>
     ${listSection('Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution"><samp>${text}</samp></li>`)}</ul>`)}
-    ${section('Steps', stepsView(page))}
+    ${section('Steps', stepsView(page, failure))}
     ${listSection('Notes', scenario.notes, bullets)}
   </main>`;
 }
 
-function stepsView(page: Page): TemplateResult {
-  const { steps, calls, nodes, path, line } = page.failure;
+function stepsView(page: Page, failure: Failure): TemplateResult {
+  const { steps, calls, nodes, path, line } = failure;
   const sides = ['a', 'b'] as const;
   const reported = steps.map((step) => step.path === path && step.line === line).lastIndexOf(true);
   return html`<table class="race-steps">
@@ -57,7 +96,7 @@ function stepsView(page: Page): TemplateResult {
 
 function stepView(page: Page, step: Step, isReported: boolean): TemplateResult {
   const { side, node, label, process } = step;
-  const where = [...(process ? [`in ${process}`] : []), ...(page.failure.nodes === 2 && node !== side ? [`on node ${node}`] : [])];
+  const where = [...(process ? [`in ${process}`] : []), ...(page.failure?.nodes === 2 && node !== side ? [`on node ${node}`] : [])];
   return html`<td class="step callout ${side} ${isReported ? 'reported' : ''}">
     <samp>${label}</samp> ${where.length > 0 ? html`<span>${where.join(' ')}</span>` : nothing} ${placeLink(page, step)}
     ${isReported ? html`<strong>${sign('bad')} Reported here</strong>` : nothing}

@@ -1,0 +1,120 @@
+/** Netsplit's messages are worded for its command line. In VS Code, a flag in one of them becomes what the user can do there. */
+import { enumerated } from '../../core/text/words';
+
+/** What a message comes from. `tests` are races from the tests, which have no race file. */
+export type Run = 'race' | 'tests' | 'drill';
+
+/** What stands for a flag. A keyword of the file comes before a setting. */
+interface Way {
+  readonly keyword?: string;
+  /** After `netsplit.`. The editor passes its value as the flag. */
+  readonly setting?: string;
+  readonly words?: string;
+}
+
+const inBoth: Readonly<Record<string, Way>> = {
+  'database-host': { setting: 'lab.databaseHosts' },
+  'node-name': { setting: 'lab.nodeNames' },
+  copy: { setting: 'lab.copy' },
+};
+
+const keywords = (...flags: string[]) => Object.fromEntries(flags.map((flag) => [flag, { keyword: flag.replaceAll('-', '_') }]));
+
+export const ways: Readonly<Record<'race' | 'drill', Readonly<Record<string, Way>>>> = {
+  race: {
+    ...inBoth,
+    ...keywords('setup', 'observe', 'nodes', 'switches'),
+    'from-tests': { words: '“Race the calls from the tests”' },
+    call: { words: 'a race file' },
+    save: { words: '“Save as a race file”' },
+    ignore: { keyword: 'ignore', setting: 'race.ignore' },
+    'pause-in': { keyword: 'pause_in', setting: 'race.pauseIn' },
+    accept: { setting: 'race.accept' },
+    'call-timeout': { setting: 'race.callTimeout' },
+    'max-steps': { setting: 'race.maxSteps' },
+    'max-schedules': { setting: 'race.maxSchedules' },
+    'max-rows': { setting: 'race.maxRows' },
+  },
+  drill: {
+    ...inBoth,
+    ...keywords('nodes', 'split', 'repeat', 'settle', 'setup', 'observe', 'write', 'at-most-one', 'eventually', 'console-name'),
+    scenario: { keyword: 'scenarios' },
+    'no-files': { words: '“Drill the application”' },
+    serial: { setting: 'drill.serial' },
+  },
+};
+
+/** Whole commands, and the clauses in which a flag cannot just be exchanged. */
+const phrases: readonly (readonly [RegExp, string])[] = [
+  [/`netsplit doctor --probe`/g, '“Copy the probe”'],
+  [/`netsplit decide --kind (\w+) --option ([\w-]+)`/g, 'in the wizard, the option “$2” for $1'],
+  [/`netsplit decide --kind (\w+)`/g, 'ask the wizard about the $1'],
+  [/`netsplit race --save`/g, '“Save as a race file”'],
+  [/`netsplit drill --history PATH`/g, 'A drill on the command line'],
+  [/ (?:In a clustered project, )?`netsplit (?:drill --save|check --[a-z-]+)`[^.]*\./g, ''],
+  [/, which --format json lists/g, ''],
+  [/ what to compare: netsplit race --call .*/g, ' what to compare in a race file.'],
+  [/ --pause-in or pause_in/g, ' `pause_in` or the setting `netsplit.race.pauseIn`'],
+  [/ dependencies without --pause-in/g, ' dependencies that are not paused'],
+  [/: --observe must return/g, ': `observe` must return'],
+  [/run with `--nodes 1`, or write/g, 'write'],
+];
+
+/** A word after a flag is its value, unless the sentence goes on with it. */
+const value = String.raw` (?!--|(?:and|or|to|in|on|for|if|with|as|is|are|must|can|cannot|once|says|runs|replays|needs|requires)\b)('[^']*'|[^\s\x60]*[^\s\x60.,;:)])`;
+const flag = `--([a-z][a-z-]*)(?:${value})?`;
+
+/** The user's text stands between quotes or backticks, or follows a colon. Other programs' commands stand between backticks. */
+const piece = new RegExp(
+  String.raw`(?<![\w-])(?:(?:\x60${flag}\x60|${flag})(?:(?: and)? (?=\x60?--))?)+|"[^"]*"|\x60[^\x60]*\x60|: .*`,
+  'g',
+);
+
+/** Without `run`, only whole commands are reworded. Indented lines are a program's output. */
+export function inEditor(text: string, run?: Run): string {
+  const reworded = phrases.reduce((sofar, [pattern, words]) => sofar.replace(pattern, words), text);
+  if (run === undefined || !reworded.includes('--')) return reworded;
+  const inSentence = (sentence: string) =>
+    sentence.replace(piece, (found) => (/^`?--/.test(found) ? (wordingOf(found, run) ?? found) : found));
+  return reworded.replace(/^(?! {2}).+/gm, (line) =>
+    line
+      .split(/(?<=\. )/)
+      .map(inSentence)
+      .join(''),
+  );
+}
+
+/** Undefined if a flag is not Netsplit's. */
+function wordingOf(flags: string, run: Run): string | undefined {
+  const tool = run === 'drill' ? run : 'race';
+  const byPlace = new Map<string, string[]>();
+  for (const [, name = '', given = ''] of flags.matchAll(new RegExp(flag, 'g'))) {
+    const { keyword, setting, words } = (Object.hasOwn(ways[tool], name) && ways[tool][name]) || {};
+    // A placeholder such as NAME says nothing.
+    const shown = /^[A-Z@]*$/.test(given) ? '' : given.replace(/^'(.*)'$/, '$1');
+    const isWritten = keyword !== undefined && !(run === 'tests' && setting);
+    const place = isWritten ? `a ${tool} file` : setting ? `the setting \`netsplit.${setting}\`` : words;
+    if (place === undefined) return undefined;
+    const item = isWritten ? lineOf(keyword, shown) : setting && shown;
+    byPlace.set(place, [...(byPlace.get(place) ?? []), ...(item ? [`\`${item}\``] : [])]);
+  }
+  return enumerated([...byPlace].map(([place, items]) => (items.length > 0 ? `${enumerated(items)} in ${place}` : place)));
+}
+
+/** The line of a file, if the value is written there as it is after the flag, or nearly. */
+function lineOf(keyword: string, given: string): string {
+  if (keyword === 'scenarios' && given) return `scenarios [:${given.replaceAll('-', '_')}]`;
+  return /^\d+$/.test(given) ? `${keyword} ${given}` : keyword;
+}
+
+/** The fields of a run's events that hold Netsplit's own sentences. */
+const worded = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems']);
+
+/** Names, steps, values and headlines are left as they are, and so is a detail that quotes the application. */
+export function withEditorWording<Value>(value: Value, run: Run, field = ''): Value {
+  if (Array.isArray(value)) return value.map((item) => withEditorWording(item, run, field)) as Value;
+  if (typeof value === 'string')
+    return worded.has(field) && !(field === 'details' && value.includes(': ')) ? (inEditor(value, run) as Value) : value;
+  if (typeof value !== 'object' || value === null) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, withEditorWording(item, run, key)])) as Value;
+}

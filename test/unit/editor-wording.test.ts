@@ -1,0 +1,120 @@
+/** In VS Code no message advises a flag of the command line. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import test from 'node:test';
+import { flagsOfCommands } from '../../cli/src/names';
+import { inEditorWords } from '../../client/src/lab/events';
+import { settingsOf } from '../../client/src/lab/settings';
+import { inEditor, type Run, ways } from '../../client/webview/wording';
+import { messagesIn } from '../support/messages';
+
+const tools = ['race', 'drill'] as const;
+const flagsIn = (text: string, command: string) =>
+  [...text.matchAll(/(?<![\w-])--([a-z][a-z-]*)/g)].flatMap(([flag, name = '']) => (flagsOfCommands[command]?.includes(name) ? flag : []));
+const command = /netsplit [a-z]+ [^`.]*--[a-z]/;
+const advice = 'Give the flag a wording in client/webview/wording.ts, and keep it out of what follows a colon in its sentence.';
+
+test('the editor has a wording for each flag that a message of the lab names', () => {
+  const messages = ['lab', 'cli/src/lab', 'cli/src/race', 'cli/src/drill'].flatMap(messagesIn);
+  assert.ok(messages.some(({ text }) => text.includes('--settle')));
+  const left = messages.flatMap(({ file, text }) => {
+    // These answer flags and files that the user wrote in the setting `arguments`.
+    if (/\/(?:options|flags)\.ts$/.test(file) && /^`--|`--render`/.test(text)) return [];
+    const own = tools.filter((tool) => file.includes(tool));
+    return (own.length === 1 ? own : tools).flatMap((tool) => {
+      const shown = inEditor(text, tool);
+      return flagsIn(shown, tool).length > 0 || command.test(shown) ? [`${file}: ${shown}`] : [];
+    });
+  });
+  assert.deepEqual(left, [], `${advice}\n${left.join('\n')}`);
+});
+
+test('and for each that a diagnosis, the wizard or the page of a rule names', () => {
+  const pages = readdirSync('docs/rules').map((name) => ({ file: name, text: readFileSync(`docs/rules/${name}`, 'utf8') }));
+  const messages = [
+    ...['design/investigate', 'design/decide', 'design/evaluate', 'client/src', 'core/teach'].flatMap(messagesIn),
+    ...pages,
+  ];
+  const left = messages.flatMap(({ file, text }) => {
+    const tool = tools.find((each) => file.startsWith(`${each}-`));
+    const shown = inEditor(text, tool);
+    // Other programs have flags of the same names, but within their commands.
+    const isAdvised =
+      file.startsWith('design/investigate') && flagsIn(shown.replace(/`[^-`][^`]*`/g, ''), 'doctor').length > 0 && /\.$/.test(shown);
+    return command.test(shown) || isAdvised || (tool && flagsIn(shown, tool).length > 0) ? [`${file}: ${shown}`] : [];
+  });
+  assert.deepEqual(left, [], `${advice}\n${left.join('\n')}`);
+});
+
+test('a flag becomes a line of the file, a setting or a command', () => {
+  const cases: readonly (readonly [Run | undefined, string, string])[] = [
+    ['drill', 'It waited 12.1 s. Use --settle to wait longer.', 'It waited 12.1 s. Use `settle` in a drill file to wait longer.'],
+    ['drill', 'Not watched: state. Use --observe and --write.', 'Not watched: state. Use `observe` and `write` in a drill file.'],
+    ['drill', 'Try --scenario boot-together --repeat 10.', 'Try `scenarios [:boot_together]` and `repeat 10` in a drill file.'],
+    [
+      'drill',
+      'Run it with --node-name a@x.y --node-name b@x.y --nodes 2, or not.',
+      'Run it with `a@x.y` and `b@x.y` in the setting `netsplit.lab.nodeNames` and `nodes 2` in a drill file, or not.',
+    ],
+    ['race', 'Allow it with --database-host db.', 'Allow it with `db` in the setting `netsplit.lab.databaseHosts`.'],
+    ['race', 'Add --pause-in NAME.', 'Add `pause_in` in a race file.'],
+    ['tests', 'Add `--pause-in NAME`.', 'Add the setting `netsplit.race.pauseIn`.'],
+    ['tests', '--from-tests runs mix test.', '“Race the calls from the tests” runs mix test.'],
+    [undefined, 'Run the script of `netsplit doctor --probe` there.', 'Run the script of “Copy the probe” there.'],
+  ];
+  for (const [run, text, shown] of cases) assert.equal(inEditor(text, run), shown);
+});
+
+test('the user’s text and the flags of other programs stay', () => {
+  for (const text of [
+    'Fix it so that `MIX_ENV=dev mix run --no-halt` keeps running.',
+    'Start it with `--sname`, or with --constructor.',
+    'Run `mix shop.seed --repeat 3`.',
+    '"uses --nodes" was never true.',
+    'The first answer: {:error, :use --nodes}.',
+    'The setup fails.\n\n    Pass --nodes 3.',
+    'a--nodes',
+  ])
+    assert.equal(inEditor(text, 'drill'), text);
+  const own = 'Use --settle to wait longer.';
+  const failure = { message: own, steps: [{ text: own }], details: [`Shop crashed on node a: Wrong. ${own}`, own] };
+  const event = (details: readonly string[], notes: readonly string[]) =>
+    ({ type: 'finished', scenario: { name: own, notes, failures: [{ ...failure, details }] } }) as never;
+  const shown = inEditor(own, 'drill');
+  assert.deepEqual(inEditorWords(event(failure.details, [own]), { tool: 'drill', args: [] }), event([failure.details[0]!, shown], [shown]));
+});
+
+test('a wrong value is reported where the user wrote it', () => {
+  const errorWith = (...args: string[]) =>
+    inEditorWords({ type: 'error', message: '`--max-rows` must be a number.' }, { tool: 'race', args });
+  assert.deepEqual(errorWith('--max-rows', 'x'), { type: 'error', message: '`--max-rows` must be a number.' });
+  assert.deepEqual(errorWith('--max-rows=x'), { type: 'error', message: 'the setting `netsplit.race.maxRows` must be a number.' });
+});
+
+test('each setting that is advised exists, needs a trusted workspace, and is passed as its flag', () => {
+  const { contributes, capabilities } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const { properties } = contributes.configuration;
+  for (const tool of tools) {
+    for (const [flag, { setting }] of Object.entries(ways[tool])) {
+      if (!setting) continue;
+      assert.ok(properties[`netsplit.${setting}`] && flagsOfCommands[tool]?.includes(flag), flag);
+      assert.ok(capabilities.untrustedWorkspaces.restrictedConfigurations.includes(`netsplit.${setting}`), setting);
+    }
+    assert.deepEqual(settingsOf(tool, (setting) => properties[`netsplit.${setting}`].default).args, []);
+  }
+  const values: Record<string, unknown> = {
+    'lab.databaseHosts': ['db', '--save'],
+    'race.maxRows': 5,
+    'race.maxSteps': 7,
+    'race.arguments': ['--max-steps', '9'],
+    'drill.serial': true,
+  };
+  const hosts = ['--database-host=db', '--database-host=--save'];
+  assert.deepEqual(
+    tools.map((tool) => settingsOf(tool, (setting) => values[setting]).args),
+    [
+      [...hosts, '--max-rows=5', '--max-steps', '9'],
+      [...hosts, '--serial'],
+    ],
+  );
+});
