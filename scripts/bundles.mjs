@@ -42,6 +42,12 @@ const gzippedWasm = (decoder) => ({
   },
 });
 
+/** Elixir without its docs and comments. Lines keep their numbers, and other heredocs their text. */
+function withoutProse(source) {
+  const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
+  return source.replace(pieces, (piece, heredoc) => heredoc ?? piece.replace(/.+/g, ''));
+}
+
 /** `netsplit:agent` is the source of the lab's agent, which is compiled by the user's Elixir. */
 const agentSources = {
   name: 'agent-sources',
@@ -50,7 +56,7 @@ const agentSources = {
     build.onLoad({ filter: /^agent$/, namespace: 'netsplit' }, () => {
       const folder = path.join(root, 'lab/agent/lib');
       const files = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith('.ex'));
-      const sources = Object.fromEntries(files.sort().map((file) => [file, readFileSync(path.join(folder, file), 'utf8')]));
+      const sources = Object.fromEntries(files.sort().map((file) => [file, withoutProse(readFileSync(path.join(folder, file), 'utf8'))]));
       return { contents: `export default ${JSON.stringify(sources)};` };
     });
   },
@@ -62,6 +68,17 @@ const withoutForms = {
   setup(build) {
     build.onLoad({ filter: /\bmodelcontextprotocol\b.+\bajv-provider\.js$/ }, () => ({
       contents: 'export class AjvJsonSchemaValidator {}',
+    }));
+  },
+};
+
+/** That SDK also takes schemas of Zod 3. Netsplit's are all of Zod 4. */
+const withoutZod3 = {
+  name: 'without-zod-3',
+  setup(build) {
+    build.onResolve({ filter: /^(?:zod\/v3|zod-to-json-schema)$/ }, () => ({ path: 'zod-3', namespace: 'absent' }));
+    build.onLoad({ filter: /^zod-3$/, namespace: 'absent' }, () => ({
+      contents: 'function absent() { throw new Error("Zod 3 is not bundled."); }\nexport { absent as object, absent as zodToJsonSchema };',
     }));
   },
 };
@@ -107,7 +124,7 @@ const commonjs = {
 };
 
 /** Without `import()`, which starts Node's loader of modules and does not work in code that is loaded as bytecode. */
-const script = { ...commonjs, plugins: [...commonjs.plugins, parserAsCommonjs], supported: { 'dynamic-import': false } };
+const script = { ...commonjs, plugins: [...commonjs.plugins, parserAsCommonjs, withoutZod3], supported: { 'dynamic-import': false } };
 
 /** One file for a worker or a web page, which has no modules to load; the parser is never asked for its own address. */
 const browser = {
@@ -125,7 +142,7 @@ const browser = {
 const everywhere = {
   ...commonjs,
   conditions: ['node', 'browser', 'module'],
-  plugins: [...browser.plugins, withoutForms, withoutBuffer],
+  plugins: [...browser.plugins, withoutForms, withoutZod3, withoutBuffer],
   // Its other build asks Node for what it does not need.
   alias: { yaml: path.join(root, 'node_modules/yaml/browser/index.js') },
   banner: {
