@@ -1,106 +1,87 @@
-/** Reads and replaces what the scratch databases hold. */
-import { LabError } from '../error';
-import type { Database, Row, Scratch, Snapshot, Table } from './database';
-import { type Catalog, catalogQuery, idRangesStatement, literal, restoreStatement, rowsQuery, snapshotQuery } from './sql';
-
-/** Runs a statement and returns the first column of its rows. */
-export type Query = (sql: string) => Promise<readonly string[]>;
-
-export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
-  readonly versionsTables: readonly string[];
-  readonly query: Query;
-  /** On the server's maintenance database. */
-  readonly queryServer: Query;
-}
+/** The scratch databases of a run as one `Database`. */
+import type { Created, Database, Row, Scratch, Snapshot, Table, Uncompared } from './database';
+import { literal } from './quote';
+import { type Connected, ScratchDatabase } from './scratch';
 
 export class ScratchDatabases implements Database {
-  readonly #parts: { readonly database: Connected; catalog: Catalog; isPrepared?: boolean }[];
   initial: Snapshot = {};
+  /** How many id ranges the tables of the migrations take. */
+  #ranges = 0;
 
-  private constructor(databases: readonly Connected[]) {
-    this.#parts = databases.map((database) => ({ database, catalog: { tables: [], sequences: [] } }));
-  }
+  private constructor(private readonly parts: readonly ScratchDatabase[]) {}
 
   /** Call it after the migrations. */
   static async open(databases: readonly Connected[]): Promise<Database> {
-    const opened = new ScratchDatabases(databases);
-    await opened.#readCatalogs();
-    let ranges = 0;
-    for (const { database, catalog } of opened.#parts) {
-      await database.query(idRangesStatement(catalog, ranges));
-      ranges += catalog.sequences.filter(({ isId }) => isId).length;
-    }
+    const opened = new ScratchDatabases(await Promise.all(databases.map((database) => ScratchDatabase.open(database))));
+    for (const part of opened.parts) opened.#ranges = await part.moveIds('migrated', opened.#ranges);
     opened.initial = await opened.snapshot();
     return opened;
   }
 
   get scratches(): readonly Scratch[] {
-    return this.#parts.map(({ database: { id, repos, name }, catalog }) => ({ id, repos, name, snapshotQuery: snapshotQuery(catalog) }));
+    return this.parts.map(({ connected: { id, repos, name }, snapshotQuery }) => ({ id, repos, name, snapshotQuery }));
   }
 
   get tables(): readonly Table[] {
-    const tables = this.#parts.flatMap(({ database, catalog }) =>
-      catalog.tables.map(({ name, primaryKey, foreignKeys }) => ({
-        name: this.#qualified(database, name),
+    const tables = this.parts.flatMap((part) =>
+      part.catalog.tables.map(({ name, primaryKey, foreignKeys }) => ({
+        name: this.#qualified(part, name),
         primaryKey: primaryKey ?? [],
-        foreignKeys: (foreignKeys ?? []).map(({ columns, table }) => ({ columns, table: this.#qualified(database, table) })),
+        foreignKeys: (foreignKeys ?? []).map(({ columns, table }) => ({ columns, table: this.#qualified(part, table) })),
       })),
     );
     return [...new Map(tables.map((table) => [table.name, table])).values()];
   }
 
-  async snapshot(): Promise<Snapshot> {
-    await this.#readCatalogs();
-    const entries = this.#parts.map(async ({ database, catalog }) => [database.id, (await database.query(snapshotQuery(catalog)))[0]]);
-    return Object.fromEntries(await Promise.all(entries));
+  get created(): readonly Created[] {
+    return this.parts.flatMap(({ catalog }) => catalog.created);
   }
 
-  async restore(snapshot: Snapshot): Promise<void> {
-    for (const { database, catalog } of this.#parts)
-      await database.query(restoreStatement(catalog, snapshot[database.id] ?? this.initial[database.id] ?? '{}'));
+  async snapshot(): Promise<Snapshot> {
+    return Object.fromEntries(await Promise.all(this.parts.map(async (part) => [part.connected.id, await part.snapshot()])));
+  }
+
+  async restore(snapshot: Snapshot): Promise<{ droppedTypes: boolean }> {
+    let droppedTypes = false;
+    for (const part of this.parts) {
+      const { id } = part.connected;
+      if (await part.restore(snapshot[id] ?? this.initial[id] ?? '{}')) droppedTypes = true;
+    }
+    return { droppedTypes };
+  }
+
+  async adopt(): Promise<void> {
+    let next = this.#ranges;
+    for (const part of this.parts) next = await part.moveIds('added', next);
   }
 
   async rows(): Promise<Readonly<Record<string, readonly Row[]>>> {
-    const all = new Map<string, readonly Row[]>();
-    for (const { database, catalog } of this.#parts) {
-      const found: Record<string, readonly Row[]> = JSON.parse((await database.query('EXECUTE netsplit_rows'))[0] ?? '{}');
-      for (const table of catalog.tables) {
-        const [name, rows] = [this.#qualified(database, table.name), found[table.sql]];
-        if (rows) all.set(name, (all.get(name) ?? []).concat(rows));
-      }
-    }
+    const all: [string, readonly Row[]][] = [];
+    for (const part of this.parts) for (const [name, rows] of await part.rows()) all.push([this.#qualified(part, name), rows]);
     return Object.fromEntries(all);
+  }
+
+  async uncompared(): Promise<readonly Uncompared[]> {
+    const all: Uncompared[] = [];
+    for (const part of this.parts) {
+      const changes = await part.changes();
+      for (const { name, kind } of part.catalog.uncompared) all.push({ name: this.#qualified(part, name), kind, version: changes[name] });
+    }
+    return all;
   }
 
   async lockWaits(): Promise<number> {
     let count = 0;
-    for (const { database } of this.#parts) {
-      const waiting = await database.queryServer(`
+    for (const { connected } of this.parts) {
+      const waiting = await connected.queryServer(`
         SELECT DISTINCT pid::text FROM pg_locks JOIN pg_stat_activity USING (pid)
-        WHERE NOT granted AND datname = ${literal(database.name)} AND usename IS NOT NULL AND cardinality(pg_blocking_pids(pid)) > 0`);
+        WHERE NOT granted AND datname = ${literal(connected.name)} AND usename IS NOT NULL AND cardinality(pg_blocking_pids(pid)) > 0`);
       count += waiting.length;
     }
     return count;
   }
 
-  #qualified({ id }: Connected, table: string): string {
-    return this.#parts.length > 1 ? `${id}:${table}` : table;
-  }
-
-  async #readCatalogs(): Promise<void> {
-    for (const part of this.#parts) {
-      const [json = ''] = await part.database.query(catalogQuery(part.database.versionsTables));
-      part.catalog = JSON.parse(json);
-      // The rows are read after each schedule, and planning that query takes longer than running it.
-      if (part.isPrepared) await part.database.query('DEALLOCATE netsplit_rows');
-      await part.database.query(`PREPARE netsplit_rows AS ${rowsQuery(part.catalog)}`);
-      part.isPrepared = true;
-      const hidden = part.catalog.tables.find(({ restricted }) => restricted);
-      if (hidden)
-        throw new LabError(
-          `row-level security hides rows of ${hidden.name} from the user of ${part.database.id}, so the lab cannot compare or restore them. ` +
-            'Use a database user with BYPASSRLS.',
-        );
-    }
+  #qualified({ connected }: ScratchDatabase, table: string): string {
+    return this.parts.length > 1 ? `${connected.id}:${table}` : table;
   }
 }

@@ -1,6 +1,6 @@
 /** What the rest of the lab sees of the scratch databases. */
 
-/** The rows and sequences of each scratch database, by `Scratch.id`. Plain data, valid in any run with the same migrations. */
+/** The rows, the sequences and what was created after the migrations, of each scratch database, by `Scratch.id`. Plain data, valid in any run with the same migrations. */
 export type Snapshot = Readonly<Record<string, string>>;
 
 /** Column values as text: JSON for arrays and composite values, `null` for NULL. */
@@ -11,6 +11,21 @@ export interface Table {
   readonly name: string;
   readonly primaryKey: readonly string[];
   readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[];
+}
+
+/** A schema, or a table in it, that was created after the migrations. */
+export interface Created {
+  readonly schema: string;
+  readonly table: string | null;
+}
+
+/** What can be written, but is neither compared nor restored. */
+export interface Uncompared {
+  readonly name: string;
+  /** Such as `materialized view`. */
+  readonly kind: string;
+  /** It differs after a write. `undefined` if the table cannot be read. */
+  readonly version: string | undefined;
 }
 
 /** One scratch database. Repos that are configured for the same database share it. */
@@ -26,14 +41,21 @@ export interface Scratch {
 
 export interface Database {
   readonly scratches: readonly Scratch[];
-  /** Without the table of migration versions. */
+  /** As of the last `rows`, `restore` or `adopt`. Without the table of migration versions. */
   readonly tables: readonly Table[];
+  /** Likewise. The oldest come first. */
+  readonly created: readonly Created[];
   /** The state after the migrations, with the rows that they wrote. */
   readonly initial: Snapshot;
-  /** Also picks up tables that were created since the last snapshot. */
   snapshot(): Promise<Snapshot>;
-  /** Replaces all rows and sequences, without firing triggers. A database that the snapshot lacks gets its initial state. */
-  restore(snapshot: Snapshot): Promise<void>;
+  /**
+   * Replaces all rows and sequences, without firing triggers, and drops or creates what was added after the migrations. A database that the snapshot
+   * lacks gets its initial state. After `droppedTypes`, the statements that the application has prepared may fail.
+   */
+  restore(snapshot: Snapshot): Promise<{ readonly droppedTypes: boolean }>;
+  /** Gives id ranges to the tables that were created after the migrations. */
+  adopt(): Promise<void>;
+  uncompared(): Promise<readonly Uncompared[]>;
   /** The committed rows of each table that has any, in no particular order. */
   rows(): Promise<Readonly<Record<string, readonly Row[]>>>;
   /** How many connections to the scratch databases wait for a lock that another connection holds. */

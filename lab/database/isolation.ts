@@ -8,10 +8,12 @@ import type { Project } from '../nodes/project';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { Run } from '../nodes/run';
 import { AgentError, type Vm } from '../nodes/vm';
-import { type Connected, type Query, ScratchDatabases } from './contents';
+import { ScratchDatabases } from './contents';
 import type { Database } from './database';
+import { type Migrated, type MigrationPlan, migrationNotes, planMigrations } from './migrations';
 import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from './ownership';
 import { type Group, planDatabases, type Repo, serverOf, type Target, unsupportedAdapter } from './plan';
+import type { Connected, Query } from './scratch';
 
 interface Route {
   /** The Repo whose user created the database. */
@@ -35,7 +37,7 @@ const connect = request<{ id: string; repo: string; database: string | null }, n
 const query = request<{ id: string; sql: string }, readonly (readonly [string])[]>('Netsplit.Database', 'query');
 const create = request<{ id: string; repo: string; database: string; drop: readonly string[] }, null>('Netsplit.Database', 'create');
 const copy = request<{ id: string; sql: string; drop: readonly string[] }, null>('Netsplit.Database', 'copy');
-const migrate = request<{ repo: string; structure: boolean }, null>('Netsplit.Database', 'migrate');
+const migrate = request<MigrationPlan, Migrated>('Netsplit.Database.Migrations', 'run');
 const install = request<{ routes: readonly Route[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
 const verify = request<NoArgument, null>('Netsplit.Database.Guard', 'verify');
 const refused = event<Refusal>('database_refused');
@@ -94,10 +96,14 @@ export async function isolateDatabases(
   }
   await guard(keeper, 'node');
   for (const group of groups) {
-    for (const { name } of group.filter(({ readOnly }) => !readOnly)) {
-      run.progress(`Migrating ${name}`);
-      const structure = JSON.stringify(project.aliases.projects).includes('ecto.load') && name === group[0].name;
-      await keeper.call(migrate, { repo: name, structure }).catch(explain((reason) => migrationAdvice(name, reason, project.mixEnv)));
+    let isMigrated = false;
+    for (const repo of group.filter(({ readOnly }) => !readOnly)) {
+      run.progress(`Migrating ${repo.name}`);
+      const plan = planMigrations(repo, project.aliases, project.mixEnv, repo === group[0]);
+      const migrated = await keeper.call(migrate, plan).catch(explain((reason) => migrationAdvice(repo.name, reason, project.mixEnv)));
+      // A further Repo of a database needs no migrations of its own.
+      if (migrated.found || !isMigrated) for (const note of migrationNotes(plan, migrated)) run.progress(note);
+      isMigrated ||= migrated.found;
     }
   }
   if (asTemplate) return { database: undefined, guard, template: await templateOf(run, keeper, parts) };
@@ -173,8 +179,9 @@ async function createScratch(run: Run, keeper: Vm, group: Group): Promise<Connec
           () => `cannot connect to PostgreSQL at ${server} as ${repo} is configured. Start the server, or correct the configuration.`,
         ),
       );
-    const failed = explain(() => `a statement on the scratch database of ${repo} failed. Check the server at ${server}.`);
-    return async (sql) => (await keeper.call(query, { id, sql }).catch(failed)).map(([value]) => value);
+    const failed = `a statement on the scratch database of ${repo} failed. Check the server at ${server}.`;
+    const adviceOf = (advice: string) => (reason: string) => (/ConnectionError|admin_shutdown|\(exit\)/.test(reason) ? failed : advice);
+    return async (sql, advice = failed) => (await keeper.call(query, { id, sql }).catch(explain(adviceOf(advice)))).map(([value]) => value);
   };
 
   const queryServer = await open(`server ${name}`, null);
@@ -206,7 +213,7 @@ async function createScratch(run: Run, keeper: Vm, group: Group): Promise<Connec
   };
   // A template is never queried, and must have no connection.
   let connection: Promise<Query> | undefined;
-  const queryScratch: Query = async (sql) => (await (connection ??= openScratch()))(sql);
+  const queryScratch: Query = async (sql, advice) => (await (connection ??= openScratch()))(sql, advice);
   const versionsTables = group.map(({ versionsTable = 'schema_migrations' }) => versionsTable);
   return { id: repo, repos: group.map((member) => member.name), name, versionsTables, query: queryScratch, queryServer };
 }

@@ -19,10 +19,15 @@ export interface Repo {
   readonly adapter: string;
   /** Whether it is in `:ecto_repos`. */
   readonly listed: boolean;
+  /** The applications that list it. */
+  readonly listedBy: readonly string[];
   /** Why its configuration cannot be read; the other fields are then missing. */
   readonly error?: string;
   /** Whether its configuration names a database. */
   readonly configured?: boolean;
+  /** Its `:otp_app`, and its directory in that application. */
+  readonly application?: string;
+  readonly priv?: string;
   readonly readOnly?: boolean;
   readonly target?: Target | null;
   readonly versionsTable?: string;
@@ -41,7 +46,10 @@ export function serverOf({ addresses }: Target): string {
 
 /** `localhost` and `127.0.0.1` are one server. */
 function keyOf({ addresses, database }: Target): string {
-  return JSON.stringify([database, addresses.map(({ host, port }) => [/^(?:127\.0\.0\.1|::1)$/.test(host) ? 'localhost' : host, port])]);
+  return JSON.stringify([
+    database,
+    addresses.map(({ host, port }) => [/^(?:127\.0\.0\.1|::1)$/.test(host) ? 'localhost' : host.toLowerCase(), port]),
+  ]);
 }
 
 export function unsupportedAdapter(repo: string, adapter: string): LabError {

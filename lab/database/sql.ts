@@ -1,99 +1,90 @@
 /** The statements that read and replace the contents of a scratch database. The owner of the tables can run them all. */
-import { randomBytes } from 'node:crypto';
 import { idRange } from '../history/ids';
-
-export interface CatalogTable {
-  /** Quoted and qualified. */
-  readonly sql: string;
-  /** For people. A partition has the name of its root. */
-  readonly name: string;
-  /** Quoted, without the generated ones. */
-  readonly columns: readonly string[] | null;
-  readonly primaryKey: readonly string[] | null;
-  readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[] | null;
-  /** The user's triggers and rules that are on, such as `TRIGGER audit`. */
-  readonly hooks: readonly { readonly sql: string; readonly always: boolean }[] | null;
-  /** Whether row-level security hides rows from this user. */
-  readonly restricted: boolean;
-}
-
-export interface Catalog {
-  readonly tables: readonly CatalogTable[];
-  /** `isId`: it belongs to a column and can count through `idRange`. */
-  readonly sequences: readonly { readonly sql: string; readonly isId: boolean }[];
-}
+import { type Additions, additionsSql, fingerprintSql } from './additions';
+import { type Catalog, relationsSql } from './catalog';
+import { block, literal } from './quote';
 
 /** Rows are in PostgreSQL's text form, which every type reads back exactly. A sequence is its last value and whether that was used. */
-export interface Contents {
+export interface Contents extends Additions {
   readonly tables: Readonly<Record<string, readonly string[]>> | null;
   readonly sequences: Readonly<Record<string, readonly [string, boolean]>> | null;
+  /** The columns of each added table, quoted and in order; `null` stands for a generated one. */
+  readonly columns?: Readonly<Record<string, readonly (string | null)[]>> | null;
+  /** By table: the versions of the migrations that ran after the lab's. */
+  readonly versions?: Readonly<Record<string, readonly string[]>> | null;
 }
 
-export const literal = (text: string) => `E'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
-
-const nameOf = (oid: string) => `(
-  SELECT CASE WHEN nspname = 'public' THEN relname::text ELSE nspname || '.' || relname END
-  FROM pg_class r JOIN pg_namespace s ON s.oid = relnamespace WHERE r.oid = coalesce(pg_partition_root(${oid}), ${oid}))`;
-
-const keyColumns =
-  '(SELECT json_agg(attname ORDER BY array_position(conkey, attnum)) FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (conkey))';
-
-/** Returns a `Catalog` as JSON. It leaves out what extensions own, and the tables of migration versions. */
-export function catalogQuery(versionsTables: readonly string[]): string {
-  return `
-  WITH relations AS (
-    SELECT c.oid, relkind, format('%I.%I', nspname, relname) AS sql FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-    WHERE relkind IN ('r', 'S') AND nspname !~ '^pg_' AND nspname <> 'information_schema'
-      AND relname NOT IN (${versionsTables.map(literal).join(', ')})
-      AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e'))
-  SELECT json_build_object(
-    'tables', (SELECT coalesce(json_agg(json_build_object(
-      'sql', sql,
-      'name', ${nameOf('c.oid')},
-      'restricted', row_security_active(c.oid),
-      'columns', (SELECT json_agg(quote_ident(attname) ORDER BY attnum) FROM pg_attribute
-        WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
-      'primaryKey', (SELECT ${keyColumns} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'),
-      'foreignKeys', (SELECT json_agg(json_build_object('columns', ${keyColumns}, 'table', ${nameOf('confrelid')}) ORDER BY conname)
-        FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'),
-      'hooks', (SELECT json_agg(json_build_object('sql', hook, 'always', mode = 'A')) FROM (
-        SELECT format('TRIGGER %I', tgname), tgenabled FROM pg_trigger WHERE tgrelid = c.oid
-          AND NOT EXISTS (SELECT FROM pg_constraint k WHERE k.oid = tgconstraint AND contype <> 't')
-        UNION ALL SELECT format('RULE %I', rulename), ev_enabled FROM pg_rewrite WHERE ev_class = c.oid
-      ) hooks (hook, mode) WHERE mode IN ('O', 'A'))
-    ) ORDER BY sql), '[]') FROM relations c WHERE relkind = 'r'),
-    'sequences', (SELECT coalesce(json_agg(json_build_object(
-      'sql', sql,
-      'isId', seqincrement > 0 AND seqmin < ${idRange.first} AND seqmax >= ${idRange.end}
-        AND EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype IN ('a', 'i'))
-    ) ORDER BY sql), '[]') FROM relations c JOIN pg_sequence ON seqrelid = c.oid)
-  )::text`;
+/** A database as its migrations left it. */
+export interface Migrated {
+  readonly catalog: Catalog;
+  /** Objects with a higher OID are additions. */
+  readonly mark: string;
+  /** By table. */
+  readonly versions: Readonly<Record<string, readonly string[]>>;
 }
 
-/** A JSON object of the values that are not NULL. */
-function objectOf(entries: readonly (readonly [key: string, query: string])[]): string {
-  if (entries.length === 0) return 'NULL::json';
+/** The one value of a query that is built at run time. Unlike a function, this leaves nothing in the database. */
+const evaluated = (query: string) => `convert_from(decode((xpath('/row/v/text()', query_to_xml(
+  'SELECT encode(convert_to((' || ${query} || ')::text, ''UTF8''), ''hex'') AS v', false, true, '')))[1]::text, 'hex'), 'UTF8')`;
+
+/** A JSON object of the values that are not NULL. `more` is a query for further keys and values. */
+function objectOf(entries: readonly (readonly [key: string, query: string])[], more?: string): string {
   const values = entries.map(([key, query]) => `(${literal(key)}, (${query}))`).join(', ');
-  return `(SELECT json_object_agg(k, v) FROM (VALUES ${values}) entries (k, v) WHERE v IS NOT NULL)`;
+  const parts = [...(entries.length > 0 ? [`VALUES ${values}`] : []), ...(more ? [more] : [])];
+  if (parts.length === 0) return 'NULL::json';
+  return `(SELECT json_object_agg(k, v) FROM (${parts.join(' UNION ALL ')} OFFSET 0) entries (k, v) WHERE v IS NOT NULL)`;
 }
 
-export function snapshotQuery({ tables, sequences }: Catalog): string {
-  const rows = objectOf(tables.map(({ sql }) => [sql, `SELECT json_agg(ROW(t.*)::text) FROM ONLY ${sql} t`]));
-  const values = objectOf(sequences.map(({ sql }) => [sql, `SELECT json_build_array(last_value::text, is_called) FROM ${sql}`]));
-  return `SELECT json_build_object('tables', ${rows}, 'sequences', ${values})::text`;
+const isNotAmong = (versions: readonly string[]) => `version::text <> ALL (ARRAY[${versions.map(literal).join(', ')}]::text[])`;
+
+/** An expression for the versions in these tables, apart from the `known` ones, as JSON. */
+export function versionsSql(tables: readonly string[], known: Migrated['versions'] = {}): string {
+  return objectOf(tables.map((sql) => [sql, `SELECT json_agg(version::text) FROM ${sql} WHERE ${isNotAmong(known[sql] ?? [])}`]));
 }
+
+/** Returns `Contents` as JSON. It finds the additions by itself, so it also sees those of a transaction that is still open. */
+export function snapshotQuery({ catalog, mark, versions }: Migrated): string {
+  const read = (role: string, all: readonly { readonly sql: string }[], query: (sql: string) => string) =>
+    objectOf(
+      all.map(({ sql }) => [sql, query(sql)]),
+      `SELECT sql, ${evaluated(`format(${literal(query('%s'))}, sql)`)}::json FROM added WHERE role = '${role}'`,
+    );
+  return `
+  WITH added AS MATERIALIZED (${relationsSql([''], mark)} AND c.oid > ${mark})
+  SELECT json_build_object(
+    'tables', ${read('table', catalog.tables, (sql) => `SELECT json_agg(ROW(t.*)::text) FROM ONLY ${sql} t`)},
+    'sequences', ${read('sequence', catalog.sequences, (sql) => `SELECT json_build_array(last_value::text, is_called) FROM ${sql}`)},
+    'columns', (SELECT json_object_agg(sql, (SELECT json_agg(CASE WHEN attgenerated = '' THEN quote_ident(attname) END ORDER BY attnum)
+      FROM pg_attribute WHERE attrelid = added.oid AND attnum > 0 AND NOT attisdropped)) FROM added WHERE role = 'table'),
+    'versions', ${versionsSql(catalog.versions, versions)},
+    'additions', ${additionsSql(mark)},
+    'searchPath', current_setting('search_path'))::text`;
+}
+
+/** Returns `Additions` as JSON. */
+export const additionsQuery = (mark: string) => `SELECT json_build_object('additions', ${additionsSql(mark)})::text`;
+
+export const fingerprintQuery = (mark: string) => `SELECT ${fingerprintSql(mark)}`;
+
+/** `json` accepts the escapes of NUL and of half a surrogate pair, and `jsonb` does not. This makes plain text of them. */
+const storable = `regexp_replace(to_json(t.*)::text, ${literal(String.raw`(?<!\\)((?:\\\\)*)\\(?=u0000|u[dD][89a-fA-F])`)}, ${literal(String.raw`\1\\\\`)}, 'g')::jsonb`;
 
 /** Returns the rows by `CatalogTable.sql` as JSON. */
 export function rowsQuery({ tables }: Catalog): string {
-  const row = `(SELECT coalesce(json_object_agg(key, value), '{}') FROM jsonb_each_text(to_jsonb(t.*)))`;
-  return `SELECT coalesce(${objectOf(tables.map(({ sql }) => [sql, `SELECT json_agg(${row}) FROM ONLY ${sql} t`]))}, '{}')::text`;
+  const row = (hasJson: boolean) =>
+    `(SELECT coalesce(json_object_agg(key, value), '{}') FROM jsonb_each_text(${hasJson ? storable : 'to_jsonb(t.*)'}))`;
+  return `SELECT coalesce(${objectOf(tables.map(({ sql, hasJson }) => [sql, `SELECT json_agg(${row(hasJson)}) FROM ONLY ${sql} t`]))}, '{}')::text`;
 }
 
-/** Moves each id sequence to its own range, starting with range number `first`. A sequence that is already beyond it stays. */
-export function idRangesStatement({ sequences }: Catalog, first: number): string {
+/** Returns JSON with a text for each uncompared table, by name, that changes when the table does. */
+export function changesQuery({ uncompared }: Catalog): string {
+  return `SELECT coalesce(${objectOf(uncompared.flatMap(({ name, changes }) => (changes ? [[name, changes] as const] : [])))}, '{}')::text`;
+}
+
+/** Moves each sequence to its own range, starting with range number `first`. A sequence that is already beyond it stays. */
+export function idRangesStatement(sequences: readonly string[], first: number): string {
   const statements = sequences
-    .filter(({ isId }) => isId)
-    .map(({ sql }, index) => ({ sql, start: idRange.first + (first + index) * idRange.size }))
+    .map((sql, index) => ({ sql, start: idRange.first + (first + index) * idRange.size }))
     .filter(({ start }) => start < idRange.end)
     .map(({ sql, start }) => `PERFORM setval(${literal(sql)}, greatest(last_value, ${start})) FROM ${sql}`);
   return block(statements);
@@ -103,8 +94,7 @@ export function idRangesStatement({ sequences }: Catalog, first: number): string
  * Foreign keys are checked at the end of a statement. So one statement deletes from all tables and one inserts into all, which works for cycles
  * too and, unlike `session_replication_role`, needs no superuser.
  */
-export function restoreStatement({ tables, sequences }: Catalog, snapshot: string): string {
-  const contents: Contents = JSON.parse(snapshot);
+export function restoreStatement({ tables, sequences, obstacles }: Catalog, { versions }: Migrated, contents: Contents): string {
   const together = (statements: readonly string[]) =>
     statements.length === 0 ? [] : [`WITH ${statements.map((sql, index) => `s${index} AS (${sql})`).join(', ')} SELECT 1 INTO done`];
   const inserts = tables.flatMap(({ sql, columns }) => {
@@ -113,15 +103,18 @@ export function restoreStatement({ tables, sequences }: Catalog, snapshot: strin
     const source = `unnest(ARRAY[${rows.map(literal).join(', ')}]::${sql}[])`;
     return [`INSERT INTO ${sql} (${columns.join(', ')}) OVERRIDING SYSTEM VALUE SELECT ${columns.join(', ')} FROM ${source}`];
   });
-  const hooks = tables.flatMap(({ sql: table, hooks }) => (hooks ?? []).map((hook) => ({ table, ...hook })));
   return block([
     `SET LOCAL lock_timeout = '20s'`,
-    ...hooks.map(({ table, sql }) => `ALTER TABLE ONLY ${table} DISABLE ${sql}`),
+    ...obstacles.map(({ off }) => off),
     ...together(tables.map(({ sql }) => `DELETE FROM ONLY ${sql}`)),
     ...together(inserts),
     // A table with pending checks cannot be altered.
     'SET CONSTRAINTS ALL IMMEDIATE',
-    ...hooks.map(({ table, sql, always }) => `ALTER TABLE ONLY ${table} ENABLE ${always ? 'ALWAYS ' : ''}${sql}`),
+    ...obstacles.map(({ on }) => on),
+    // A migration whose tables are gone must run again.
+    ...Object.entries(versions).map(
+      ([sql, known]) => `DELETE FROM ${sql} WHERE ${isNotAmong([...known, ...(contents.versions?.[sql] ?? [])])}`,
+    ),
     ...sequences.map(({ sql }) => {
       const [value, isCalled] = contents.sequences?.[sql] ?? [];
       return value === undefined
@@ -129,10 +122,4 @@ export function restoreStatement({ tables, sequences }: Catalog, snapshot: strin
         : `PERFORM setval(${literal(sql)}, ${literal(value)}, ${isCalled === true})`;
     }),
   ]);
-}
-
-/** One statement, and so one transaction. */
-function block(statements: readonly string[]): string {
-  const quote = `$q${randomBytes(8).toString('hex')}$`;
-  return `DO ${quote} #variable_conflict use_column\nDECLARE done int; BEGIN ${statements.map((sql) => `${sql};\n`).join('')} END ${quote}`;
 }

@@ -10,6 +10,7 @@ import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { sides } from '../oracles/race/outcome';
 import type { Call, Limits, Scenario, Source } from './scenario';
+import { Tables } from './tables';
 
 /** This scenario cannot be judged. Others can. */
 export class ScenarioError extends LabError {}
@@ -43,6 +44,8 @@ export interface Stage {
   /** Whether a run before the last one wrote to memory. */
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
+  /** Throws if the calls wrote to a table that is not compared. Call it before the scenario passes. */
+  checkCompared(): void;
 }
 
 type Text = { text: string; quoted: string | undefined } | undefined;
@@ -127,7 +130,7 @@ export class Runner {
       }),
     );
     const [first] = this.nodes;
-    let before: Rows | undefined;
+    const tables = new Tables(this.lab.database, scenario.setup?.kind !== 'source');
     let isRestored = false;
     let wroteMemory = false;
 
@@ -152,7 +155,7 @@ export class Runner {
             ? `the setup raises. Fix it.\n\n    ${failed.message}`
             : `the setup did not return within ${setupMs / 1000} s.`,
         );
-      if (!before || scenario.setup?.kind === 'source') before = await this.#rows(limits);
+      checkSize(await tables.afterSetup(), limits);
 
       const calls = [...(order ?? 'ab')];
       const serial = order !== undefined;
@@ -165,27 +168,25 @@ export class Runner {
       const isComplete = done.ending === 'returned';
       const observed = scenario.observe && isComplete ? await first.call(observe, { nodes, timeout: limits.callMs }) : [];
       const answers = Object.fromEntries(calls.map((side) => [side, this.#located(done.answers[side as Side] ?? { timeout: true })]));
-      const steps = done.steps.map((step): Step => this.#located(step));
-      return {
-        nodes: count,
-        ...(serial && { order }),
-        steps,
-        followed: done.followed,
-        answers,
-        observed,
-        before,
-        rows: await this.#rows(limits),
-      };
+      const found = await tables.afterCalls(done.steps.map((step): Step => this.#located(step)));
+      checkSize(found.rows, limits);
+      return { nodes: count, ...(serial && { order }), followed: done.followed, answers, observed, ...found };
     };
 
-    const keys = (this.lab.database?.tables ?? []).flatMap(({ name, primaryKey }) =>
-      primaryKey.length === 1 ? [[name, primaryKey[0]]] : [],
-    );
+    const checkCompared = () => {
+      for (const [name, { kind }] of tables.uncompared)
+        if (!scenario.ignore?.includes(name))
+          throw new ScenarioError(
+            `the calls write to ${name}, a ${kind}, which the lab neither compares nor restores. ` +
+              `If its rows do not matter, add \`ignore ["${name}"]\` to the race. On the command line, pass --ignore ${name}.`,
+          );
+    };
+
     const history: History = {
       version: 1,
       startedAt: Date.now(),
       nodeNames: this.nodes.map(({ name }) => name),
-      keys: Object.fromEntries(keys),
+      keys: tables.keys,
       ignore: scenario.ignore ?? [],
       runs: [],
     };
@@ -195,6 +196,7 @@ export class Runner {
       names: { a: nameOf(scenario.a, names?.a), b: nameOf(scenario.b, names?.b) },
       wroteMemory: () => wroteMemory,
       run,
+      checkCompared,
     };
   }
 
@@ -222,26 +224,26 @@ export class Runner {
   /** Returns whether the application was restarted. */
   async #reset(live: readonly LabNode[], isAsked: boolean, snapshot: Snapshot | undefined): Promise<boolean> {
     const { lab } = this;
-    const restarts =
-      isAsked || this.#running !== live.length || (await Promise.all(live.map((node) => node.call(isDown, {})))).includes(true);
-    if (restarts) {
-      this.#running = 0;
-      await lab.stop();
-      await lab.database?.restore(lab.database.initial);
-      await lab.start(live);
-      this.#running = live.length;
-      this.#started ??= await lab.database?.snapshot();
-    }
-    const wanted = snapshot ?? (restarts ? undefined : this.#started);
-    if (wanted) await lab.database?.restore(wanted);
-    return restarts;
+    const isUp =
+      !isAsked && this.#running === live.length && !(await Promise.all(live.map((node) => node.call(isDown, {})))).includes(true);
+    // A statement that a connection has prepared names its types by OID.
+    if (isUp && !(await this.#restore(snapshot))?.droppedTypes) return false;
+    this.#running = 0;
+    await lab.stop();
+    await lab.database?.restore(lab.database.initial);
+    await lab.start(live);
+    this.#running = live.length;
+    this.#started ??= await lab.database?.snapshot();
+    if (snapshot) await this.#restore(snapshot);
+    return true;
   }
 
-  async #rows(limits: Limits): Promise<Rows> {
-    const rows = (await this.lab.database?.rows()) ?? {};
-    if (Object.values(rows).reduce((sum, { length }) => sum + length, 0) > limits.rows)
-      throw new ScenarioError(`the database has more than ${limits.rows} rows. Use a smaller setup, or raise --max-rows.`);
-    return rows;
+  async #restore(recorded: Snapshot | undefined) {
+    const { database, signal } = this.lab;
+    return database?.restore(recorded ?? this.#started ?? database.initial).catch((error) => {
+      // The state of another test may well be restorable.
+      throw recorded && error instanceof LabError && !signal.aborted ? new ScenarioError(error.message) : error;
+    });
   }
 
   /** The agent knows absolute paths. */
@@ -250,6 +252,11 @@ export class Runner {
     const relative = (frame: Frame): Frame => ({ ...frame, path: path.relative(this.lab.project.root, frame.path) });
     return { ...item, stack: (item.stack as Frame[]).map(relative) };
   }
+}
+
+function checkSize(rows: Rows, limits: Limits): void {
+  if (Object.values(rows).reduce((sum, { length }) => sum + length, 0) > limits.rows)
+    throw new ScenarioError(`the database has more than ${limits.rows} rows. Use a smaller setup, or raise --max-rows.`);
 }
 
 function nameOf(call: Call, compiled: string | null | undefined): string {

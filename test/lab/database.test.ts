@@ -100,6 +100,7 @@ test('scratch databases', async (t) => {
     assert.equal(await b.eval('Shop.Replica.query!("SELECT count(*) FROM notes").rows'), '[[3]]');
     const direct = '{:ok, pool} = Postgrex.start_link(database: "plain"); Postgrex.query!(pool, "SELECT current_database()", []).rows';
     assert.equal(await b.eval(direct), `[["${main.name}"]]`);
+    assert.equal(await b.eval(direct.replace('database:', 'hostname: "LocalHost", database:')), `[["${main.name}"]]`);
   });
 
   await t.test('rows, keys and id ranges', async () => {

@@ -1,12 +1,14 @@
 /** Which scratch databases the lab creates and drops, decided without a server. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { stableNames } from '../../lab/database/generated-names';
+import { planMigrations } from '../../lab/database/migrations';
 import { dropStatements, isScratchName, newScratchName } from '../../lab/database/ownership';
 import { planDatabases, type Repo } from '../../lab/database/plan';
 
 function repo(name: string, hosts: string, database: string | null, rest: Partial<Repo> = {}): Repo {
   const addresses = hosts.split(' ').map((host) => ({ host, port: host.startsWith('/') ? 0 : 5432 }));
-  return { name, adapter: 'Ecto.Adapters.Postgres', listed: true, target: { addresses, database }, ...rest };
+  return { name, adapter: 'Ecto.Adapters.Postgres', listed: true, listedBy: ['shop'], target: { addresses, database }, ...rest };
 }
 
 const plan = (repos: readonly Repo[], allowed: readonly string[] = []) =>
@@ -35,9 +37,12 @@ test('only loopback and Unix sockets are on this machine', () => {
 
 test('a listed Repo must be usable', () => {
   assert.throws(() => plan([repo('Main', 'localhost', null)]), /Main has no database/);
-  assert.throws(() => plan([{ name: 'Main', adapter: 'Ecto.Adapters.MyXQL', listed: true }]), /uses Ecto.Adapters.MyXQL/);
+  assert.throws(() => plan([{ name: 'Main', adapter: 'Ecto.Adapters.MyXQL', listed: true, listedBy: [] }]), /uses Ecto.Adapters.MyXQL/);
   const error = 'could not fetch environment variable "DATABASE_URL" because it is not set';
-  assert.throws(() => plan([{ name: 'Main', adapter: 'Ecto.Adapters.Postgres', listed: true, error }]), /variable DATABASE_URL\. Set it/);
+  assert.throws(
+    () => plan([{ name: 'Main', adapter: 'Ecto.Adapters.Postgres', listed: true, listedBy: [], error }]),
+    /variable DATABASE_URL\. Set it/,
+  );
 });
 
 test('only a name that the lab made can be dropped', () => {
@@ -47,4 +52,64 @@ test('only a name that the lab made can be dropped', () => {
     assert.ok(!isScratchName(other));
     assert.throws(() => dropStatements(other), /is not a scratch database/);
   }
+});
+
+type Written = Readonly<Record<string, readonly string[]>>;
+
+/** Of Shop.Repo, with these aliases in `mix.exs`. With `child`, the application is in an umbrella and has those. */
+function migrations(root: Written, child?: Written, mixEnv = 'test') {
+  const project = (application: string | null, aliases: Written) => ({
+    application,
+    aliases: Object.fromEntries(Object.entries(aliases).map(([name, tasks]) => [name, tasks.map((task) => task.split(' '))])),
+  });
+  const aliases = child
+    ? { projects: [project(null, root), project('shop', child)], directories: { shop: 'apps/shop' } }
+    : { projects: [project('shop', root)], directories: {} };
+  return planMigrations(repo('Shop.Repo', 'localhost', 'shop', { application: 'shop', priv: 'db' }), aliases, mixEnv, true);
+}
+
+test('migrations come from where the aliases take them', () => {
+  const both = '--migrations-path db/migrations/ --migrations-path=more';
+  const cases: readonly (readonly [string, ...Parameters<typeof migrations>])[] = [
+    ['db/migrations', {}],
+    ['db/migrations more', { test: [`ecto.migrate --quiet ${both}`, 'test'] }],
+    ['db/migrations more', { test: ['ecto.migrate', 'test'], 'ecto.migrate': [`ecto.migrate ${both}`] }],
+    ['db/migrations more', { test: ['prepare'], prepare: [`migrate ${both}`], migrate: ['ecto.create', 'ecto.migrate'] }],
+    ['db/migrations more', { 'ecto.setup': [`do ecto.create, ecto.migrate ${both} + run seeds.exs`] }],
+    ['db/migrations more', { 'migrate.all': [`ecto.migrate ${both}`] }],
+    ['db/migrations; more', { test: ['ecto.migrate', 'cmd MIX_ENV=test mix ecto.migrate --migrations-path more'] }],
+    ['db/migrations; tenants in acme', { test: ['ecto.migrate', 'ecto.migrate --prefix acme --migrations-path tenants'] }],
+    ['mine', { test: ['ecto.migrate -r Other.Repo --migrations-path other', 'ecto.migrate --repo Shop.Repo --migrations-path mine'] }],
+    ['db/migrations', { test: ['ecto.migrate -r Other.Repo --migrations-path other'] }],
+    ['db/migrations', { 'migrate.data': ['ecto.migrate --migrations-path data'], loop: ['again'], again: ['loop'] }],
+    ['db/migrations', { test: ['ecto.migrate'], 'ecto.setup': [`ecto.migrate ${both}`] }],
+    ['db/migrations more', { test: ['ecto.migrate'], 'ecto.setup': [`ecto.migrate ${both}`] }, undefined, 'dev'],
+    ['apps/shop/db/migrations', {}, {}],
+    ['apps/shop/db/migrations apps/shop/more', { test: ['ecto.migrate'] }, { test: [`ecto.migrate ${both}`] }],
+    ['deps/jobs/priv', {}, { 'ecto.migrate': ['ecto.migrate --migrations-path ../../deps/jobs/priv'] }],
+  ];
+  for (const [expected, ...project] of cases) {
+    const steps = migrations(...project).steps.map(({ paths, prefix }) => paths.join(' ') + (prefix ? ` in ${prefix}` : ''));
+    assert.equal(steps.join('; '), expected, JSON.stringify(project));
+  }
+});
+
+test('a structure is loaded if an alias loads it for that Repo', () => {
+  assert.equal(migrations({ test: ['ecto.load -r Other.Repo'] }).structure, null);
+  assert.deepEqual(migrations({ fresh: ['ecto.load'] }).structure, { directory: '.', file: null });
+  assert.deepEqual(migrations({}, { test: ['ecto.load -d dump.sql'] }).structure, { directory: 'apps/shop', file: 'apps/shop/dump.sql' });
+});
+
+test('what a scenario creates has the same names in each run', () => {
+  const tenants = (...schemas: string[]) => schemas.flatMap((schema) => [null, 'items'].map((table) => ({ schema, table })));
+  const setup = tenants('acme', 'kqz', 't_9');
+  const rename = stableNames(tenants('acme', 'wvx', 't_2'), setup, [...setup, ...tenants('org_77af', 'globex')]);
+  assert.deepEqual(['acme.items', 'SELECT kqz.items', 'Shop.Repo:t_9.items', 'org_77af.items', 'globex.items', 'oauth2'].map(rename), [
+    'acme.items',
+    'SELECT wvx.items',
+    'Shop.Repo:t_2.items',
+    'org_*.items',
+    'globex.items',
+    'oauth2',
+  ]);
 });

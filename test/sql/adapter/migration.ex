@@ -73,13 +73,10 @@ defmodule Ecto.Migrator do
     end
   end
 
-  def migrations_path(repo) do
-    name = repo |> Module.split() |> List.last() |> Macro.underscore()
-    Application.app_dir(repo.config()[:otp_app], "priv/#{name}/migrations")
-  end
+  def run(repo, directories, :up, options) do
+    files = Enum.flat_map(directories, &Path.wildcard("#{&1}/*.exs"))
 
-  def run(repo, [directory], :up, options) do
-    for file <- Path.wildcard("#{directory}/*.exs"),
+    for file <- Enum.sort_by(files, &Path.basename/1),
         {module, _code} <- Code.compile_file(file),
         do: up(repo, file, module, options)
   end

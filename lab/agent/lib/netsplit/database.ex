@@ -12,11 +12,12 @@ defmodule Netsplit.Database do
   @spec repos(%{applications: [String.t()]}) :: [map]
   def repos(%{applications: names}) do
     env = Enum.flat_map(names, &Application.get_all_env(String.to_atom(&1)))
-    listed = env |> Keyword.get_values(:ecto_repos) |> Enum.concat()
+    lists = for name <- names, do: {name, Application.get_env(String.to_atom(name), :ecto_repos)}
+    listed = Enum.flat_map(lists, &List.wrap(elem(&1, 1)))
 
     for module <- Enum.uniq(listed ++ Keyword.keys(env) ++ Netsplit.Node.modules()),
         repo?(module),
-        do: describe(module, module in listed)
+        do: describe(module, for({name, list} <- lists, module in List.wrap(list), do: name))
   end
 
   defp repo?(module) do
@@ -28,8 +29,13 @@ defmodule Netsplit.Database do
     end
   end
 
-  defp describe(repo, listed?) do
-    known = %{name: inspect(repo), adapter: inspect(repo.__adapter__()), listed: listed?}
+  defp describe(repo, listed_by) do
+    known = %{
+      name: inspect(repo),
+      adapter: inspect(repo.__adapter__()),
+      listed: listed_by != [],
+      listedBy: listed_by
+    }
 
     try do
       config = repo.config()
@@ -37,6 +43,8 @@ defmodule Netsplit.Database do
 
       Map.merge(known, %{
         configured: config[:database] != nil,
+        application: config[:otp_app],
+        priv: config[:priv] || "priv/#{Macro.underscore(List.last(Module.split(repo)))}",
         readOnly: not function_exported?(repo, :insert, 2),
         target: if(postgres?, do: Target.of(config)),
         versionsTable: config[:migration_source] || "schema_migrations"
@@ -117,25 +125,6 @@ defmodule Netsplit.Database do
     is_list(query(%{id: id, sql: sql}))
   catch
     _, _ -> false
-  end
-
-  @doc "Runs a Repo's migrations; with `structure`, after loading its dump as `mix ecto.load` does."
-  @spec migrate(%{repo: String.t(), structure: boolean}) :: nil
-  def migrate(%{repo: name, structure: structure?}) do
-    repo = Module.concat([name])
-    migrations = Ecto.Migrator.migrations_path(repo)
-    priv = Path.dirname(migrations)
-
-    if structure? and File.exists?(repo.config()[:dump_path] || Path.join(priv, "structure.sql")) do
-      with {:error, output} <- repo.__adapter__().structure_load(priv, repo.config()),
-           do: raise(output)
-    end
-
-    if File.dir?(migrations) do
-      with_repo(repo, &Ecto.Migrator.run(&1, [migrations], :up, all: true, log: false))
-    end
-
-    nil
   end
 
   @doc "Starts the Repo alone while `function` runs."

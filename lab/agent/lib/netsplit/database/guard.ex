@@ -128,8 +128,12 @@ defmodule Netsplit.Database.Guard do
 
   defp routes, do: :persistent_term.get(__MODULE__).routes
 
-  defp route_of(target),
-    do: Enum.find(routes(), &(target.database == &1.scratch.database or target in &1.sources))
+  defp route_of(target) do
+    Enum.find(routes(), fn route ->
+      target.database == route.scratch.database or
+        Enum.any?(route.sources, &Target.same?(&1, target))
+    end)
+  end
 
   # The user of a replica has no rights in a database that the primary's user created.
   defp log_in(config, repo, %{owner: owner}) do

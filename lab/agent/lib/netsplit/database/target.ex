@@ -19,9 +19,34 @@ defmodule Netsplit.Database.Target do
       end
 
     %{
-      addresses: Enum.map(addresses, &%{host: to_string(elem(&1, 0)), port: elem(&1, 1)}),
+      addresses: Enum.map(addresses, &%{host: host(elem(&1, 0)), port: number(elem(&1, 1))}),
       database: options[:database] && to_string(options[:database])
     }
+  end
+
+  defp host(address) when is_tuple(address), do: to_string(:inet.ntoa(address))
+  defp host(name), do: to_string(name)
+
+  defp number(port) when is_binary(port), do: String.to_integer(port)
+  defp number(port), do: port
+
+  @doc "Whether both lead to one database. The names and the sockets of this machine are one server."
+  @spec same?(t, t) :: boolean
+  def same?(one, other) do
+    servers = Enum.map(other.addresses, &server/1)
+    one.database == other.database and Enum.any?(one.addresses, &(server(&1) in servers))
+  end
+
+  defp server(%{host: path, port: 0}) do
+    case Regex.run(~r/\.s\.PGSQL\.(\d+)$/, path) do
+      [_, port] -> {"localhost", String.to_integer(port)}
+      nil -> {path, 0}
+    end
+  end
+
+  defp server(%{host: host, port: port}) do
+    host = String.downcase(host)
+    {if(host in ["127.0.0.1", "::1"], do: "localhost", else: host), port}
   end
 
   @doc "Sets every option that selects a database, so that no default or variable applies."

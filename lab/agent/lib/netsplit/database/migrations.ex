@@ -1,0 +1,79 @@
+defmodule Netsplit.Database.Migrations do
+  @moduledoc "Gives a scratch database its schema, from the sources, as Ecto's Mix tasks do."
+
+  @compile {:no_warn_undefined, [Ecto.Migrator]}
+
+  @type plan :: %{
+          repo: String.t(),
+          priv: Path.t(),
+          structure: %{directory: Path.t(), file: Path.t() | nil} | nil,
+          steps: [%{paths: [Path.t()], prefix: String.t() | nil}]
+        }
+
+  @spec run(plan) :: %{found: boolean, empty: [Path.t()], others: [Path.t()]}
+  def run(%{repo: name, priv: priv, structure: structure, steps: steps}) do
+    repo = Module.concat([name])
+    loaded? = structure != nil and load(repo, priv, structure)
+
+    for %{paths: paths, prefix: prefix} <- steps, Enum.any?(paths, &migrations?/1) do
+      Netsplit.Database.with_repo(
+        repo,
+        &migrate(&1, Enum.map(paths, fn p -> locate(p) end), prefix)
+      )
+    end
+
+    planned = steps |> Enum.flat_map(& &1.paths) |> Enum.uniq()
+    {present, empty} = Enum.split_with(planned, &migrations?/1)
+    siblings = for name <- list(locate(priv)), do: Path.join(priv, name)
+
+    %{
+      found: loaded? or present != [],
+      empty: if(loaded?, do: [], else: empty),
+      others: Enum.filter(siblings -- planned, &(&1 =~ ~r/migrat[^\/]*$/ and migrations?(&1)))
+    }
+  end
+
+  defp load(repo, priv, %{directory: directory, file: file}) do
+    config = repo.config()
+    configured = config[:dump_path] && relative(directory, config[:dump_path])
+    dump = locate(file || configured || Path.join(priv, "structure.sql"))
+
+    File.exists?(dump) and
+      case repo.__adapter__().structure_load(locate(priv), Keyword.put(config, :dump_path, dump)) do
+        {:ok, _} -> true
+        {:error, output} -> raise output
+      end
+  end
+
+  defp relative(directory, path),
+    do: if(Path.type(path) == :absolute, do: path, else: Path.join(directory, path))
+
+  defp migrate(repo, paths, nil), do: Ecto.Migrator.run(repo, paths, :up, all: true, log: false)
+
+  defp migrate(repo, paths, prefix) do
+    schema = String.replace(prefix, "\"", "\"\"")
+    repo.query!(~s(CREATE SCHEMA IF NOT EXISTS "#{schema}"), [], log: false)
+    Ecto.Migrator.run(repo, paths, :up, all: true, log: false, prefix: prefix)
+  end
+
+  # The working directory of a node may lack what only the build needs, such as `deps`.
+  defp locate(path) do
+    here = Path.expand(path)
+    if File.exists?(here), do: here, else: Path.expand(path, Netsplit.Node.project().root)
+  end
+
+  defp migrations?(path) do
+    directory = locate(path)
+
+    Enum.any?(list(directory), fn name ->
+      name =~ ~r/^\d+_.*\.exs$/ or migrations?(Path.join(directory, name))
+    end)
+  end
+
+  defp list(directory) do
+    case File.ls(directory) do
+      {:ok, names} -> Enum.sort(names)
+      {:error, _} -> []
+    end
+  end
+end

@@ -1,0 +1,165 @@
+/**
+ * What was created in a scratch database after its migrations, such as a tenant's schema: by the application's start, a setup, a call or a test.
+ * OIDs grow, so these are the objects above a mark. A snapshot holds the statements that create them, because a test's are rolled back.
+ */
+import { block, literal } from './quote';
+
+export interface Addition {
+  /** As PostgreSQL calls it: `table`, `table constraint`, `type`. */
+  readonly kind: string;
+  readonly drop: string;
+  /** `null` for what cannot be created again, such as an aggregate. */
+  readonly create: readonly (string | null)[] | null;
+}
+
+export interface Additions {
+  /** In an order in which they can be created. */
+  readonly additions?: readonly Addition[] | null;
+  /** Their statements leave out the schemas that are on it. */
+  readonly searchPath?: string;
+}
+
+/** Returns an OID that is above those of all objects so far. */
+export const markQuery = 'SELECT mark::text FROM lo_create(0) mark WHERE lo_unlink(mark) = 1';
+
+const qualified = (oid: string) =>
+  `(SELECT format('%I.%I', nspname, relname) FROM pg_class r JOIN pg_namespace s ON s.oid = relnamespace WHERE r.oid = ${oid})`;
+
+const sequenceOptions = `format('INCREMENT %s MINVALUE %s MAXVALUE %s START %s', seqincrement, seqmin, seqmax, seqstart)
+  || CASE WHEN seqcycle THEN ' CYCLE' ELSE '' END`;
+
+const columnsOf = (oid: string) => `(
+  SELECT coalesce(string_agg(concat_ws(' ', quote_ident(attname), format_type(atttypid, atttypmod),
+    (SELECT 'COLLATE ' || attcollation::regcollation FROM pg_type y WHERE y.oid = atttypid AND typcollation <> attcollation),
+    CASE WHEN attnotnull THEN 'NOT NULL' END,
+    (SELECT format(CASE attgenerated WHEN '' THEN 'DEFAULT %s' WHEN 's' THEN 'GENERATED ALWAYS AS (%s) STORED' ELSE 'GENERATED ALWAYS AS (%s)' END,
+      pg_get_expr(adbin, adrelid)) FROM pg_attrdef WHERE adrelid = attrelid AND adnum = attnum),
+    (SELECT format('GENERATED %s AS IDENTITY (SEQUENCE NAME %s %s)', CASE attidentity WHEN 'a' THEN 'ALWAYS' ELSE 'BY DEFAULT' END,
+      ${qualified('seqrelid')}, ${sequenceOptions}) FROM pg_depend JOIN pg_sequence ON seqrelid = objid
+      WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = attrelid AND refobjsubid = attnum AND deptype = 'i')
+  ), ', ' ORDER BY attnum), '') FROM pg_attribute WHERE attrelid = ${oid} AND attnum > 0 AND NOT attisdropped)`;
+
+const parents = `(SELECT string_agg(${qualified('inhparent')}, ', ' ORDER BY inhseqno) FROM pg_inherits WHERE inhrelid = o.oid)`;
+
+const createTable = `ARRAY[concat_ws(' ', 'CREATE TABLE', identity,
+    CASE WHEN relispartition THEN format('PARTITION OF %s %s', ${parents}, pg_get_expr(relpartbound, o.oid))
+      ELSE concat('(', ${columnsOf('o.oid')}, ')', ' INHERITS (' || ${parents} || ')') END,
+    'PARTITION BY ' || pg_get_partkeydef(o.oid))]
+  || ARRAY(SELECT format('ALTER SEQUENCE %s OWNED BY %s.%I', ${qualified('objid')}, identity, attname)
+    FROM pg_depend JOIN pg_sequence ON seqrelid = objid JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
+    WHERE classid = 'pg_class'::regclass AND refclassid = classid AND refobjid = o.oid AND deptype = 'a' ORDER BY attnum)
+  || ARRAY(SELECT format('ALTER TABLE %s ENABLE ROW LEVEL SECURITY', identity) WHERE relrowsecurity)
+  || ARRAY(SELECT format('ALTER TABLE %s FORCE ROW LEVEL SECURITY', identity) WHERE relforcerowsecurity)`;
+
+const createType = `ARRAY[CASE typtype
+  WHEN 'e' THEN format('CREATE TYPE %s AS ENUM (%s)', identity,
+    (SELECT string_agg(quote_literal(enumlabel), ', ' ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = o.oid))
+  WHEN 'c' THEN format('CREATE TYPE %s AS (%s)', identity, ${columnsOf('typrelid')})
+  WHEN 'd' THEN concat_ws(' ', 'CREATE DOMAIN', identity, format_type(typbasetype, typtypmod), 'DEFAULT ' || typdefault,
+    CASE WHEN typnotnull THEN 'NOT NULL' END, (SELECT string_agg(format('CONSTRAINT %I %s', conname, pg_get_constraintdef(k.oid)), ' ' ORDER BY conname)
+      FROM pg_constraint k WHERE contypid = o.oid AND contype = 'c')) END]`;
+
+const createPolicy = `ARRAY[concat_ws(' ', 'CREATE POLICY', identity, CASE WHEN NOT polpermissive THEN 'AS RESTRICTIVE' END,
+  'FOR', CASE polcmd WHEN 'r' THEN 'SELECT' WHEN 'a' THEN 'INSERT' WHEN 'w' THEN 'UPDATE' WHEN 'd' THEN 'DELETE' ELSE 'ALL' END,
+  'TO ' || (SELECT string_agg(role::regrole::text, ', ') FROM unnest(polroles) role WHERE role <> 0),
+  'USING (' || pg_get_expr(polqual, polrelid) || ')', 'WITH CHECK (' || pg_get_expr(polwithcheck, polrelid) || ')')]`;
+
+interface Source {
+  readonly catalog: string;
+  readonly where?: string;
+  /** An array of statements, from the catalog's row `o` and the object's `type` and `identity`. */
+  readonly create: string;
+  readonly drop?: string;
+}
+
+const constraint = {
+  catalog: 'pg_constraint',
+  create: `ARRAY[format('ALTER TABLE %s ADD CONSTRAINT %I %s', ${qualified('conrelid')}, conname, pg_get_constraintdef(o.oid))]`,
+  drop: `format('ALTER TABLE IF EXISTS %s DROP CONSTRAINT IF EXISTS %I CASCADE', ${qualified('conrelid')}, conname)`,
+};
+
+/** An object depends only on those of earlier sources, or on older ones of its own. The lab's own triggers and functions stay. */
+function sourcesOf(mark: string): readonly Source[] {
+  // Each restore drops a NOT VALID constraint and adds it again, with a new OID.
+  const own = `conrelid <> 0 AND conislocal AND conparentid = 0 AND (convalidated OR conrelid > ${mark})`;
+  return [
+    { catalog: 'pg_namespace', create: `ARRAY['CREATE SCHEMA ' || identity]` },
+    { catalog: 'pg_extension', create: `ARRAY[format('CREATE EXTENSION %I SCHEMA %s', extname, extnamespace::regnamespace)]` },
+    { catalog: 'pg_type', create: createType },
+    { catalog: 'pg_proc', where: `proname !~ '^netsplit_'`, create: `CASE WHEN prokind <> 'a' THEN ARRAY[pg_get_functiondef(o.oid)] END` },
+    {
+      catalog: 'pg_class',
+      where: `relkind = 'S'`,
+      create: `ARRAY(SELECT format('CREATE SEQUENCE %s AS %s %s', identity, seqtypid::regtype, ${sequenceOptions}) FROM pg_sequence WHERE seqrelid = o.oid)`,
+    },
+    { catalog: 'pg_class', where: `relkind IN ('r', 'p', 'f')`, create: `CASE WHEN relkind <> 'f' THEN ${createTable} END` },
+    { ...constraint, where: `${own} AND contype IN ('p', 'u', 'c', 'x')` },
+    {
+      catalog: 'pg_class',
+      where: `relkind IN ('v', 'm')`,
+      create: `ARRAY[format('CREATE %s %s AS %s', upper(type), identity, pg_get_viewdef(o.oid))]`,
+    },
+    { catalog: 'pg_class', where: `relkind IN ('i', 'I')`, create: `ARRAY[replace(pg_get_indexdef(o.oid), ' ON ONLY ', ' ON ')]` },
+    { ...constraint, where: `${own} AND contype = 'f'` },
+    { catalog: 'pg_trigger', where: `tgname !~ '^netsplit_'`, create: 'ARRAY[pg_get_triggerdef(o.oid)]' },
+    { catalog: 'pg_rewrite', create: 'ARRAY[pg_get_ruledef(o.oid)]' },
+    { catalog: 'pg_policy', create: createPolicy },
+    { catalog: 'pg_publication', create: 'ARRAY[]::text[]' },
+  ];
+}
+
+/** A part of another object, such as the index of a constraint or a function of an extension, comes and goes with it. */
+const from = ({ catalog, where = 'true' }: Source, mark: string) => `
+  FROM ${catalog} o, pg_identify_object('${catalog}'::regclass, o.oid, 0)
+  WHERE o.oid > ${mark} AND ${where} AND identity !~ '(^| on )pg_(temp|toast)' AND NOT EXISTS (
+    SELECT FROM pg_depend WHERE classid = '${catalog}'::regclass AND objid = o.oid AND objsubid = 0 AND deptype IN ('e', 'i', 'P'))`;
+
+/** An expression for `Additions.additions` as JSON. */
+export function additionsSql(mark: string): string {
+  const selects = sourcesOf(mark).map(
+    (source, rank) =>
+      `SELECT ${rank}, o.oid, type, ${source.drop ?? `format('DROP %s IF EXISTS %s CASCADE', upper(type), identity)`}, ${source.create} ${from(source, mark)}`,
+  );
+  return `(SELECT json_agg(json_build_object('kind', kind, 'drop', down, 'create', up) ORDER BY rank, oid)
+    FROM (${selects.join(' UNION ALL ')}) additions (rank, oid, kind, down, up))`;
+}
+
+/** An expression for a text that changes whenever the additions do. It is empty if there are none. */
+export function fingerprintSql(mark: string): string {
+  const selects = sourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${from(source, mark)}`);
+  const columns = `SELECT attrelid || ':' || a.xmin FROM pg_attribute a JOIN pg_class r ON r.oid = attrelid
+    WHERE attrelid > ${mark} AND attnum > 0 AND relpersistence <> 't' AND relkind = 'r'`;
+  return `(SELECT coalesce(md5(string_agg(item, ',' ORDER BY item)), '') FROM (${[...selects, columns].join(' UNION ALL ')}) items (item))`;
+}
+
+/** Those of `some` that `others` lacks, or defines differently. */
+export function without(some: Additions, others: Additions): readonly Addition[] {
+  const present = new Set(others.additions?.map((addition) => JSON.stringify(addition)));
+  return (some.additions ?? []).filter((addition) => !present.has(JSON.stringify(addition)));
+}
+
+export function dropStatement(additions: readonly Addition[]): string {
+  return block([
+    `SET LOCAL lock_timeout = '20s'`,
+    'SET LOCAL client_min_messages = error',
+    ...additions.map(({ drop }) => `EXECUTE ${literal(drop)}`),
+  ]);
+}
+
+/** Creates those of the additions that do not exist. `quote` writes a string literal. */
+export function createStatement({ additions, searchPath = 'public' }: Additions, quote: (text: string) => string = literal): string {
+  const statements = (additions ?? []).flatMap(({ create }) => create ?? []).filter((statement) => statement !== null);
+  let tag = '$create$';
+  while ([searchPath, ...statements].some((statement) => statement.includes(tag))) tag = `$_${tag.slice(1)}`;
+  return `DO ${tag} DECLARE statement text; BEGIN
+  PERFORM set_config('search_path', ${quote(searchPath)}, true);
+  SET LOCAL check_function_bodies = off;
+  SET LOCAL client_min_messages = error;
+  FOREACH statement IN ARRAY ARRAY[
+${statements.map((statement) => `    ${quote(statement)}`).join(',\n')}
+  ]::text[] LOOP
+    BEGIN EXECUTE statement;
+    EXCEPTION WHEN duplicate_schema OR duplicate_table OR duplicate_object OR invalid_table_definition THEN NULL; END;
+  END LOOP;
+END ${tag}`;
+}

@@ -1,0 +1,151 @@
+/** What a scratch database has: its tables and sequences, and what stands in the way of restoring them. */
+import { idRange } from '../history/ids';
+import { literal } from './quote';
+
+export interface CatalogTable {
+  /** Quoted and qualified. */
+  readonly sql: string;
+  /** For people. A partition has the name of its root. */
+  readonly name: string;
+  /** Quoted, without the generated ones. */
+  readonly columns: readonly string[] | null;
+  readonly primaryKey: readonly string[] | null;
+  readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[] | null;
+  /** The sequence of a primary key that is one serial or identity column. */
+  readonly serial: string | null;
+  /** Whether a column may hold the type `json`. */
+  readonly hasJson: boolean;
+  /** Whether row-level security hides rows from this user. */
+  readonly restricted: boolean;
+}
+
+export interface Catalog {
+  readonly tables: readonly CatalogTable[];
+  /** `isId`: it belongs to a column and can count through `idRange`. The oldest come first. */
+  readonly sequences: readonly { readonly sql: string; readonly isId: boolean }[];
+  /** The tables of migration versions that the migrations left, quoted and qualified. */
+  readonly versions: readonly string[];
+  /** What can be written but is not compared. `changes` is a query whose result differs after a write; a foreign table has none. */
+  readonly uncompared: readonly { readonly name: string; readonly kind: string; readonly changes: string | null }[];
+  /** The names of the schemas and tables that were created after the migrations, oldest first. */
+  readonly created: readonly { readonly schema: string; readonly table: string | null }[];
+  /** Triggers, rules, missing privileges and NOT VALID constraints: the statements that lift each during a restore, and bring it back. */
+  readonly obstacles: readonly { readonly off: string; readonly on: string }[];
+  /** Statements without which the lab can never read or delete some rows. */
+  readonly repairs: readonly string[];
+}
+
+const nameOf = (oid: string) => `(
+  SELECT CASE WHEN nspname = 'public' THEN relname::text ELSE nspname || '.' || relname END
+  FROM pg_class r JOIN pg_namespace s ON s.oid = relnamespace WHERE r.oid = coalesce(pg_partition_root(${oid}), ${oid}))`;
+
+/** The user's relations, with the `role` of each: `table`, `sequence`, or why it is not compared. */
+export const relationsSql = (versionsTables: readonly string[], mark: string) => `
+  SELECT c.oid, relkind, relowner, relispopulated, format('%I.%I', nspname, relname) AS sql, CASE
+    WHEN EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') THEN 'table of an extension'
+    WHEN relkind = 'r' AND c.oid < ${mark} AND relname IN (${versionsTables.map(literal).join(', ')})
+      AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = 'version') THEN 'table of migration versions'
+    ELSE CASE relkind WHEN 'S' THEN 'sequence' WHEN 'm' THEN 'materialized view' WHEN 'f' THEN 'foreign table' ELSE 'table' END END AS role
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind IN ('r', 'S', 'm', 'f') AND nspname !~ '^pg_' AND nspname <> 'information_schema'`;
+
+const keyColumns =
+  '(SELECT json_agg(attname ORDER BY array_position(conkey, attnum)) FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (conkey))';
+
+const owned = `classid = 'pg_class'::regclass AND refclassid = classid AND deptype IN ('a', 'i')`;
+
+const tables = `
+  SELECT json_build_object(
+    'sql', sql,
+    'name', ${nameOf('c.oid')},
+    'restricted', row_security_active(c.oid),
+    'columns', (SELECT json_agg(quote_ident(attname) ORDER BY attnum) FROM pg_attribute
+      WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
+    'hasJson', EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND (atttypid IN ('json'::regtype, 'json[]'::regtype) OR atttypid >= 16384)),
+    'primaryKey', (SELECT ${keyColumns} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'),
+    'serial', (SELECT min(s.sql) FROM pg_constraint, pg_depend, relations s WHERE conrelid = c.oid AND contype = 'p'
+      AND ${owned} AND refobjid = c.oid AND conkey = ARRAY[refobjsubid::int2] AND s.oid = objid AND s.role = 'sequence'),
+    'foreignKeys', (SELECT json_agg(json_build_object('columns', ${keyColumns}, 'table', ${nameOf('confrelid')}) ORDER BY conname)
+      FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'))
+  FROM relations c WHERE role = 'table' ORDER BY sql`;
+
+/** A number that is padded or checked may not have nine digits. So the sequence must feed its own column, as it is, and nothing else. */
+const feedsOnlyItsColumn = `EXISTS (
+  SELECT FROM pg_depend JOIN pg_attribute ON attrelid = refobjid AND attnum = refobjsubid
+  WHERE ${owned} AND objid = c.oid AND atttypid IN ('int4'::regtype, 'int8'::regtype)
+    AND NOT EXISTS (SELECT FROM pg_depend d JOIN pg_attrdef e ON e.oid = d.objid
+      WHERE d.classid = 'pg_attrdef'::regclass AND d.refclassid = 'pg_class'::regclass AND d.refobjid = c.oid
+        AND pg_get_expr(adbin, adrelid) !~ '^nextval[(][^()]*[)]$')
+    AND NOT EXISTS (SELECT FROM pg_attrdef WHERE adrelid = attrelid AND pg_get_expr(adbin, adrelid) ~* '(lpad|to_char)[(]'
+      AND strpos(pg_get_expr(adbin, adrelid), attname) > 0)
+    AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = attrelid AND contype = 'c' AND conkey = ARRAY[attnum]
+      AND pg_get_constraintdef(oid) ~ '<[^>]')
+    AND NOT EXISTS (SELECT FROM padding p WHERE strpos(prosrc, (SELECT relname FROM pg_class WHERE oid = c.oid)) > 0
+      OR strpos(lower(prosrc), 'new.' || attname) > 0 AND EXISTS (SELECT FROM pg_trigger WHERE tgrelid = attrelid AND tgfoid = p.oid)))`;
+
+const sequences = (mark: string) => `
+  SELECT json_build_object(
+    'sql', sql, 'isId', seqincrement > 0 AND seqmin < ${idRange.first} AND seqmax >= ${idRange.end} AND ${feedsOnlyItsColumn})
+  FROM relations c JOIN pg_sequence ON seqrelid = c.oid WHERE role = 'sequence' ORDER BY greatest(c.oid, ${mark}), sql`;
+
+const uncompared = `
+  SELECT json_build_object('name', ${nameOf('c.oid')}, 'kind', role, 'changes', CASE
+    WHEN relkind = 'f' OR NOT has_table_privilege(c.oid, 'SELECT') THEN NULL
+    WHEN relispopulated THEN format('SELECT concat_ws('':'', count(*), sum(xmin::text::bigint)) FROM ONLY %s', sql)
+    ELSE format('SELECT pg_relation_filenode(%s)::text', c.oid) END)
+  FROM relations c WHERE role <> 'table' AND relkind <> 'S' ORDER BY sql`;
+
+const created = (mark: string) => `
+  SELECT json_build_object('schema', nspname, 'table', relname) FROM (
+    SELECT oid, nspname, NULL FROM pg_namespace WHERE oid > ${mark} AND nspname !~ '^pg_'
+    UNION ALL SELECT c.oid, nspname, relname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+    WHERE c.oid > ${mark} AND relkind IN ('r', 'p') AND NOT relispartition AND nspname !~ '^pg_'
+  ) created (oid, nspname, relname) ORDER BY oid`;
+
+const obstacles = `
+  SELECT json_build_object('off', format('ALTER TABLE ONLY %s DISABLE %s', sql, hook),
+    'on', format('ALTER TABLE ONLY %s ENABLE %s %s', sql, CASE mode WHEN 'A' THEN 'ALWAYS' END, hook))
+  FROM relations c, LATERAL (
+    SELECT format('TRIGGER %I', tgname), tgenabled FROM pg_trigger WHERE tgrelid = c.oid AND tgname !~ '^netsplit_'
+      AND NOT EXISTS (SELECT FROM pg_constraint k WHERE k.oid = tgconstraint AND contype <> 't')
+    UNION ALL SELECT format('RULE %I', rulename), ev_enabled FROM pg_rewrite WHERE ev_class = c.oid
+  ) hooks (hook, mode) WHERE role = 'table' AND mode IN ('O', 'A')
+  UNION ALL
+  -- The check of a foreign key needs UPDATE. To revoke a privilege on a table also revokes it on each column.
+  SELECT json_build_object('off', format('GRANT %s ON %s TO %s', privilege, sql, relowner::regrole),
+    'on', format('REVOKE %s ON %s FROM %s', privilege, sql, relowner::regrole) || coalesce((
+      SELECT format('; GRANT %s (%s) ON %s TO %s', privilege, string_agg(quote_ident(attname), ', '), sql, relowner::regrole)
+      FROM pg_attribute, aclexplode(attacl) WHERE attrelid = c.oid AND grantee = relowner AND privilege_type = privilege HAVING count(*) > 0), ''))
+  FROM relations c, unnest(ARRAY['INSERT', 'UPDATE', 'DELETE']) privilege
+  WHERE role = 'table' AND NOT has_table_privilege(relowner, c.oid, privilege)
+  UNION ALL
+  SELECT json_build_object('off', format('ALTER %s DROP CONSTRAINT %I', target, conname),
+    'on', format('ALTER %s ADD CONSTRAINT %I %s', target, conname, pg_get_constraintdef(oid)))
+  FROM pg_constraint, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'DOMAIN ' || contypid::regtype ELSE 'TABLE ' || conrelid::regclass END) t (target)
+  WHERE NOT convalidated AND conislocal AND conparentid = 0`;
+
+/** A publication of deletes refuses them in a table whose replica identity is missing, or lacks a column that the publication needs. */
+const repairs = `
+  SELECT to_json(format('GRANT %s ON %s TO %s', privilege, sql, relowner::regrole))
+  FROM relations c, unnest(CASE role WHEN 'table' THEN ARRAY['SELECT'] WHEN 'sequence' THEN ARRAY['SELECT', 'UPDATE'] END) privilege
+  WHERE NOT has_table_privilege(relowner, c.oid, privilege)
+  UNION ALL
+  SELECT to_json(format('ALTER PUBLICATION %I SET (publish = %L)', pubname,
+    concat_ws(',', CASE WHEN pubinsert THEN 'insert' END, CASE WHEN pubupdate THEN 'update' END, CASE WHEN pubtruncate THEN 'truncate' END)))
+  FROM pg_publication p WHERE pubdelete AND (
+    EXISTS (SELECT FROM pg_publication_rel r WHERE prpubid = p.oid AND coalesce(to_jsonb(r) ->> 'prqual', to_jsonb(r) ->> 'prattrs') IS NOT NULL)
+    OR EXISTS (SELECT FROM pg_publication_tables t JOIN pg_class c ON c.oid = format('%I.%I', schemaname, tablename)::regclass
+      WHERE t.pubname = p.pubname AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate
+        AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END)))`;
+
+/** Returns a `Catalog` as JSON. `mark` separates what the migrations created from the additions. */
+export function catalogQuery(versionsTables: readonly string[], mark: string): string {
+  const versions = `SELECT sql FROM relations WHERE role = 'table of migration versions' ORDER BY sql`;
+  const lists = { tables, sequences: sequences(mark), versions, uncompared, created: created(mark), obstacles, repairs };
+  return `
+  WITH relations AS MATERIALIZED (${relationsSql(versionsTables, mark)}),
+    padding AS MATERIALIZED (SELECT oid, prosrc FROM pg_proc WHERE oid >= 16384 AND prosrc ~* '(lpad|to_char) *[(]')
+  SELECT json_build_object(${Object.entries(lists)
+    .map(([name, query]) => `'${name}', to_json(ARRAY(${query}))`)
+    .join(', ')})::text`;
+}

@@ -1,0 +1,132 @@
+/** Decides how a Repo gets its schema: as the project's aliases do it. */
+import path from 'node:path';
+import type { Aliases } from '../nodes/aliases';
+import type { Repo } from './plan';
+
+/** One `mix ecto.migrate`. */
+export interface Step {
+  readonly paths: readonly string[];
+  readonly prefix: string | null;
+}
+
+/** The argument of `Netsplit.Database.Migrations.run/1`. Paths are relative to the project's root, or absolute. */
+export interface MigrationPlan {
+  readonly repo: string;
+  /** The Repo's directory in the sources. */
+  readonly priv: string;
+  /** If an alias runs `ecto.load`: where it runs, and its `--dump-path`. */
+  readonly structure: { readonly directory: string; readonly file: string | null } | null;
+  readonly steps: readonly Step[];
+}
+
+type Words = readonly string[];
+type Project = Aliases['projects'][number];
+
+/** The tasks in one entry of an alias, also behind `do` and `cmd`. */
+function tasksIn(words: Words): readonly Words[] {
+  if (words[0] !== 'do' && words[0] !== 'cmd') return [words];
+  const tasks: string[][] = [[]];
+  // A quoted command line is one word.
+  const rest = words[0] === 'cmd' && words.length === 2 ? (words[1] ?? '').split(/\s+/) : words.slice(1);
+  for (const word of rest) {
+    if (!['+', '&&', ','].includes(word)) tasks.at(-1)?.push(word.replace(/,$/, ''));
+    if (['+', '&&'].includes(word) || word.endsWith(',')) tasks.push([]);
+  }
+  return tasks.flatMap((task) => {
+    const start = task.indexOf('mix') + 1;
+    return start > 0 ? tasksIn(task.slice(start)) : [task.slice(task[0] === '--app' ? 2 : 0)];
+  });
+}
+
+/** The tasks that `mix NAME …` runs. As in Mix, an alias's own name in it is the task, which then gets the arguments; otherwise its last task does. */
+function expand(aliases: Project['aliases'], [name = '', ...args]: Words, open: readonly string[] = []): readonly Words[] {
+  const tasks = Object.hasOwn(aliases, name) && !open.includes(name) ? aliases[name]?.flatMap(tasksIn) : undefined;
+  if (!tasks) return [[name, ...args]];
+  const own = tasks.findIndex(([task]) => task === name);
+  const receiver = own >= 0 ? own : tasks.length - 1;
+  return tasks.flatMap((task, index) => expand(aliases, index === receiver ? [...task, ...args] : task, [...open, name]));
+}
+
+function valuesOf(words: Words, ...flags: readonly string[]): readonly string[] {
+  return words.flatMap((word, index) => {
+    const flag = flags.find((name) => word.startsWith(`${name}=`));
+    return flag ? [word.slice(flag.length + 1)] : flags.includes(word) ? words.slice(index + 1, index + 2) : [];
+  });
+}
+
+const setupAliases = ['ecto.setup', 'setup', 'ecto.reset'];
+
+/** `isFirst`: no other Repo of its database has been migrated. */
+export function planMigrations(repo: Repo, { projects, directories }: Aliases, mixEnv: string, isFirst: boolean): MigrationPlan {
+  const directoryOf = (application: string | null | undefined) =>
+    application && Object.hasOwn(directories, application) ? (directories[application] ?? '.') : '.';
+  const priv = path.join(directoryOf(repo.application), repo.priv ?? 'priv/repo');
+  const standard: Step = { paths: [path.join(priv, 'migrations')], prefix: null };
+  const preferred = mixEnv === 'test' ? ['test', ...setupAliases] : [...setupAliases, 'test'];
+
+  const found = projects.map(({ application, aliases }) => {
+    const directory = directoryOf(application);
+    const located = (file: string) => (path.isAbsolute(file) ? file : path.join(directory, file));
+    const runs = (name: string, wanted: string) =>
+      expand(aliases, [name]).filter((words) => {
+        const named = valuesOf(words, '-r', '--repo');
+        const isListed = application === null ? repo.listed : repo.listedBy.includes(application);
+        return words[0] === wanted && (named.length > 0 ? named.includes(repo.name) : isListed);
+      });
+    const stepsOf = (name: string) =>
+      runs(name, 'ecto.migrate').map((words): Step => {
+        const paths = valuesOf(words, '--migrations-path').map((file) => path.normalize(`${located(file)}/.`));
+        return { paths: paths.length > 0 ? paths : standard.paths, prefix: valuesOf(words, '--prefix').at(-1) ?? null };
+      });
+    // Another alias may be for data or for tenants. It counts only if it starts from an empty database, or includes the usual migrations.
+    const isWhole = (name: string) =>
+      name === 'ecto.migrate' ||
+      runs(name, 'ecto.create').length > 0 ||
+      stepsOf(name).some((step) => step.paths.length > 1 && covers(step, standard));
+    const names = [
+      ...preferred,
+      ...['ecto.migrate', ...Object.keys(aliases)].filter((name) => Object.hasOwn(aliases, name) && isWhole(name)),
+    ];
+    const load = [...preferred, ...Object.keys(aliases)].flatMap((name) => runs(name, 'ecto.load'))[0];
+    const file = load && valuesOf(load, '-d', '--dump-path').at(-1);
+    const isLoaded = load && (isFirst || valuesOf(load, '-r', '--repo').length > 0);
+    return {
+      steps: names.map(stepsOf).find((steps) => steps.length > 0) ?? [],
+      structure: isLoaded ? { directory, file: file === undefined ? null : located(file) } : null,
+    };
+  });
+
+  const all = found.flatMap(({ steps }) => steps);
+  // The versions of several directories may interleave, so a directory that a wider step has does not run alone.
+  const steps = all.filter((step, index) => !all.some((other, at) => covers(other, step) && (at < index || !covers(step, other))));
+  return {
+    repo: repo.name,
+    priv,
+    structure: found.find(({ structure }) => structure)?.structure ?? null,
+    steps: steps.length > 0 ? steps : [standard],
+  };
+}
+
+const covers = (step: Step, other: Step) => step.prefix === other.prefix && other.paths.every((file) => step.paths.includes(file));
+
+/** What `Netsplit.Database.Migrations.run/1` reports. */
+export interface Migrated {
+  /** Whether a structure was loaded or a migration found. */
+  readonly found: boolean;
+  /** The planned directories without migrations. */
+  readonly empty: readonly string[];
+  /** Other directories of the Repo that have migrations. */
+  readonly others: readonly string[];
+}
+
+export function migrationNotes({ repo }: MigrationPlan, { found, empty, others }: Migrated): readonly string[] {
+  const consequence = found ? '' : ', so the lab created no tables for it';
+  return [
+    ...(empty.length > 0 ? [`${repo} has no migrations in ${empty.join(', ')}${consequence}.`] : []),
+    ...(others.length > 0
+      ? [
+          `The migrations in ${others.join(', ')} were not run. If ${repo} needs them, name them where the \`test\` alias runs \`ecto.migrate\`.`,
+        ]
+      : []),
+  ];
+}

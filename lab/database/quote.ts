@@ -1,0 +1,10 @@
+/** Keeps text text in SQL. */
+import { randomBytes } from 'node:crypto';
+
+export const literal = (text: string) => `E'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
+
+/** One statement, and so one transaction. */
+export function block(statements: readonly string[]): string {
+  const quote = `$q${randomBytes(8).toString('hex')}$`;
+  return `DO ${quote} #variable_conflict use_column\nDECLARE done int; BEGIN ${statements.map((sql) => `${sql};\n`).join('')} END ${quote}`;
+}

@@ -1,0 +1,165 @@
+/** Reads and replaces what one scratch database holds. */
+import { LabError } from '../error';
+import { idRange } from '../history/ids';
+import { type Additions, createStatement, dropStatement, markQuery, without } from './additions';
+import { type Catalog, type CatalogTable, catalogQuery } from './catalog';
+import type { Row, Scratch } from './database';
+import { block } from './quote';
+import {
+  additionsQuery,
+  type Contents,
+  changesQuery,
+  fingerprintQuery,
+  idRangesStatement,
+  type Migrated,
+  restoreStatement,
+  rowsQuery,
+  snapshotQuery,
+  versionsSql,
+} from './sql';
+
+/** Runs a statement and returns the first column of its rows. If it fails, `advice` stands before the server's message. */
+export type Query = (sql: string, advice?: string) => Promise<readonly string[]>;
+
+export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
+  readonly versionsTables: readonly string[];
+  readonly query: Query;
+  /** On the server's maintenance database. */
+  readonly queryServer: Query;
+}
+
+const idSequences = ({ sequences }: Catalog) => sequences.filter(({ isId }) => isId).map(({ sql }) => sql);
+
+export class ScratchDatabase {
+  /** As of the last `rows`, `restore` or `moveIds`. */
+  catalog: Catalog;
+  readonly snapshotQuery: string;
+  /** Of the additions that `catalog` has. */
+  #fingerprint = '';
+  #moved: ReadonlySet<string> = new Set();
+  readonly #prepared = new Map<string, string>();
+
+  private constructor(
+    readonly connected: Connected,
+    private readonly migrated: Migrated,
+  ) {
+    this.catalog = migrated.catalog;
+    this.snapshotQuery = snapshotQuery(migrated);
+  }
+
+  /** Call it after the migrations. */
+  static async open(connected: Connected): Promise<ScratchDatabase> {
+    const [mark = '0'] = await connected.query(markQuery);
+    const catalog = await readCatalog(connected, mark);
+    const [found = '{}'] = await connected.query(`SELECT coalesce(${versionsSql(catalog.versions)}, '{}')::text`);
+    const versions = { ...Object.fromEntries(catalog.versions.map((sql) => [sql, []])), ...JSON.parse(found) };
+    return new ScratchDatabase(connected, { catalog, mark, versions });
+  }
+
+  /** Gives a range to each id sequence of the migrations, or to each that was added since. Returns the number of the next free range. */
+  async moveIds(which: 'migrated' | 'added', first: number): Promise<number> {
+    await this.#refresh();
+    const [all, migrated] = [idSequences(this.catalog), new Set(idSequences(this.migrated.catalog))];
+    const chosen = all.filter((sql) => migrated.has(sql) === (which === 'migrated'));
+    if (chosen.length > 0) await this.connected.query(idRangesStatement(chosen, first));
+    this.#moved = new Set(all);
+    return first + chosen.length;
+  }
+
+  async snapshot(): Promise<string> {
+    await this.#refresh();
+    return (await this.connected.query(this.snapshotQuery))[0] ?? '{}';
+  }
+
+  /** Returns whether a type was dropped. */
+  async restore(snapshot: string): Promise<boolean> {
+    const { id, query } = this.connected;
+    const wanted: Contents = JSON.parse(snapshot);
+    await this.#refresh();
+    const present: Additions = this.#fingerprint === '' ? {} : JSON.parse(await this.#run('additions', additionsQuery(this.migrated.mark)));
+    const [surplus, missing] = [without(present, wanted), without(wanted, present)];
+    const advice = `cannot create again what was added to the scratch database of ${id} after its migrations. Create it in a migration.`;
+    const unknown = missing.find(({ create }) => !create || create.includes(null));
+    if (unknown) throw new LabError(`${advice}\n\n    ${unknown.drop.replace(/^DROP (.*) IF EXISTS (.*) CASCADE$/s, '$1 $2')}`);
+    if (surplus.length > 0) await query(dropStatement(surplus), this.#cannotRestore);
+    // A drop cascades, so more may be missing now.
+    if (wanted.additions && surplus.length + missing.length > 0) await query(createStatement(wanted), advice);
+    if (surplus.length + missing.length > 0) await this.#refresh();
+    await query(restoreStatement(this.catalog, this.migrated, wanted), this.#cannotRestore);
+    return surplus.some(({ kind }) => kind === 'type' || kind === 'extension');
+  }
+
+  get #cannotRestore(): string {
+    return (
+      `cannot restore the scratch database of ${this.connected.id} between schedules. ` +
+      "The Repo's user must own the tables, their rows must satisfy their constraints, and only a migration may alter or drop the tables of the migrations."
+    );
+  }
+
+  /** By `CatalogTable.name`. */
+  async rows(): Promise<ReadonlyMap<string, readonly Row[]>> {
+    await this.#refresh();
+    const { tables } = this.catalog;
+    const found: Record<string, readonly Row[]> = JSON.parse(await this.#run('rows', rowsQuery(this.catalog)));
+    const unmoved = tables.filter(({ serial }) => serial !== null && !this.#moved.has(serial)).map(({ name }) => name);
+    const all = new Map<string, readonly Row[]>();
+    for (const table of tables) {
+      const rows = found[table.sql];
+      if (rows) all.set(table.name, (all.get(table.name) ?? []).concat(withIdsInRange(table, rows, unmoved)));
+    }
+    return all;
+  }
+
+  /** By name: a text that changes when an uncompared table does. */
+  async changes(): Promise<Readonly<Record<string, string>>> {
+    return JSON.parse(await this.#run('changes', changesQuery(this.catalog)));
+  }
+
+  /** These run for each schedule, and planning them takes longer than running them. */
+  async #run(name: string, sql: string): Promise<string> {
+    const { query } = this.connected;
+    if (this.#prepared.get(name) !== sql) {
+      if (this.#prepared.delete(name)) await query(`DEALLOCATE netsplit_${name}`);
+      await query(`PREPARE netsplit_${name} AS ${sql}`, this.#cannotRestore);
+      this.#prepared.set(name, sql);
+    }
+    return (await query(`EXECUTE netsplit_${name}`, this.#cannotRestore))[0] ?? '';
+  }
+
+  async #refresh(): Promise<void> {
+    const { mark, catalog } = this.migrated;
+    const fingerprint = await this.#run('fingerprint', fingerprintQuery(mark));
+    if (fingerprint === this.#fingerprint) return;
+    this.catalog = fingerprint === '' ? catalog : await readCatalog(this.connected, mark);
+    this.#fingerprint = fingerprint;
+  }
+}
+
+async function readCatalog({ id, query, versionsTables }: Connected, mark: string): Promise<Catalog> {
+  const catalog: Catalog = JSON.parse((await query(catalogQuery(versionsTables, mark)))[0] ?? '');
+  const hidden = catalog.tables.find(({ restricted }) => restricted);
+  if (hidden)
+    throw new LabError(
+      `row-level security hides rows of ${hidden.name} from the user of ${id}, so the lab cannot compare or restore them. ` +
+        'Use a database user with BYPASSRLS.',
+    );
+  if (catalog.repairs.length > 0)
+    await query(
+      block(catalog.repairs),
+      `the user of ${id} does not own all tables and publications of the scratch database. Use their owner.`,
+    );
+  return catalog;
+}
+
+/** Ids are recognised by their range. Those of the `unmoved` tables have none, so they get one here, from the end. */
+function withIdsInRange({ name, primaryKey, foreignKeys }: CatalogTable, rows: readonly Row[], unmoved: readonly string[]): readonly Row[] {
+  const shifts = [{ columns: primaryKey ?? [], table: name }, ...(foreignKeys ?? [])].flatMap(({ columns: [column, ...more], table }) =>
+    column !== undefined && more.length === 0 && unmoved.includes(table)
+      ? [[column, idRange.end - (unmoved.indexOf(table) + 1) * idRange.size] as const]
+      : [],
+  );
+  if (shifts.length === 0) return rows;
+  const shifted = (row: Row) =>
+    shifts.flatMap(([column, start]) => (/^\d{1,6}$/.test(row[column] ?? '') ? [[column, String(start + Number(row[column]))]] : []));
+  return rows.map((row) => ({ ...row, ...Object.fromEntries(shifted(row)) }));
+}

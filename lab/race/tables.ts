@@ -1,0 +1,62 @@
+/** Reads the tables around the calls of each run of one scenario. They include those that the setup or the calls create. */
+import type { Created, Database, Uncompared } from '../database/database';
+import { stableNames } from '../database/generated-names';
+import type { Rows, Run, Step } from '../history/race';
+
+export class Tables {
+  /** For `History.keys`. It grows as runs create tables. */
+  readonly keys: Record<string, string> = {};
+  /** By name: what the calls wrote to, although it is neither compared nor restored. */
+  readonly uncompared = new Map<string, Uncompared>();
+  #first: readonly Created[] | undefined;
+  #afterSetup: readonly Created[] = [];
+  #before: Rows | undefined;
+  #versions: readonly Uncompared[] = [];
+
+  /** `isSetupFixed`: it leaves the same rows in each run. */
+  constructor(
+    private readonly database: Database | undefined,
+    private readonly isSetupFixed: boolean,
+  ) {}
+
+  /** Returns the rows. */
+  async afterSetup(): Promise<Rows> {
+    const { database } = this;
+    if (!database) return {};
+    await database.adopt();
+    this.#afterSetup = database.created;
+    this.#first ??= this.#afterSetup;
+    this.#versions = await database.uncompared();
+    if (!this.#before || !this.isSetupFixed || this.#afterSetup.length > 0) this.#before = await database.rows();
+    return this.#before;
+  }
+
+  async afterCalls(steps: readonly Step[]): Promise<Pick<Run, 'steps' | 'before' | 'rows'>> {
+    const { database } = this;
+    if (!database) return { steps, before: {}, rows: {} };
+    const rows = await database.rows();
+    const rename = stableNames(this.#first ?? [], this.#afterSetup, database.created);
+    for (const { name, primaryKey } of database.tables) {
+      const [key, ...more] = primaryKey;
+      if (key !== undefined && more.length === 0) this.keys[rename(name)] = key;
+    }
+
+    const written = steps.filter(({ store, effect }) => store === 'sql' && effect === 'write').map(({ label }) => label.split(' ')[1]);
+    for (const table of await database.uncompared()) {
+      const earlier = this.#versions.find(({ name }) => name === table.name);
+      const isWritten = table.version === undefined ? written.includes(table.name.replace(/^.*:/, '')) : table.version !== earlier?.version;
+      if (isWritten) this.uncompared.set(rename(table.name), table);
+    }
+
+    const renamed = (all: Rows): Rows => {
+      const merged = new Map<string, Rows[string]>();
+      for (const [name, list] of Object.entries(all)) merged.set(rename(name), (merged.get(rename(name)) ?? []).concat(list));
+      return Object.fromEntries(merged);
+    };
+    return {
+      steps: steps.map((step) => (step.store === 'sql' ? { ...step, label: rename(step.label) } : step)),
+      before: renamed(this.#before ?? {}),
+      rows: renamed(rows),
+    };
+  }
+}
