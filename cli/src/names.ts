@@ -226,6 +226,8 @@ export const flagsOfCommands: Readonly<Record<string, readonly string[]>> = {
     'observe',
     'write',
     'at-most-one',
+    'eventually',
+    'console-name',
     'settle',
     'serial',
     'no-files',

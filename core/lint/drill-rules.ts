@@ -15,7 +15,7 @@ export const drillRules: readonly LabRule[] = [
       During \`netsplit drill\` an application exited, or its node halted. In a release that stops the node, and if all nodes react alike, the cluster.
 
       Usually a process crashes on a cluster event, crashes again when it restarts, and exceeds its supervisor's restart limit. The finding points at
-      that process, and its steps show the crashes. Handle the failure there: a higher \`max_restarts\` only delays the exit.`,
+      that process, and its steps go back to the first crash, which may be in a linked process or a dependency. Handle the failure there: a higher \`max_restarts\` only delays the exit.`,
     whyNoEdit,
     examples: [
       {
@@ -50,6 +50,52 @@ export const drillRules: readonly LabRule[] = [
     ],
   },
   {
+    id: 'drill-calls-fail',
+    summary: 'Calls on healthy nodes fail during a deploy, or keep failing after the cluster has recovered.',
+    category: 'availability',
+    severity: 'error',
+    rationale: `
+      During \`rolling\` or \`replace\`, \`write\` failed for more than two seconds on nodes that were not being stopped or started. Or it still failed
+      after a fault, when the cluster had settled and the time to settle had passed once more. The finding has the errors and the nodes that got them.
+
+      A node stays in \`Node.list/0\` while its supervision tree shuts down, and is there again before its tree has started. Call the processes that
+      exist, such as the members of a \`:pg\` group, or handle the exit and try another node. After a fault, look for a pid or a node that was stored once.
+
+      A shorter gap is a handover, and is only noted. An error that also occurs without a fault does not count. It is a warning if the calls only
+      returned an error of your own, such as \`{:error, :unavailable}\`.`,
+    whyNoEdit,
+    examples: [
+      {
+        title: 'Every connected node is assumed to run the server',
+        bad: 'for node <- [node() | Node.list()], do: GenServer.call({Store, node}, {:add, item})',
+        good: '{[_ | _], _stopping} = GenServer.multi_call([node() | Node.list()], Store, {:add, item}, 5_000)',
+      },
+    ],
+  },
+  {
+    id: 'drill-dead-node-listed',
+    summary: 'The observed value still names a node that is gone.',
+    category: 'availability',
+    severity: 'warning',
+    rationale: `
+      A node was killed or stopped, and on every other node \`observe\` kept naming it exactly as it did while the node ran. Work that is routed by
+      such a list goes to a node that does not answer.
+
+      Remove the node on \`:nodedown\`, or monitor the process that the entry stands for. If entries expire more slowly by design, raise \`--settle\`.
+
+      An entry that changes when the node leaves, such as its status, is not reported. Three kinds of value are only noted: configuration, which
+      also names nodes that never ran; a log, known by a word such as \`log\`, \`history\`, \`audit\`, \`events\` or \`created\` in the expression or the
+      entry; and records that the setup stored about some of the nodes. To state exactly what must hold after a fault, use \`eventually\`.`,
+    whyNoEdit,
+    examples: [
+      {
+        title: 'Nodes are added and never removed',
+        bad: 'def handle_info({:nodedown, _node}, nodes), do: {:noreply, nodes}',
+        good: 'def handle_info({:nodedown, node}, nodes), do: {:noreply, MapSet.delete(nodes, node)}',
+      },
+    ],
+  },
+  {
     id: 'drill-deadlock',
     summary: 'Processes wait for each other and never continue.',
     category: 'availability',
@@ -75,7 +121,8 @@ export const drillRules: readonly LabRule[] = [
     severity: 'error',
     rationale: `
       An \`always\` expression was false on a node, or \`at_most_one\` or \`unique_name\` had two holders for about a second. Invariants also apply
-      during a fault. A shorter overlap is not reported, because nodes are asked at slightly different moments.
+      during a fault. A shorter overlap is not reported, because nodes are asked at slightly different moments. Or an \`eventually\` expression
+      was still not true on a node when the time to settle was over.
 
       In a partition, only a side with a majority of the configured nodes may lead. After a freeze or a clock step, a lease holder can still believe
       that it leads: measure the lease with the monotonic clock, check it at each use, and pass a fencing token to what it protects.`,
@@ -343,6 +390,8 @@ const crash = [
 export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-application-exits': [...crash, 'global-name-already-started'],
   'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes', 'rpc-infinite-timeout'],
+  'drill-calls-fail': [...crash.slice(1), 'global-singleton-no-takeover'],
+  'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],
   'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],
   'drill-invariant-broken': [...splitBrain, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],
   'drill-mnesia-split': ['mnesia-no-partition-strategy', 'mnesia-schema-from-visible-nodes'],

@@ -15,11 +15,23 @@ const secrets: readonly RegExp[] = [
   // `scheme://user:password@host`, `scheme://token@host`, `user:password@host`
   /(:\/\/)[^\s"']{1,1024}(?=@)/g,
   /(\w:)[^\s"'@(]{1,1024}(?=@)/g,
+  // A URL that was shortened before its `@`
+  /(:\/\/)(?:[^\s"'@/]{1,1024}|[^\s"'@/:]{0,256}:(?!\d{1,5}\/)[^\s"'@]{1,1024})(?=…)/g,
   // JSON Web Tokens, and the keys of AWS, GitHub, Slack, Stripe and Fly
   /()\b(?:eyJ[\w.-]{16,4096}|A[KS]IA[A-Z0-9]{16}|(?:gh[pousr]_|github_pat_|xox[a-z]-|[sr]k_(?:live|test)_|f[mo][12]_)[\w-]{10,1024})/g,
 ];
 
 /** Join wrapped lines first: a secret is recognised by what precedes it on its line. */
 export function mask(text: string): string {
-  return secrets.reduce((masked, secret) => masked.replace(secret, `$1${hidden}`), text);
+  return maskWith(text, () => hidden);
+}
+
+/** `hide` returns what stands in place of a secret. */
+export function maskWith(text: string, hide: (secret: string) => string): string {
+  return secrets.reduce((masked, secret) => masked.replace(secret, (all, before: string) => before + hide(all.slice(before.length))), text);
+}
+
+/** A line of Elixir is masked only if it may hold a literal secret: `token: token` is a fencing token. */
+export function maskElixir(line: string): string {
+  return /cookie|["']/i.test(line) ? mask(line) : line;
 }

@@ -1,6 +1,6 @@
 /** What a drill asks of the agent in a node. */
 
-import type { DrillHistory, Invariant, Label, Look, Report } from '../history/drill';
+import type { DrillHistory, Invariant, Label, Look, Observation, ObservedValue, Report } from '../history/drill';
 import type { Place } from '../history/place';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { DrillSpec } from './spec';
@@ -14,14 +14,27 @@ export interface Prepared {
   readonly invariants: readonly Invariant[];
 }
 
+export interface AgentLook extends Look {
+  readonly observed?: Exclude<Observation, ObservedValue> | (ObservedValue & { readonly elements?: readonly string[] });
+}
+
+export interface WriteOutcome {
+  readonly acknowledged: boolean;
+  readonly answer?: string;
+  readonly place?: Place;
+}
+
 /** Before the application starts: compiles the expressions and starts to send `reported`. `labels` maps node names to labels. */
 export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, Prepared>('Netsplit.Drill', 'prepare');
-/** Returns within about two seconds even if a registry hangs; `observe` may take longer. */
-export const look = request<{ observe: boolean }, Look>('Netsplit.Drill', 'look');
+/**
+ * Returns within about two seconds even if a registry hangs. `observe` also evaluates that expression and each `eventually`, which may take
+ * longer. An observed value has its elements unless its digest is `known`.
+ */
+export const look = request<{ observe: boolean; known?: readonly string[] }, AgentLook>('Netsplit.Drill', 'look');
 /** Runs in a process that lives on. Returns its variables, encoded for `bind` on every node. */
 export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
-export const write = request<{ i: number; timeoutMs: number }, { acknowledged: boolean; answer?: string }>('Netsplit.Drill', 'write');
+export const write = request<{ i: number; timeoutMs: number }, WriteOutcome>('Netsplit.Drill', 'write');
 /** Before the application starts: rewrites the reads of the wall clock. Returns notes on what it could not rewrite. */
 export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');
 export const shiftClock = request<{ offsetMs: number }, null>('Netsplit.Drill.Clock', 'shift');

@@ -56,7 +56,7 @@ export class Cluster extends Recorder {
   /** Boots the VMs. No other node can reach them before `start`. */
   async load(labels: readonly Label[]): Promise<void> {
     const loading = labels.map(async (label) => {
-      const node = await this.group.boot(label, this.#nameOf(label), label === consoleLabel);
+      const node = await this.group.boot(label, this.nameOf(label), label === consoleLabel);
       const member: Member = { node, state: 'loaded' };
       this.#members.set(label, member);
       void node.vm.exited.then((status) => this.#onExit(member, status));
@@ -158,7 +158,7 @@ export class Cluster extends Recorder {
     await this.group.close();
   }
 
-  #nameOf(label: Label): string {
+  nameOf(label: Label): string {
     return this.options.names.get(label) ?? label;
   }
 

@@ -1,6 +1,7 @@
 /** The control run: one node alone, without faults. What goes wrong there too is not the cluster's doing. */
 import { excerpt, LabError } from '../error';
 import type { DrillHistory, Timeline } from '../history/drill';
+import { writesBeforeOutages } from '../oracles/drill/availability';
 import type { Stage } from './stage';
 
 type History = Pick<DrillHistory, 'clusters'> & { control: Timeline };
@@ -9,6 +10,7 @@ type History = Pick<DrillHistory, 'clusters'> & { control: Timeline };
 const firstRunMs = 5000;
 /** The control node may have booted a little later than the cluster. */
 const marginMs = 3000;
+const catchUpMs = 20_000;
 
 export class Control {
   /** Resolves when the node has booted or waits for other nodes, and clusters may start. */
@@ -47,6 +49,14 @@ export class Control {
     if (this.runsAlone) stage = await this.#boot(await this.open());
     await stage.hold(Math.max(0, neededMs - stage.cluster.now()));
     history.control = stage.timeline;
+  }
+
+  /** An error may come from the number of writes, as when a queue is full. So the control makes as many as a cluster had at its outage. */
+  async outlastOutages(history: DrillHistory): Promise<void> {
+    const count = this.runsAlone ? 0 : writesBeforeOutages(history);
+    if (count === 0) return;
+    this.onStep('one node runs alone, to see whether writes fail without a fault too');
+    await (await this.ready)?.writeUpTo(count, catchUpMs);
   }
 
   /** Call it for a new cluster of which no node is up. An application that does not run alone either is bad input, not a finding. */

@@ -1,19 +1,21 @@
 /** What a drill watched, and what it did not. */
 
-import { counted, shortened } from '../../core/text/words';
+import { counted, enumerated, shortened } from '../../core/text/words';
 import type { DrillHistory, Look } from '../history/drill';
+import { availabilityOf } from '../oracles/drill/availability';
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
 import type { Examination } from '../oracles/drill/index';
 import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
-import { stateOf } from '../oracles/drill/state';
+import { ownCodeOf } from '../oracles/drill/own-code';
+import { isRole, stateOf } from '../oracles/drill/state';
 import { listOf } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from './result';
 
 export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage'> {
-  /** Whether there was anything to check but that the application stays up. */
+  /** Whether there was anything of the user's own to check, besides that the application stays up. */
   readonly checked: boolean;
   /** Why a check that the user asked for could not be made. */
   readonly doubt: string | undefined;
@@ -45,6 +47,27 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const unread = unique(looks.flatMap((look) => look.unread));
   const wasRead = looks.some(({ observed }) => observed && (expressions.write ? 'values' in observed : !('error' in observed)));
   const survives = states.some(({ expected }) => mustSurvive({ history, baseline }, expected));
+  const ownCode = ownCodeOf(history, baseline, looks);
+  const judged = records.filter((record) => record.registry !== 'role' && (record.isLasting || isRole(record)));
+  const lasting = unique([...judged.map(subjectOf), ...baseline.singletons.keys()]);
+  const own = {
+    names: unique([...judged.filter(ownCode.isName).map(subjectOf), ...baseline.singletons.keys()]),
+    views: unique(allViews.filter((view) => isShared(view) && ownCode.isView(view)).map(viewText)),
+    expressions: [
+      ...(wasRead ? [expressions.write, expressions.observe].flatMap((each) => each?.text ?? []) : []),
+      ...invariants.map(({ name }) => name),
+    ],
+  };
+  const foreign = [...lasting.filter((name) => !own.names.includes(name)), ...views.filter((view) => !own.views.includes(view))];
+  const amounts = [
+    ...(own.names.length > 0 ? [counted(own.names.length, 'cluster-wide name')] : []),
+    ...(own.views.length > 0 ? [counted(own.views.length, 'membership')] : []),
+    ...(own.expressions.length > 0 ? [counted(own.expressions.length, 'expression')] : []),
+  ];
+  const availability = availabilityOf(history);
+  const [eventual, constant] = [true, false].map((wanted) =>
+    invariants.flatMap(({ kind, name }) => ((kind === 'eventually') === wanted ? [`"${name}"`] : [])),
+  );
 
   const doubts: string[] = [];
   for (const invariant of invariants) {
@@ -74,22 +97,36 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     'Watched: boots, exits and shutdowns, connections, deadlocks, and crashes that a single node does not have.',
     !history.control.events.some((event) => event.type === 'node' && event.state === 'up') &&
       'The application did not start on a single node, so crashes could not be compared with a control run.',
-    names.length > 0 && `Watched ${counted(names.length, 'cluster-wide name')}: ${some(names)}.`,
+    amounts.length > 0
+      ? `Checked of your own code: ${enumerated(amounts)}.`
+      : 'Checked of your own code: no name, group or state, only that it keeps running.',
+    lasting.length > 0 && `Watched ${counted(lasting.length, 'cluster-wide name')}: ${some(lasting)}.`,
     views.length > 0 && `Compared across nodes: ${some(views)}.`,
-    invariants.length > 0 && `Checked at every look: ${some(invariants.map(({ name }) => `"${name}"`))}.`,
+    foreign.length > 0 &&
+      `Of these, ${foreign.length === 1 ? 'one belongs' : `${foreign.length} belong`} to dependencies: ${some(foreign)}.`,
+    constant?.length && `Checked at every look: ${some(constant)}.`,
+    eventual?.length && `Checked whenever the cluster had settled: ${some(eventual)}.`,
     expressions.write && attempts.length > 0 && writesText(writes),
     writes.unchecked > 0 &&
       `Not checked: ${counted(writes.unchecked, 'acknowledged write')}, made after the last read or not readable after the last fault.`,
+    availability.calls > 0 && `Availability: ${counted(availability.calls, 'write')} had to succeed, during a deploy or after recovery.`,
+    availability.usual.length > 0 && `Not counted as an outage, because it also occurs without a fault: ${some(availability.usual)}.`,
     !expressions.write &&
       wasRead &&
       !baseline.observationDrifts &&
       (survives
         ? 'The observed state was compared across nodes, and with its value after the setup.'
         : `The observed value was only compared across nodes: ${expressions.setup ? 'it names a node' : 'there is no --setup'}.`),
-    names.length === 0 &&
+    own.names.length === 0 &&
       !expressions.setup &&
-      'Not watched: no cluster-wide name was registered. If processes start on demand, start some with --setup.',
+      'Not watched: no cluster-wide name of yours was held. If processes start on demand, start some with --setup.',
     !expressions.observe && 'Not watched: state and writes. Check them with --observe and --write.',
+    !expressions.observe &&
+      ownCode.otherModules.length > 0 &&
+      `Watched only for crashes and deadlocks: the processes of ${counted(ownCode.otherModules.length, 'module')} of yours, ${some(ownCode.otherModules)}.`,
+    expressions.observe && !expressions.write && 'Not watched: whether calls succeed during a deploy. Check that with --write.',
+    names.length > lasting.length &&
+      `Not watched for a takeover: ${counted(names.length - lasting.length, 'name')} held for less than a second.`,
     unshared.length > 0 && `Not compared, because they never spanned nodes: ${some(unshared)}.`,
     unread.length > 0 && `Could not be read at times: ${some(unread)}.`,
     ...doubts,
@@ -97,9 +134,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   ].filter((line) => typeof line === 'string');
 
   return {
-    watched: { names, views, ...(expressions.write && { writes }) },
+    watched: { names, views, own, ...(expressions.write && { writes }) },
     coverage,
-    checked: names.length + views.length + invariants.length > 0 || wasRead,
+    checked: amounts.length > 0,
     doubt: doubts[0],
   };
 }

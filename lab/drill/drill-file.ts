@@ -7,13 +7,14 @@ import type { DrillSpec } from './spec';
 const drillFileVersion = 1;
 
 export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
-  const { nodes, split, scenarios, repeat, settleMs, setup, write, observe, invariants = [] } = spec;
+  const { nodes, split, scenarios, repeat, settleMs, consoleName, setup, write, observe, invariants = [] } = spec;
   const settings = [
     ...(nodes ? [`  nodes ${nodes}`] : []),
     ...(split ? [`  split [${split.join(', ')}]`] : []),
     ...(scenarios ? [`  scenarios [${scenarios.map((name) => `:${name.replaceAll('-', '_')}`).join(', ')}]`] : []),
     ...(repeat ? [`  repeat ${repeat}`] : []),
     ...(settleMs ? [`  settle "${settleMs % 1000 === 0 ? `${settleMs / 1000}s` : `${settleMs}ms`}"`] : []),
+    ...(consoleName ? [`  console_name ${elixirString(consoleName)}`] : []),
   ];
   const lines = [
     ...settings,
@@ -37,6 +38,7 @@ function purposeOf({ invariants = [], write, observe, setup }: DrillSpec): { sub
   const text = (invariants[0]?.expression ?? write ?? observe ?? setup)?.text ?? '';
   const call = text.split(/[^\w.?!]+/).find((word) => /^[A-Z]\w*\./.test(word) && /\.[a-z_]\w*[?!]?$/.test(word));
   const subject = call ?? 'cluster';
+  if (invariants[0]?.kind === 'eventually') return { subject, title: `${call ?? 'the condition'} holds after each fault` };
   if (invariants.length > 0) return { subject, title: `${call ?? 'the condition'} holds on at most one node` };
   if (write) return { subject, title: `${call ?? 'the cluster'} loses no acknowledged write` };
   return { subject, title: observe && call ? `the result of ${call} survives` : 'the cluster recovers' };

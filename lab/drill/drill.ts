@@ -1,10 +1,12 @@
 /** `netsplit drill`: plans the drills, and runs one after the other. Start here. */
+import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import type { DrillHistory } from '../history/drill';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { isInShard, type Shard } from '../shard';
 import { interrupted, OutOfTime, stopOf } from '../stop';
-import { Estimate } from './estimate';
+import { capacityOf } from './capacity';
+import { noteTime, type Timetable, timeLeft, timetableOf } from './estimate';
 import { chainsOf, outlineOf, sizeOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
@@ -31,6 +33,16 @@ export const drillMixEnv = 'dev';
 
 /** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
 export async function drill(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
+  try {
+    return await planAndRun(planner, options);
+  } catch (error) {
+    // It may quote the application's output.
+    if (error instanceof LabError) error.message = mask(error.message);
+    throw error;
+  }
+}
+
+async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise<DrillRun> {
   // A wrong size is reported before the project is compiled.
   sizeOf(withOverrides({}, options.overrides), options.nodeNames?.length ?? 0);
   const lab = await openLab(options, { mixEnv: drillMixEnv, inGroups: true });
@@ -66,27 +78,30 @@ async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: Dri
 
   const began = performance.now();
   const all = drills.flatMap(({ outline }) => Array.from({ length: outline.repeat }, () => outline.scenarios).flat());
-  const estimate = new Estimate(all);
+  const timetables = drills.map(({ outline, chains }) =>
+    timetableOf(outline, chains, capacityOf(outline.nodes, traits.shared ? 1 : all.length, lab.template).clusters),
+  );
   let [finished, value] = [0, 0];
   let fatal: DrillHistory['stopped'];
   const histories: DrillHistory[] = [];
   try {
-    for (const planned of drills) {
+    for (const [index, planned] of drills.entries()) {
+      const timetable = timetables[index] as Timetable;
       let step: string | undefined;
       const showProgress = () => {
         if (step === undefined) return;
         const now = performance.now();
-        const left = Math.min(estimate.remainingMs(runner.capacity.clusters, now), budgetMs - (now - began));
+        const left = Math.min(timeLeft(timetables, index, now), budgetMs - (now - began));
         onEvent({ type: 'progress', finished, total: all.length, text: step, remainingMs: Math.max(0, Math.round(left)) });
       };
       const runner: Runner = new Runner(lab, planned, {
         traits,
         signal,
         nextValue: () => ++value,
-        onScenarioStart: (name) => estimate.start(name, performance.now()),
+        onScenarioStart: (name) => noteTime(timetable, name, 'began', performance.now()),
         onScenarioEnd(name) {
           finished++;
-          estimate.end(name);
+          noteTime(timetable, name, 'ended', performance.now());
         },
         onStep(text) {
           step = text;
@@ -111,8 +126,9 @@ async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: Dri
           if (!isOwn) fatal = history.stopped;
         });
       }
-      histories.push(history);
-      onEvent({ type: 'finished', history });
+      const masked = runner.secrets.hideIn(history);
+      histories.push(masked);
+      onEvent({ type: 'finished', history: masked });
     }
     return histories;
   } finally {

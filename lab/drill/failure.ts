@@ -2,9 +2,10 @@
 
 import { counted, shortened } from '../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
+import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
 import type { Problem, Sighting } from '../oracles/drill/index';
-import { cascadeMs } from '../oracles/drill/lifecycle';
+import { cascadeMs, isUnusual } from '../oracles/drill/lifecycle';
 import { nodesText } from '../oracles/drill/text';
 import type { DrillFailure, DrillStep } from './result';
 
@@ -31,7 +32,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     scenario: first.scenario,
     at: first.at,
     nodes,
-    steps: stepsOf(timeline, cause),
+    steps: stepsOf(timeline, cause, baselineOf(history)),
     details: [
       ...(details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details),
       ...waitOf(timeline, first),
@@ -77,7 +78,7 @@ function messageOf(problem: Problem, subjects: number, occasion: string): string
   return shortened(message.replace(/^the /, 'The '), longestMessage);
 }
 
-function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem, subjects: number, occasion: string): string {
+function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = [] }: Problem, subjects: number, occasion: string): string {
   const on = nodesText(nodes);
   const many = subjects > 1;
   const isInvariant = subject.startsWith('"') && module === undefined;
@@ -106,6 +107,8 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem
       return `Split brain ${occasion}: ${subject} is ${isInvariant ? 'true' : 'held'} on ${on} at the same time.`;
     case 'always-false':
       return `Invariant ${subject} is false on ${on} ${occasion}.`;
+    case 'never-true':
+      return `Invariant ${subject} does not become true on ${on} ${occasion}.`;
     case 'no-holder':
       if (runsOn)
         return `${name} ${many ? 'are' : 'is'} no longer registered ${occasion}: the ${many ? 'processes keep' : 'process keeps'} running, but calls by name fail.`;
@@ -136,6 +139,12 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem
       return `State is unavailable ${occasion}: ${subject} keeps failing on ${on}.`;
     case 'state-differs':
       return `Nodes disagree ${occasion}: ${subject} returns different values on them, and they do not converge.`;
+    case 'dead-node':
+      return `Stale membership ${occasion}: on every node, ${subject} still names dead ${nodesText(dead)}.`;
+    case 'calls-fail':
+      return `Calls fail during a deploy: ${subject} fails on healthy ${on} ${occasion.replace(/^after|^when/, 'while')}.`;
+    case 'calls-keep-failing':
+      return `Calls keep failing ${occasion}: the cluster has settled, but ${subject} fails on ${on}.`;
     case 'crash':
       return `${subject} crashes ${occasion}, but not on a single node without faults.`;
     case 'unknown':
@@ -144,7 +153,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn }: Problem
 }
 
 /** What the drill did up to the failure, and the reports that belong to it. */
-function stepsOf({ events }: Timeline, { sightings, consequences }: Cause): readonly DrillStep[] {
+function stepsOf({ events }: Timeline, { sightings, consequences }: Cause, baseline: Baseline): readonly DrillStep[] {
   const [first] = sightings;
   const related = [...sightings, ...consequences].map(({ problem }) => problem);
   const past = events.filter(({ at }) => at <= first.at);
@@ -153,25 +162,31 @@ function stepsOf({ events }: Timeline, { sightings, consequences }: Cause): read
   const belongs = ({ node, report, at }: Extract<DrillEvent, { type: 'report' }>) => {
     if (at < began || report.kind === 'holder-down') return false;
     if (report.kind === 'mnesia-inconsistent') return first.problem.kind === 'mnesia-split';
-    if (report.kind === 'crash') return related.some(({ module }) => module === report.module);
-    return isExit ? first.problem.nodes.includes(node) && first.at - at <= cascadeMs : first.lasting;
+    const precedesExit = isExit && first.problem.nodes.includes(node) && first.at - at <= cascadeMs;
+    if (report.kind !== 'crash' && report.kind !== 'child-exit') return isExit ? precedesExit : first.lasting;
+    return (precedesExit && isUnusual(report, baseline)) || related.some(({ module }) => module === report.module);
   };
   const reports = new Map<string, DrillStep>();
   for (const event of past) {
     if (event.type !== 'report' || !belongs(event)) continue;
     const place = 'place' in event.report ? event.report.place : undefined;
     const step = { at: event.at, text: reportText(event.report), node: event.node, ...(place && { place }) };
-    const key = `${event.node} ${event.report.kind === 'crash' ? event.report.module : step.text}`;
+    const key = `${event.node} ${event.report.kind === 'crash' || event.report.kind === 'child-exit' ? event.report.module : step.text}`;
     if (!reports.has(key)) reports.set(key, step);
   }
   const done = past.flatMap((event) => (event.type === 'step' ? [{ at: event.at, text: event.text }] : []));
-  return [...done, ...[...reports.values()].slice(-mostReports)].sort((one, other) => one.at - other.at);
+  // An exit goes back to the first crash.
+  const all = [...reports.values()];
+  const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, mostReports / 2) : [];
+  return [...done, ...new Set([...earliest, ...all.slice(-mostReports)])].sort((one, other) => one.at - other.at);
 }
 
 function reportText(report: Report): string {
   switch (report.kind) {
     case 'crash':
-      return `${report.module} crashes: ${shortened(report.reason, 120)}`;
+      return `${report.module} crashes: ${shortened(report.reason, 200)}`;
+    case 'child-exit':
+      return `${report.module} exits: ${shortened(report.reason, 200)}`;
     case 'supervisor-gave-up':
       return `${report.supervisor} shuts down after too many restarts of ${report.module}`;
     case 'application-exit':

@@ -13,6 +13,7 @@ import type {
   Timeline,
 } from '../history/drill';
 import type { Place } from '../history/place';
+import { Secrets } from './secrets';
 import { array, boolean, type Check, either, Mismatch, number, object, oneOf, optional, record, string, tagged, where } from './shape';
 
 const version = 1;
@@ -25,8 +26,16 @@ const somewhere = optional(place);
 const strings = array(string);
 const scenario = oneOf('boot', 'boot-together', 'meet', 'console', 'cut', 'kill', 'kill-in-cut', 'freeze', 'clock', 'rolling', 'replace');
 
+const elements = optional(object({ count, some: strings }));
 const observation: Check<Observation> = either<Observation>({
-  digest: object({ text: string, digest: string }),
+  digest: object({
+    text: string,
+    digest: string,
+    unshared: elements,
+    lost: elements,
+    added: elements,
+    nodes: optional(record(object({ text: string, digest: string }))),
+  }),
   values: object({ values: array(number) }),
   error: object({ error: string }),
 });
@@ -35,6 +44,7 @@ const process: Check<Process> = object({
   module: string,
   place: somewhere,
   temporary: optional(boolean),
+  own: optional(boolean),
   waits: optional(object({ id: string, on: optional(string), place: somewhere })),
 });
 
@@ -46,10 +56,12 @@ const look: Check<Look> = object({
   broken: strings,
   unread: strings,
   observed: optional(observation),
+  unmet: optional(array(object({ name: string, answer: string }))),
 });
 
 const report = tagged<Report, 'kind'>('kind', {
   crash: object({ module: string, reason: string, place: somewhere }),
+  'child-exit': object({ module: string, reason: string, place: somewhere }),
   'supervisor-gave-up': object({ supervisor: string, module: string, place: somewhere }),
   'application-exit': object({ application: string, reason: string, place: somewhere }),
   'mnesia-inconsistent': object({}),
@@ -76,6 +88,7 @@ const event = tagged<DrillEvent, 'type'>('type', {
     value: number,
     outcome: oneOf('acknowledged', 'indeterminate'),
     answer: optional(string),
+    place: somewhere,
   }),
   judged: object({ at: time, since: time, settled: boolean }),
 });
@@ -86,7 +99,7 @@ const timeline: Check<Timeline> = object({
 });
 
 const invariant: Check<Invariant> = object({
-  kind: oneOf('at-most-one', 'always', 'unique-name'),
+  kind: oneOf('at-most-one', 'always', 'eventually', 'unique-name'),
   name: string,
   place: somewhere,
   target: somewhere,
@@ -131,7 +144,7 @@ const history: Check<DrillHistory> = object({
 
 const file: Check<HistoryFile> = object({ format: oneOf('netsplit-drill-history'), version: oneOf(version), drills: array(history) });
 
-/** Throws a `LabError` that says what is wrong. */
+/** Masks its secrets, which an earlier release did not. Throws a `LabError` that says what is wrong. */
 export function parseHistoryFile(text: string): HistoryFile {
   const json = parseJson(text);
   const head: { format?: unknown; version?: unknown } = typeof json === 'object' && json !== null ? json : {};
@@ -141,7 +154,8 @@ export function parseHistoryFile(text: string): HistoryFile {
     throw new LabError(`This drill history has version ${head.version}, and this Netsplit reads version ${version}. Update Netsplit.`);
   }
   try {
-    return file(json);
+    const checked = file(json);
+    return { ...checked, drills: checked.drills.map((drill) => new Secrets().hideIn(drill)) };
   } catch (error) {
     if (!(error instanceof Mismatch)) throw error;
     throw new LabError(`This drill history is damaged: ${error.path.replace(/^\./, '')} must be ${error.message}. Run the drill again.`);

@@ -6,9 +6,11 @@ import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
 import { prepare, prepareClock } from './agent';
 import { type Capacity, capacityOf } from './capacity';
+import { consoleNameOf } from './console-name';
 import { Control } from './control';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
+import { Secrets } from './secrets';
 import type { DrillSpec } from './spec';
 import { ExpressionError, Stage } from './stage';
 import type { Traits } from './traits';
@@ -44,6 +46,7 @@ function bootsAsUsual(chains: PlannedDrill['chains']): boolean {
 export class Runner {
   readonly history: Mutable<DrillHistory>;
   readonly capacity: Capacity;
+  readonly secrets = new Secrets();
   /** Whether a scenario has run to its end. */
   hasResults = false;
   readonly #clusters: Timeline[] = [];
@@ -68,10 +71,8 @@ export class Runner {
     const { traits } = options;
     const added = outline.nodes * chains.flat().filter((name) => name === 'replace').length;
     const labels = Array.from({ length: outline.nodes + added }, (_, index) => labelOf(index));
-    this.#names = new Map([
-      ...labels.map((label, index) => [label, lab.nameOf(index, label)] as const),
-      [consoleLabel, lab.nameOf(-1, consoleLabel)],
-    ]);
+    const names = new Map(labels.map((label, index) => [label, lab.nameOf(index, label)]));
+    this.#names = new Map([...names, [consoleLabel, consoleNameOf(spec, [...names.values()])]]);
     this.#signal = AbortSignal.any([options.signal, this.#failure.signal]);
     this.capacity = capacityOf(
       outline.nodes,
@@ -108,6 +109,7 @@ export class Runner {
     const workers = Array.from({ length: this.capacity.clusters }, work);
     await Promise.all([started, reference, ...workers].map((task) => task?.catch(this.#fail)));
     if (!this.#signal.aborted) await this.#control.outlastCrashes(this.history).catch(this.#fail);
+    if (!this.#signal.aborted) await this.#control.outlastOutages(this.history).catch(this.#fail);
     const { aborted, reason } = this.#signal;
     await Promise.all(this.#stages.map(({ cluster }) => cluster.close()));
     if (aborted) throw reason;
@@ -126,6 +128,7 @@ export class Runner {
       traits,
       repetition,
       isControl,
+      hide: this.secrets.hide,
       names: this.#names,
       mixEnv: this.lab.project.mixEnv,
       signal: this.#signal,
@@ -181,7 +184,7 @@ export class Runner {
       this.options.onScenarioStart(name);
       const scenario = scenarios[name];
       const obstacle = scenario.obstacle?.(this.options.traits, stage);
-      const needsCluster = !stage || stage.isDamaged || scenario.form !== undefined;
+      const needsCluster = !stage || stage.isDamaged || stage.isUnavailable || scenario.form !== undefined;
       if (obstacle) this.#skip(name, obstacle);
       else if (stage && !needsCluster) await this.#runScenario(stage, name, false);
       else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {

@@ -18,6 +18,8 @@ export interface DrillSpec {
   readonly scenarios?: readonly ScenarioName[];
   readonly repeat?: number;
   readonly settleMs?: number;
+  /** `NAME` or `NAME@HOST`. */
+  readonly consoleName?: string;
   /** The `alias`, `import`, `require` and `def` of its file. */
   readonly prelude?: Expression;
   readonly setup?: Expression;

@@ -4,10 +4,12 @@ import type { NodeGroup } from '../group';
 import type { DrillHistory, Holder, Label, Observation, Timeline } from '../history/drill';
 import type { LabNode } from '../nodes/node';
 import { AgentError, TimeoutError } from '../nodes/vm';
-import { isDamaged, problemsNow } from '../oracles/drill/index';
-import { nameKey } from '../oracles/drill/state';
+import { isUndecided, outagesOf } from '../oracles/drill/availability';
+import { isDamaged, type Problem, problemsNow } from '../oracles/drill/index';
+import { isRole, nameKey, stateOf } from '../oracles/drill/state';
 import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
+import { Comparison } from './comparison';
 import { defaultSettleMs, type Traits } from './traits';
 import { Watch } from './watch';
 import { Workload } from './workload';
@@ -22,6 +24,8 @@ export interface StageOptions extends ClusterOptions {
   readonly repetition: number;
   /** The control run needs fewer looks and writes. */
   readonly isControl: boolean;
+  /** Masks the secrets in a text. */
+  hide(text: string): string;
   nextValue(): number;
   onStep(text: string): void;
 }
@@ -42,6 +46,7 @@ export class Stage {
   /** The labels that the cluster starts with, then the spare ones. */
   readonly labels: readonly Label[];
   readonly #workload: Workload;
+  readonly #comparison: Comparison;
   #variables: string | undefined;
   #isSetUp = false;
   #isAbandoned = false;
@@ -59,7 +64,8 @@ export class Stage {
     this.labels = [...options.names.keys()];
     this.cluster = new Cluster(group, { ...options, prepare });
     this.timeline = { repetition: options.repetition, events: this.cluster.events };
-    this.watch = new Watch(this.cluster, options.isControl ? 400 : 300);
+    this.#comparison = new Comparison(options.names, options.hide);
+    this.watch = new Watch(this.cluster, this.#comparison, options.isControl ? 400 : 300);
     this.#workload = new Workload(this.cluster, options.nextValue, options.isControl ? 500 : 150);
     const loops = [this.watch.run(), ...(this.history.drill.expressions.write ? [this.#workload.run()] : [])];
     for (const loop of loops) loop.catch((error) => this.cluster.signal.aborted || options.fail(error));
@@ -68,6 +74,11 @@ export class Stage {
   /** A further fault would only show the consequences of an earlier one. */
   get isDamaged(): boolean {
     return this.#isAbandoned || isDamaged(this.history, this.timeline);
+  }
+
+  /** Writes still failed after the cluster had settled. The scenario goes on, since the control may yet show that this is by design. */
+  get isUnavailable(): boolean {
+    return outagesOf(this.history, this.timeline).some(({ isFailure, period }) => isFailure && period.kind === 'recovered');
   }
 
   /** How long a cut lasts at most while the other side takes over. The slow recoveries of libraries do not depend on it. */
@@ -85,10 +96,16 @@ export class Stage {
     this.options.onStep(text);
   }
 
+  /** The roles and names whose holder is on this node, without the names that come and go. */
+  heldBy(label: Label): readonly Holder[] {
+    const { names } = stateOf(this.timeline);
+    return this.watch.heldBy(label).filter((holder) => isRole(holder) || names.get(nameKey(holder))?.isLasting);
+  }
+
   /** The nodes that are up, those with the most to lose first: roles and leaders, then names, then the user's processes. */
   byWeight(labels = this.cluster.up): readonly Label[] {
     const weightOf = (label: Label) => {
-      const held = this.watch.heldBy(label).map(({ registry }) => ({ role: 1e9, ra: 1e7, oban: 900 })[registry as string] ?? 1000);
+      const held = this.heldBy(label).map(({ registry }) => ({ role: 1e9, ra: 1e7, oban: 900 })[registry as string] ?? 1000);
       const own = Object.values(this.watch.latest.get(label)?.processes ?? {}).filter(({ place }) => place).length;
       return held.reduce((sum, weight) => sum + weight, Math.min(own, 800));
     };
@@ -130,9 +147,10 @@ export class Stage {
     if (isWriting) {
       // Writes are at risk while the cluster recovers.
       await this.hold(1000);
+      await this.#whileCallsFail();
       await this.#workload.pause();
     }
-    this.watch.isObserving = this.#isSetUp && this.history.drill.expressions.observe !== undefined;
+    this.watch.isObserving = this.#isSetUp;
     const since = this.cluster.now();
     const settled = await this.#untilQuiet(since);
     this.cluster.record({ type: 'judged', since, settled });
@@ -140,6 +158,25 @@ export class Stage {
     if (!isWriting || this.isDamaged) return;
     this.#workload.resume();
     await this.hold(400);
+    await this.#whileCallsFail();
+  }
+
+  /** Writes without a pause until there have been this many, or the time is over. */
+  async writeUpTo(count: number, limitMs: number): Promise<void> {
+    const [member] = this.cluster.members;
+    const end = this.cluster.now() + limitMs;
+    while (member?.state === 'up' && stateOf(this.timeline).writes.length < count && this.cluster.now() < end)
+      await this.#workload.writeOn(member);
+  }
+
+  /** Keeps writing until it is clear whether calls that fail are a handover or an outage. */
+  async #whileCallsFail(): Promise<void> {
+    const limitMs = 3 * Math.max(this.history.settle.ms, defaultSettleMs);
+    for (const since = this.cluster.now(); this.cluster.now() - since < limitMs; await this.watch.next()) {
+      // A call that hangs has not failed yet.
+      await this.#workload.answered();
+      if (!isUndecided(this.history, this.timeline)) return;
+    }
   }
 
   /** Waits until what the application starts after its boot is there, and has the new cluster judged. */
@@ -157,17 +194,18 @@ export class Stage {
 
   /** Runs `setup`, checks that the other expressions work, and starts the workload. */
   async setUp(): Promise<void> {
-    const { expressions } = this.history.drill;
+    const { expressions, invariants } = this.history.drill;
     const [first] = this.cluster.up;
     if (first === undefined) return;
     if (expressions.setup) await this.#runSetup(first);
     this.#isSetUp = true;
     if (expressions.write) await this.#startWorkload();
     if (expressions.observe) await this.#checkObserve();
-    if (expressions.setup || expressions.observe || expressions.write) await this.settle();
+    if (expressions.setup || expressions.observe || invariants.some(({ kind }) => kind === 'eventually')) await this.settle();
     const [observed] = this.#observations();
     if (!observed || expressions.write || this.isDamaged) return;
     this.cluster.record({ type: 'expected', observed });
+    if ('digest' in observed) this.#comparison.expected = observed.digest;
     // The control shows whether the value changes without a fault.
     this.watch.isObserving = this.options.isControl;
   }
@@ -210,10 +248,12 @@ export class Stage {
 
   async #untilQuiet(since: number): Promise<boolean> {
     let clean = { since, looks: 0 };
+    // What must be true of a cluster need not be of one node alone.
+    const isAwaited = ({ key }: Problem) => !this.options.isControl || !key.startsWith('eventually ');
     for (let looks = 1; this.cluster.up.length > 0; looks++) {
       await (looks === 1 ? this.watch.now() : this.watch.next());
       const now = this.cluster.now();
-      if (this.watch.isConnected && problemsNow(this.history, this.timeline).length === 0) {
+      if (this.watch.isConnected && !problemsNow(this.history, this.timeline).some(isAwaited)) {
         if (++clean.looks >= quiet.looks && now - clean.since >= quiet.ms) return true;
       } else if (isOver(now - since, looks, this.history.settle.ms)) return false;
       else clean = { since: now, looks: 0 };

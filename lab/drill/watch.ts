@@ -4,11 +4,12 @@ import type { Holder, Label, Look } from '../history/drill';
 import { AgentError } from '../nodes/vm';
 import { look } from './agent';
 import type { Cluster } from './cluster';
+import type { Comparison } from './comparison';
 
 const lookTimeoutMs = 20_000;
 
 export class Watch {
-  /** Whether looks evaluate `observe`. */
+  /** Whether looks evaluate `observe` and `eventually`. */
   isObserving = false;
   /** The last look of each node that answered the last time. */
   latest: ReadonlyMap<Label, Look> = new Map();
@@ -18,6 +19,7 @@ export class Watch {
 
   constructor(
     private readonly cluster: Cluster,
+    private readonly comparison: Comparison,
     private readonly intervalMs: number,
   ) {}
 
@@ -64,13 +66,13 @@ export class Watch {
   async #look(since: number): Promise<void> {
     const asked = this.cluster.members.filter(({ state }) => state === 'up');
     const looking = asked.map(({ node }) =>
-      node.call(look, { observe: this.isObserving }, lookTimeoutMs).catch((error) => {
+      node.call(look, { observe: this.isObserving, known: this.comparison.known }, lookTimeoutMs).catch((error) => {
         // A node that has ended or is too slow has not answered.
         if (error instanceof AgentError && this.cluster.up.includes(node.label)) throw error;
         return undefined;
       }),
     );
-    const looks = await this.cluster.race(Promise.all(looking));
+    const looks = this.comparison.compare(await this.cluster.race(Promise.all(looking)));
     const latest = new Map<Label, Look>();
     const changed: Record<Label, Look> = {};
     for (const [index, member] of asked.entries()) {

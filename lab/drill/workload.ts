@@ -1,7 +1,7 @@
 /** Calls `write` on every node that is up, one write after the other on each, with a counter that never repeats. */
 
-import type { Label } from '../history/drill';
-import { write } from './agent';
+import { type Label, nodeIsSilent } from '../history/drill';
+import { type WriteOutcome, write } from './agent';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
 
@@ -44,17 +44,27 @@ export class Workload {
   /** Returns when the outcome of every write is recorded. */
   async pause(): Promise<void> {
     this.#isPaused = true;
+    await this.answered();
+  }
+
+  /** Returns when the writes that are under way now have ended. */
+  async answered(): Promise<void> {
     await this.cluster.race(Promise.all(this.#pending.values()));
+  }
+
+  /** One write out of turn. */
+  writeOn(member: Member): Promise<void> {
+    return this.cluster.race(this.#write(member));
   }
 
   async #write({ node }: Member): Promise<void> {
     const [since, value] = [this.cluster.now(), this.nextValue()];
-    const { acknowledged, answer } = await node
+    const { acknowledged, answer, place } = await node
       .call(write, { i: value, timeoutMs: writeTimeoutMs }, replyTimeoutMs)
-      .catch(() => ({ acknowledged: false, answer: 'its node did not answer' }));
+      .catch((): WriteOutcome => ({ acknowledged: false, answer: nodeIsSilent }));
     if (acknowledged) this.acknowledged.set(node.label, since);
     else this.lastAnswer = answer;
     const outcome = acknowledged ? 'acknowledged' : 'indeterminate';
-    this.cluster.record({ type: 'write', since, node: node.label, value, outcome, ...(!acknowledged && answer && { answer }) });
+    this.cluster.record({ type: 'write', since, node: node.label, value, outcome, ...(answer && { answer }), ...(place && { place }) });
   }
 }

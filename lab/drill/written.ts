@@ -14,6 +14,7 @@ interface Drill extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repea
   readonly line: number;
   /** In milliseconds. */
   readonly settle?: number;
+  readonly console_name?: string;
   readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Text })[];
 }
 
@@ -48,7 +49,11 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
   };
 }
 
-function specOf({ line, settle, setup, observe, write, invariants, ...settings }: Drill, prelude: Text, path: string): DrillSpec {
+function specOf(
+  { line, settle, console_name, setup, observe, write, invariants, ...settings }: Drill,
+  prelude: Text,
+  path: string,
+): DrillSpec {
   const expressionOf = ({ line, ...code }: Text): Expression => ({ ...code, place: { path, line } });
   return {
     ...settings,
@@ -56,6 +61,7 @@ function specOf({ line, settle, setup, observe, write, invariants, ...settings }
     prelude: expressionOf(prelude),
     invariants: invariants.map((invariant) => ({ ...invariant, expression: expressionOf(invariant.expression) })),
     ...(settle !== undefined && { settleMs: settle }),
+    ...(console_name !== undefined && { consoleName: console_name }),
     ...(setup && { setup: expressionOf(setup) }),
     ...(observe && { observe: expressionOf(observe) }),
     ...(write && { write: expressionOf(write) }),

@@ -26,6 +26,8 @@ export interface Process {
   readonly place?: Place;
   /** Its module declares `restart: :temporary`, so nothing is meant to start it again. */
   readonly temporary?: boolean;
+  /** A holder whose module is a library's, but which the user's code started or named. */
+  readonly own?: boolean;
   /** Set while it is in a call. `id` differs from call to call; `on` is the callee, if that is known. */
   readonly waits?: { readonly id: string; readonly on?: Pid; readonly place?: Place };
 }
@@ -47,9 +49,28 @@ export interface View {
   readonly members: readonly string[];
 }
 
+/** Items of a value's lists and sets, or its plain fields, each after the keys that lead to it. `some` has the first few, shortened. */
+export interface Elements {
+  readonly count: number;
+  readonly some: readonly string[];
+}
+
+/** What `observe` returned without a workload. */
+export interface ObservedValue {
+  /** It is shortened, and `digest` covers the whole value. */
+  readonly text: string;
+  readonly digest: string;
+  /** If the nodes differ at this look: what this node has and another lacks. */
+  readonly unshared?: Elements;
+  /** If it is not the `expected` value: how it differs from that. */
+  readonly lost?: Elements;
+  readonly added?: Elements;
+  /** For each node whose name is in the value, the elements that have it. */
+  readonly nodes?: Readonly<Record<Label, { readonly text: string; readonly digest: string }>>;
+}
+
 export type Observation =
-  /** `text` is shortened, and `digest` covers the whole value. */
-  | { readonly text: string; readonly digest: string }
+  | ObservedValue
   /** With a workload: the stored counters, with their repeats. */
   | { readonly values: readonly number[] }
   | { readonly error: string };
@@ -69,12 +90,16 @@ export interface Look {
   readonly unread: readonly string[];
   /** Only while the drill waits for the cluster to settle. The workload is paused then. */
   readonly observed?: Observation;
+  /** Likewise: the `eventually` invariants that are not true, with what each returned or raised. */
+  readonly unmet?: readonly { readonly name: string; readonly answer: string }[];
 }
 
 /** What OTP logged or a monitor saw on a node. */
 export type Report =
   /** `place` is the innermost frame in the user's code, or else the place of the user's module that crashed. */
   | { readonly kind: 'crash'; readonly module: string; readonly reason: string; readonly place?: Place }
+  /** A supervised process ended without a crash of its own: through a link, by a kill, or because it stopped. */
+  | { readonly kind: 'child-exit'; readonly module: string; readonly reason: string; readonly place?: Place }
   /** `module` and `place` are those of the child whose restarts exhausted the supervisor. */
   | { readonly kind: 'supervisor-gave-up'; readonly supervisor: string; readonly module: string; readonly place?: Place }
   | { readonly kind: 'application-exit'; readonly application: string; readonly reason: string; readonly place?: Place }
@@ -122,7 +147,7 @@ export type DrillEvent = { readonly at: number } & (
   /** `setup` has returned. `expected` is what `observe` returned once the nodes agreed; it comes later. */
   | { readonly type: 'setup'; readonly node: Label }
   | { readonly type: 'expected'; readonly observed: Observation }
-  /** A write began at `since`. Only `acknowledged` promises anything; `answer` is set for the others. */
+  /** A write began at `since`. Only `acknowledged` promises anything; `answer` is set for the others, and `place` if one raised in the user's code. */
   | {
       readonly type: 'write';
       readonly since: number;
@@ -130,6 +155,7 @@ export type DrillEvent = { readonly at: number } & (
       readonly value: number;
       readonly outcome: 'acknowledged' | 'indeterminate';
       readonly answer?: string;
+      readonly place?: Place;
     }
   /** The drill waited from `since` for a connected cluster to settle. If it did not, what was wrong throughout the second half lasts. */
   | { readonly type: 'judged'; readonly since: number; readonly settled: boolean }
@@ -146,8 +172,11 @@ export interface Timeline {
 }
 
 export interface Invariant {
-  /** `at-most-one`: true on at most one node. `always`: true on each node. `unique-name`: this name has one holder even during a cut. */
-  readonly kind: 'at-most-one' | 'always' | 'unique-name';
+  /**
+   * `at-most-one`: true on at most one node. `always`: true on each node. `eventually`: true on each node once the cluster has settled.
+   * `unique-name`: this name has one holder even during a cut.
+   */
+  readonly kind: 'at-most-one' | 'always' | 'eventually' | 'unique-name';
   readonly name: string;
   readonly place?: Place;
   /** The user's function that it calls. */
@@ -197,5 +226,8 @@ export interface HistoryFile {
 
 /** The node that runs no application. */
 export const consoleLabel: Label = 'console';
+
+/** The `answer` of a write whose node ended, or did not reply to the drill. */
+export const nodeIsSilent = 'its node did not answer';
 
 export type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;

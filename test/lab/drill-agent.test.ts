@@ -12,13 +12,17 @@ import { mixExs, openTestLab, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
 const files = {
-  'mix.exs': mixExs('shop', { project: 'deps: [{:lease, path: "vendor/lease"}]', application: 'mod: {Shop.Application, []}' }).replace(
+  'mix.exs': mixExs('shop', { project: 'deps: [{:lease, path: "deps/lease"}]', application: 'mod: {Shop.Application, []}' }).replace(
     '[:logger]',
     '[:logger, :mnesia]',
   ),
   'config/config.exs': 'import Config\nconfig :logger, level: :none, handle_sasl_reports: false',
-  'vendor/lease/mix.exs': mixExs('lease'),
-  'vendor/lease/lib/lease.ex': 'defmodule Lease do\ndef now, do: Enum.map([:second], &:os.system_time/1) |> hd()\nend',
+  'deps/lease/mix.exs': mixExs('lease'),
+  'deps/lease/lib/lease.ex': `defmodule Lease do
+    def now, do: Enum.map([:second], &:os.system_time/1) |> hd()
+    def mailbox(name), do: Agent.start(Map, :new, [], name: {:global, name})
+    def inside(name), do: Agent.start(fn -> mailbox(name) end)
+  end`,
   'lib/application.ex': `defmodule Shop.Application do
     use Application
 
@@ -171,6 +175,8 @@ describe('the agent of a drill', { concurrency: true }, () => {
           [drill('split [3]'), /:2: `split` takes the sizes/],
           [drill('scenarios [:cutt]'), /:2: `scenarios` takes a list of .*:kill_in_cut/],
           [drill('settle 30'), /:2: `settle` takes a duration/],
+          [drill('console_name "a b"'), /:2: `console_name` takes a node name/],
+          [drill('eventually Shop.ok?()'), /:2: `eventually` takes a name and an expression/],
           [drill('repeat 0'), /:2: `repeat` is/],
           [drill('write Shop.add(i)'), /:2: `write` needs `observe`/],
           [drill('always Shop.ok?()'), /:2: `always` takes a name and an expression/],
@@ -215,6 +221,25 @@ describe('the agent of a drill', { concurrency: true }, () => {
           a,
           () => a.eval('GenServer.stop({:global, :labelled})'),
           ({ kind }) => kind === 'holder-down',
+        );
+      });
+
+      await t.test("a library's process is the user's if their code starts or names it", async () => {
+        await a.eval('Lease.inside(Lease); Lease.inside({Lease, Shop.Billing}); Lease.mailbox("started")');
+        const { names, processes } = await look(a);
+        assert.deepEqual(
+          names.map(({ name, pid }) => [name, processes[pid]?.own]),
+          [
+            ['"started"', true],
+            ['Lease', undefined],
+            ['{Lease, Shop.Billing}', true],
+          ],
+        );
+        let left = names.length;
+        await reportsOf(
+          a,
+          () => a.eval('for name <- :global.registered_names(), do: Agent.stop({:global, name})'),
+          ({ kind }) => kind === 'holder-down' && --left === 0,
         );
       });
 
@@ -346,6 +371,15 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.ok(here && other && 'text' in here && 'text' in other);
         assert.match(here.text, /^\{#PID<>, #Reference<>, %\{new10: MapSet.new\(\[#PID<>\]\), .*…$/);
         assert.deepEqual([here.text === other.text, here.digest === other.digest], [true, false]);
+        const nested = await observe(a, '{:ok, %{:tags => [1, %{a: 2}], "at" => ~D[2020-01-02], :by => [id: {1, 2}, all: []]}}');
+        assert.deepEqual(nested && 'elements' in nested && nested.elements, [
+          ':ok',
+          'by: id: {1, 2}',
+          'by: all: (empty)',
+          'tags: 1',
+          'tags: %{a: 2}',
+          '"at" => ~D[2020-01-02]',
+        ]);
       });
 
       await t.test('the wall clock is stepped in the project and its dependencies, and monotonic time is not', async () => {

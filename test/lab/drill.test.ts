@@ -65,8 +65,9 @@ const twoLeaders = [`drill-invariant-broken ${at('lease', '# leads')}`];
 
 describe('netsplit drill', { concurrency: 3 }, () => {
   test('correct designs give no alarm', async () => {
-    const children = 'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}';
-    const files = shop(['names', 'peers', 'stores'], children);
+    const children =
+      'Keeper, {Scheduler, :stop}, Standby, Worker, LongPoll, {Peers, :careful}, {Stats, :all}, Mailer, {Tables, :rejoin}, Uploads';
+    const files = shop(['names', 'peers', 'stores', 'roster'], children);
     const setup = ['--setup', 'Session.start(1, :infinity); Session.start(2, 4_000)'];
     const { report } = await drill(files, 'console cut kill', [], ...setup);
     assert.ok(report.drills[0].watched.names.includes('Billing'));
@@ -142,6 +143,30 @@ describe('netsplit drill', { concurrency: 3 }, () => {
     };
     const { messages } = await drill(files, 'kill', [`drill-process-lost apps/shop/${billing}`]);
     assert.equal(messages, 'Billing has no registered process after node a is killed: no node takes over, so calls to it fail.');
+  });
+
+  test('writes exit on healthy nodes while one drains', async () => {
+    const flags = ['--nodes', '2', '--write', 'Drain.add(i)', '--observe', 'Orders.all()'];
+    const files = shop(['roster', 'stores'], 'Drain, {Orders, :first_node_wins}');
+    const { report } = await drill(files, 'rolling', [`drill-calls-fail ${at('roster', '# needs every node')}`], ...flags);
+    assert.match(report.findings[0].drill.details[1], /calls on node \w: \(exit\) .*no process/);
+  });
+
+  test('a list keeps a killed node, but not a remote shell; its secret is masked', async () => {
+    const expected = [`drill-dead-node-listed ${at('roster', '# lists the nodes')}`];
+    const { root, report } = await drill(shop(['roster'], 'Directory'), 'console kill', expected, '--observe', 'Directory.nodes()');
+    assert.equal(report.drills[0].scenarios[0].status, 'passed');
+    assert.doesNotMatch(readFileSync(`${root}/h.json`, 'utf8'), /hunter2/);
+  });
+
+  test('`eventually` sees that a console of another name stays listed', async () => {
+    const lines = 'console_name "debug"\n  eventually "current", Enum.sort(Directory.nodes().members) == Enum.sort([node() | Node.list()])';
+    const files = {
+      ...shop(['roster'], 'Directory'),
+      'test/netsplit/a.drill.exs': `version 1\ndrill "a" do\n  nodes 2\n  ${lines}\nend\n`,
+    };
+    const { messages } = await drill(files, 'console', [`drill-invariant-broken ${at('roster', '# lists the nodes')}`]);
+    assert.equal(messages, 'Invariant "current" does not become true on nodes a and b when a node without the application leaves.');
   });
 
   test('a node that is not let back in', async () => {

@@ -25,6 +25,8 @@ export interface Plant {
   readonly act?: (cluster: Cluster) => void;
   /** On each look after the fault. */
   readonly distort?: (look: Look, label: Label, cluster: Cluster) => Look;
+  /** On each look, from the cluster's start. */
+  readonly throughout?: (look: Look, label: Label, cluster: Cluster) => Look;
 }
 
 const settleMs = 8000;
@@ -52,6 +54,7 @@ export class Cluster {
   constructor(
     readonly design: Design,
     private readonly history: () => DrillHistory,
+    private readonly throughout: NonNullable<Plant['throughout']> = (look) => look,
   ) {}
 
   emit(event: { [Type in DrillEvent['type']]: Omit<Extract<DrillEvent, { type: Type }>, 'at'> }[DrillEvent['type']]): void {
@@ -128,7 +131,8 @@ export class Cluster {
     const observed = data === 'writes' ? { values: [...this.stored] } : { text: '[1, 2]', digest: 'd1' };
     const peers = this.up.filter((other) => other !== node);
     const look = { peers, names, views, processes, broken: [], unread: [], ...(settling && data !== 'none' && { observed }) };
-    return this.plant.distort?.(look, node, this) ?? look;
+    const usual = this.throughout(look, node, this);
+    return this.plant.distort?.(usual, node, this) ?? usual;
   }
 
   look(settling = false): void {
@@ -148,6 +152,12 @@ export class Cluster {
     const value = ++this.counter;
     if (roll > 0) this.stored.push(value);
     this.emit({ type: 'write', since: this.at, node, value, outcome: roll > 1 ? 'acknowledged' : 'indeterminate' });
+  }
+
+  /** For this long, each node that is up begins a write every 200 ms, and gets `answer`. */
+  failWrites(ms: number, answer: string, nodes = this.up): void {
+    for (const end = this.at + ms; this.at < end; this.at += 200)
+      for (const node of nodes) this.emit({ type: 'write', since: this.at, node, value: ++this.counter, outcome: 'indeterminate', answer });
   }
 
   run(looks: number): void {
@@ -225,6 +235,14 @@ export class Cluster {
   }
 }
 
+/** Every node observes a list of all the nodes, whether or not they are up. */
+export const listsEveryNode: Plant = {
+  throughout(look, _, { design }) {
+    const entries = [...'abcde'].slice(0, design.nodes).map((label) => [label, { text: `:"${label}@127.0.0.1"`, digest: label }]);
+    return look.observed ? { ...look, observed: { ...look.observed, nodes: Object.fromEntries(entries) } } : look;
+  },
+};
+
 /** Runs the design's scenarios on one cluster for each entry of `plants`. */
 export function historyOf(design: Design, plants: readonly Plant[] = [{}]): DrillHistory {
   const clusters: Timeline[] = [];
@@ -256,7 +274,7 @@ export function historyOf(design: Design, plants: readonly Plant[] = [{}]): Dril
   };
   control.form(['control']);
   for (const plant of plants) {
-    const cluster = new Cluster(design, () => history);
+    const cluster = new Cluster(design, () => history, plant.throughout);
     clusters.push(cluster.timeline);
     for (const [index, scenario] of design.scenarios.entries()) {
       cluster.emit({ type: 'scenario', scenario });

@@ -156,6 +156,7 @@ test('of many modules, the one that failed is drawn first, and the rest are coun
   const scene = sceneWith(
     look(2000, { a: together, b: { names: together.names }, c: { names: together.names } }),
     { at: 2100, type: 'judged', since: 2000, settled: true },
+    look(2950, {}),
     node(3000, 'b', 'killed'),
     look(3100, { a: { ...together, names }, c: { names } }),
     { at: 9100, type: 'judged', since: 3000, settled: false },

@@ -7,7 +7,7 @@ import { judge } from '../../lab/drill/judge';
 import type { DrillEvent, DrillHistory, Holder, Look, Process } from '../../lab/history/drill';
 import { isDamaged } from '../../lab/oracles/drill/index';
 import { replay, stateOf } from '../../lab/oracles/drill/state';
-import { type Cluster, type Design, designs, historyOf, type Plant, placeOf, processOf } from '../support/drill-model';
+import { type Cluster, type Design, designs, historyOf, listsEveryNode, type Plant, placeOf, processOf } from '../support/drill-model';
 
 const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
 
@@ -132,6 +132,14 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
       act: (cluster) => cluster.emit({ type: 'write', since: cluster.at, node: 'b', value: 9999, outcome: 'indeterminate' }),
     },
     { data: 'writes' },
+  ],
+  ['a list that keeps a dead node', 'dead-node-listed', 'Read', listsEveryNode, { data: 'state', scenarios: ['kill'] }],
+  [
+    'writes that exit during a deploy',
+    'calls-fail',
+    'Write',
+    { act: (cluster) => cluster.failWrites(3000, '(exit) no process') },
+    { data: 'writes', scenarios: ['rolling'] },
   ],
   ['two leaders', 'invariant-broken', 'Election', { distort: (look, label) => ({ ...look, names: [...look.names, leader(label)] }) }],
   ['a false invariant', 'invariant-broken', 'Stock', onOther(() => ({ broken: ['in stock'] }))],

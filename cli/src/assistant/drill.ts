@@ -16,6 +16,8 @@ export interface DrillRequest extends LabRequest {
   readonly observe?: string | undefined;
   readonly write?: string | undefined;
   readonly atMostOne?: string | undefined;
+  readonly eventually?: string | undefined;
+  readonly consoleName?: string | undefined;
 }
 
 type JsonFailure = Omit<DrillFailure, 'place' | 'steps'> &
@@ -26,7 +28,7 @@ interface JsonDrills extends JsonLab<{ readonly drill: JsonFailure }> {
 }
 
 export function drill(request: DrillRequest, call: Call): Promise<string> {
-  const { scenarios, nodes, split, repeat, settle, setup, observe, write, atMostOne } = request;
+  const { scenarios, nodes, split, repeat, settle, setup, observe, write, atMostOne, eventually, consoleName } = request;
   const values = {
     scenario: scenarios?.join(),
     nodes,
@@ -37,6 +39,8 @@ export function drill(request: DrillRequest, call: Call): Promise<string> {
     observe,
     write,
     'at-most-one': atMostOne,
+    eventually,
+    'console-name': consoleName,
   };
   const flags = Object.entries(values).flatMap(([flag, value]) => (value ? [`--${flag}=${value}`] : []));
   return runLab(['drill', ...flags], request, call, drillAnswer);

@@ -67,6 +67,8 @@ export function registerLabTools(server: McpServer, cwd: string): void {
         observe: z.string().optional().describe('Elixir that reads state on each node: it must survive and agree'),
         write: z.string().optional().describe('Elixir that stores the counter `i`; `observe` must then return the stored counters'),
         atMostOne: z.string().optional().describe('Elixir that may be true on at most one node, also during a cut'),
+        eventually: z.string().optional().describe('Elixir that must become true on every node after each fault'),
+        consoleName: z.string().optional().describe('Node name in `console`; default: `rem-…`'),
         files: z.array(expression).min(1).optional().describe('Drill files (`*.drill.exs[:LINE]`), in place of expressions'),
         timeBudget: seconds.default(300).describe('Seconds for the scenarios, after compiling'),
         path: directory,

@@ -24,7 +24,7 @@ import { shownFrom } from '../paths';
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
 
 Usage: netsplit drill [FLAG…] [FILE[:LINE]…]
-       netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]…
+       netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]… [--eventually EXPR]…
        netsplit drill [FLAG…] --render HISTORY
 
 FILE is a drill file or a directory of them (default: test/netsplit/*.drill.exs), or the directory of a project.
@@ -43,6 +43,7 @@ Examples:
   netsplit drill
   netsplit drill --scenario cut --scenario kill --repeat 5
   netsplit drill --split 3,2 --scenario cut --at-most-one 'Shop.Election.leader?()' --save
+  netsplit drill --scenario kill --eventually 'Shop.gateways() -- [node() | Node.list()] == []'
   netsplit drill --setup 'game = Games.start()' --observe 'Games.score(game)'
   netsplit drill --write 'Shop.add(i)' --observe 'Shop.all()' --html drill.html --history drill.json
   netsplit drill --render drill.json --format sarif

@@ -1,6 +1,7 @@
 /** What `netsplit drill` reports: the judged histories, their failures, and why it could not tell. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { maskElixir } from '../../../core/text/mask';
 import { seconds } from '../../../core/text/words';
 import type { Picture } from '../../../lab/drill/picture/picture';
 import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/drill/result';
@@ -56,7 +57,8 @@ export function explained(
 function lineAt({ path: file, line }: Place, root: string): string | undefined {
   const absolute = path.resolve(root, file);
   const source = isWithin(root, absolute) ? disk.read(absolute) : undefined;
-  return source?.kind === 'text' ? source.text.split(/\r\n?|\n/)[line - 1] : undefined;
+  const text = source?.kind === 'text' ? source.text.split(/\r\n?|\n/)[line - 1] : undefined;
+  return text && maskElixir(text);
 }
 
 export type DrillFinding = LabFinding<DrillFailure, DrillResult>;

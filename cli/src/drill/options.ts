@@ -24,6 +24,8 @@ const runFlags: Flags = {
     help: 'stores the counter `i`, on every node throughout; --observe returns the stored\ncounters, and no acknowledged one may be lost or duplicated',
   },
   'at-most-one': { value: 'EXPR', repeatable: true, help: 'must be true on at most one node, also during a cut; may be repeated' },
+  eventually: { value: 'EXPR', repeatable: true, help: 'must become true on every node after each fault; may be repeated' },
+  'console-name': { value: 'NAME', help: "the node name in the scenario console (default: rem-3f9c-NODE, as a release's remote shell)" },
   settle: { value: 'DURATION', help: "the longest wait for the cluster to recover (default: by the project's libraries)" },
   serial: { help: 'run one cluster at a time, for clusters that share a store outside their nodes' },
   'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
@@ -55,7 +57,11 @@ export function readOverrides(parsed: Parsed): DrillSpec {
   const scenarios = scenariosOf(parsed.values('scenario'));
   const repeat = wholeNumber(parsed, 'repeat', 100);
   const settleMs = duration(parsed, 'settle');
+  const consoleName = parsed.value('console-name');
+  if (consoleName !== undefined && !/^\w[\w-]{0,99}(?:@[\w.-]{1,100})?$/.test(consoleName))
+    throw new Failure(`\`--console-name\` must be NAME or NAME@HOST, such as debug; got \`${consoleName}\`.`);
   return {
+    ...(consoleName && { consoleName }),
     ...(nodes && { nodes }),
     ...(split && { split }),
     ...(scenarios.length > 0 && { scenarios }),
@@ -84,7 +90,7 @@ function scenariosOf(values: readonly string[]): readonly ScenarioName[] {
   return names;
 }
 
-const expressionFlags = ['setup', 'observe', 'write', 'at-most-one'];
+const expressionFlags = ['setup', 'observe', 'write', 'at-most-one', 'eventually'];
 
 export function readExpressions(parsed: Parsed): DrillSpec {
   const blank = expressionFlags.find((flag) => parsed.values(flag).some((text) => text.trim() === ''));
@@ -92,12 +98,17 @@ export function readExpressions(parsed: Parsed): DrillSpec {
   if (parsed.has('write') && !parsed.has('observe'))
     throw new Failure('`--write` requires `--observe`, which returns the list of the counters that are stored.');
   const [setup, observe, write] = ['setup', 'observe', 'write'].map((flag) => parsed.value(flag));
-  const roles = new Map(parsed.values('at-most-one').map((text) => [text.trim().replace(/\s+/g, ' '), { text }]));
+  const invariants = (['at-most-one', 'eventually'] as const).flatMap((kind) => {
+    const named = new Map(parsed.values(kind).map((text) => [text.trim().replace(/\s+/g, ' '), { text }]));
+    return [...named].map(([name, expression]) => ({ kind, name, expression }));
+  });
+  if (new Set(invariants.map(({ name }) => name)).size < invariants.length)
+    throw new Failure('`--at-most-one` and `--eventually` have the same expression, which cannot be true on one node only and on all.');
   return {
     ...(setup && { setup: { text: setup } }),
     ...(observe && { observe: { text: observe } }),
     ...(write && { write: { text: write } }),
-    ...(roles.size > 0 && { invariants: [...roles].map(([name, expression]) => ({ kind: 'at-most-one', name, expression })) }),
+    ...(invariants.length > 0 && { invariants }),
   };
 }
 

@@ -1,5 +1,6 @@
 /** The parts of the text that `race` and `drill` have in common. */
 import type { LintFinding } from '../../../core/lint/linter';
+import { maskElixir } from '../../../core/text/mask';
 import { counted } from '../../../core/text/words';
 import { frame } from '../format/frame';
 import { severityColour } from '../format/severityColour';
@@ -15,7 +16,7 @@ export function findingHead(report: Report, path: string, { rule, severity, mess
   return [
     `${colour(colours.bold(`${severity}[${rule.id}]`))}${colours.bold(`: ${oneLine(message)}`)}`,
     `${' '.repeat(gutter)}${colours.dim('-->')} ${oneLine(path)}:${line}:${column}`,
-    ...(document && range.end > range.start ? frame(document, range, { gutter, context: 0, colours, mark: colour }) : []),
+    ...(document && range.end > range.start ? frame(document, range, { gutter, context: 0, colours, mark: colour }).map(maskElixir) : []),
   ];
 }
 

@@ -1,10 +1,11 @@
 /** Someone connects `iex` or a tool to the cluster as a visible node. */
+import { consoleLabel } from '../../history/drill';
 import type { Scenario } from './scenario';
 
 export const consoleJoins: Scenario = {
   seconds: 6,
   async run(stage) {
-    stage.step('a node without the application joins');
+    stage.step(`a node without the application joins, as ${stage.cluster.nameOf(consoleLabel)}`);
     const label = await stage.cluster.openConsole();
     await stage.hold(1500);
     await stage.settle();

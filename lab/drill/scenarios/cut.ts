@@ -7,12 +7,12 @@ import { type Scenario, silenceMs } from './scenario';
 
 /** Cuts the holder off on the smallest side, and waits for the others to take over. Returns the largest side. */
 export async function partition(stage: Stage): Promise<readonly Label[]> {
-  const { cluster, watch } = stage;
+  const { cluster } = stage;
   const rest = [...stage.byWeight()];
   const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
   const [smallest = [], ...others] = sides;
   // A leader that the database elects is not affected.
-  const held = smallest.flatMap((label) => watch.heldBy(label)).filter(({ registry }) => registry !== 'oban');
+  const held = smallest.flatMap((label) => stage.heldBy(label)).filter(({ registry }) => registry !== 'oban');
 
   const apart = others.map(enumerated).join(', and from ');
   stage.step(`${enumerated(smallest)} ${smallest.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);

@@ -9,7 +9,7 @@ export const freeze: Scenario = {
     await watch.now();
     const [victim, ...others] = stage.byWeight();
     if (victim === undefined) return;
-    const held = watch.heldBy(victim);
+    const held = stage.heldBy(victim);
     stage.step(`${victim} is frozen`);
     cluster.setFrozen(victim, true);
     await stage.hold(silenceMs);

@@ -9,7 +9,7 @@ export const killInCut: Scenario = {
     const side = await partition(stage);
     const [victim] = stage.byWeight(side);
     if (victim === undefined) return heal(stage);
-    const held = stage.watch.heldBy(victim);
+    const held = stage.heldBy(victim);
     stage.step(`${victim} is killed during the cut`);
     await stage.cluster.kill(victim);
     await stage.untilTakenOver(held, side, stage.takeoverMs);

@@ -5,6 +5,8 @@ import { allAnswered, applyEvent, emptyState, incremental, isRole, liveHolders, 
 
 export type Crash = Extract<Report, { kind: 'crash' }>;
 
+type ChildExit = Extract<Report, { kind: 'child-exit' }>;
+
 export interface Baseline {
   /** The names that one node alone holds for good, without a setup. */
   readonly permanent: ReadonlyMap<string, NameRecord>;
@@ -24,6 +26,7 @@ export interface Baseline {
   /** The views that each node of a sound cluster has. */
   readonly viewsOnEachNode: ReadonlySet<string>;
   readonly controlCrashes: readonly Crash[];
+  readonly controlExits: readonly ChildExit[];
   /** Where processes of the control run wait in a call, by `waitKey`. */
   readonly controlWaits: ReadonlySet<string>;
   /** The `always` invariants that are false on one node alone. */
@@ -51,6 +54,7 @@ interface Learned {
   processes: ReadonlyMap<Pid, Process>;
   readonly sharedViews: Set<string>;
   readonly crashes: Crash[];
+  readonly exits: ChildExit[];
   readonly waits: Set<string>;
   readonly broken: Set<string>;
   drifts: boolean;
@@ -68,6 +72,7 @@ const learn = incremental<Learned>(
     processes: new Map(),
     sharedViews: new Set(),
     crashes: [],
+    exits: [],
     waits: new Set(),
     broken: new Set(),
     drifts: false,
@@ -84,6 +89,7 @@ function learnFrom(learned: Learned, event: DrillEvent): void {
   }
   if (state.fault) return;
   if (event.type === 'report' && event.report.kind === 'crash') learned.crashes.push(event.report);
+  if (event.type === 'report' && event.report.kind === 'child-exit') learned.exits.push(event.report);
   if (!allAnswered(state)) return;
   if (event.type === 'look') learnFromLook(learned);
   // Nodes that boot together may start the same process twice.
@@ -171,7 +177,11 @@ export function baselineOf(history: DrillHistory): Baseline {
   return {
     permanent: new Map(
       [...control.state.names].filter(
-        ([, record]) => !record.releasedWithoutFault && !isFromSetup(control.state, record) && !isFromWorkload(control.state, record),
+        ([, record]) =>
+          (record.isLasting || isRole(record)) &&
+          !record.releasedWithoutFault &&
+          !isFromSetup(control.state, record) &&
+          !isFromWorkload(control.state, record),
       ),
     ),
     seenInCluster: new Set(clusters.flatMap(({ state }) => [...state.names.keys()])),
@@ -189,6 +199,7 @@ export function baselineOf(history: DrillHistory): Baseline {
     sharedViews: new Set(clusters.flatMap(({ sharedViews }) => [...sharedViews])),
     viewsOnEachNode: new Set(formed.flatMap(({ views }) => views)),
     controlCrashes: control.crashes,
+    controlExits: control.exits,
     controlWaits: control.waits,
     controlBroken: control.broken,
     observationDrifts: all.some(({ drifts }) => drifts),

@@ -21,6 +21,7 @@ export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> =
   'mnesia-split': 'drill-mnesia-split',
   overlap: 'drill-invariant-broken',
   'always-false': 'drill-invariant-broken',
+  'never-true': 'drill-invariant-broken',
   'no-holder': 'drill-process-lost',
   'no-leader': 'drill-process-lost',
   'runs-nowhere': 'drill-process-lost',
@@ -35,6 +36,9 @@ export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> =
   'state-lost': 'drill-state-lost',
   'state-unreadable': 'drill-state-lost',
   'state-differs': 'drill-state-differs',
+  'dead-node': 'drill-dead-node-listed',
+  'calls-keep-failing': 'drill-calls-fail',
+  'calls-fail': 'drill-calls-fail',
   crash: 'drill-process-crashes',
 };
 
@@ -59,13 +63,19 @@ export function causesOf(sightings: readonly Sighting[]): readonly Cause[] {
   return causes;
 }
 
+const stopsCalls: readonly ProblemKind[] = [
+  ...(['application-exits', 'boot-fails', 'boot-hangs', 'stop-hangs', 'no-mesh', 'deadlock', 'stuck', 'mnesia-split'] as const),
+  ...(['no-holder', 'no-leader', 'runs-nowhere', 'name-unknown', 'state-unreadable'] as const),
+];
+
 function explains(cause: Sighting, effect: Sighting): boolean {
   const { kind, module, subject, nodes } = cause.problem;
   const { problem } = effect;
   const sameProcess = (module !== undefined && module === problem.module) || (problem.place !== undefined && samePlace(cause, effect));
-  const isState = problem.kind.startsWith('state-');
+  const isState = problem.kind.startsWith('state-') || problem.kind === 'dead-node';
   // Lost data and a broken invariant are what the user asked about, whatever led to them.
   if (['write-lost', 'write-duplicated', 'overlap', 'always-false'].includes(problem.kind)) return false;
+  if (problem.kind.startsWith('calls-')) return stopsCalls.includes(kind);
   switch (kind) {
     case 'application-exits':
     case 'boot-fails':
@@ -96,6 +106,8 @@ function explains(cause: Sighting, effect: Sighting): boolean {
     case 'name-unknown':
     case 'views-differ':
       return isState;
+    case 'never-true':
+      return problem.kind === 'dead-node';
     case 'write-lost':
     case 'write-missing':
       return isState;

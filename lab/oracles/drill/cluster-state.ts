@@ -9,6 +9,10 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   /** All its holders. A role has no process. */
   readonly holders: Map<Pid, Process | undefined>;
   readonly exits: Map<Pid, { readonly reason: string; readonly finished: boolean; readonly withNode: boolean }>;
+  /** When each of its holders at `lastSeenAt` was first seen with it. */
+  heldSince: ReadonlyMap<Pid, number>;
+  /** A holder has kept it for about a second. The name of an upload or a request comes and goes sooner, and cannot be lost. */
+  isLasting: boolean;
   /** Before any fault, it was given up by a process that lived on or finished: a lock, or a job. */
   releasedWithoutFault: boolean;
 }
@@ -22,6 +26,8 @@ export interface ClusterState {
   readonly clocks: Map<Label, number>;
   /** Each node's last answer, however old. */
   readonly lastLooks: Map<Label, Look>;
+  /** Each node's answer before that. */
+  readonly earlierLooks: Map<Label, Look>;
   /** The looks of the application's nodes that answered the last look and have been up since. */
   readonly looks: Map<Label, Look>;
   /** When the last look was asked for. */
@@ -35,6 +41,10 @@ export interface ClusterState {
   readonly writes: EventOf<'write'>[];
   /** Every name that has had a live holder, by `nameKey`. */
   readonly names: Map<string, NameRecord>;
+  /** How each holder ended. That may be reported before the look that saw it is complete. */
+  readonly exits: Map<Pid, { readonly reason: string; readonly withNode: boolean; readonly forced: boolean }>;
+  /** For each node, what `observe` returned when the cluster was last judged with that node up. */
+  readonly observedWith: Map<Label, Observation | undefined>;
   /** When a supervisor last gave up on each node. */
   readonly gaveUpAt: Map<Label, number>;
 }

@@ -1,10 +1,12 @@
 /** The oracles of a drill: what is wrong with a cluster now, and what went wrong over its life. */
 import { consoleLabel, type DrillHistory, type ScenarioName, type Timeline } from '../../history/drill';
+import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
 import type { ClusterState } from './cluster-state';
 import { crashProblem } from './crashes';
+import { deadNodeNotes, deadNodes } from './dead-nodes';
 import { deadlock } from './deadlock';
-import { brokenInvariants, type Claims, confirmedOverlaps, forbiddenOverlap } from './invariants';
+import { brokenInvariants, type Claims, confirmedOverlaps, eventualInvariants, forbiddenOverlap } from './invariants';
 import { isBroken, lifecycleProblem } from './lifecycle';
 import { names, subjectOf } from './names';
 import { observed } from './observed';
@@ -17,7 +19,7 @@ import { checkWrites, valuesIn, writes } from './writes';
 
 export type { Problem } from './problem';
 
-const lookOracles: readonly LookOracle[] = [mesh, names, singletons, views, deadlock, observed, writes];
+const lookOracles: readonly LookOracle[] = [mesh, names, singletons, views, deadlock, observed, deadNodes, writes, eventualInvariants];
 
 /** What is wrong at the last look. A cluster has settled when this stays empty. */
 export function problemsNow(history: DrillHistory, timeline: Timeline): readonly Problem[] {
@@ -102,7 +104,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     };
 
     if (event === state.fault) found = [];
-    if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event))));
+    if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
     if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
     if (event.type === 'look') {
@@ -124,6 +126,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       const lasting = event.settled ? [] : lastingOf(looks.length > 0 ? looks : [problemsAt(moment)]);
       for (const problem of lasting) sight(problem, true);
       if (!event.settled && lasting.length === 0) sight(unrest(looks.at(-1) ?? []));
+      for (const text of deadNodeNotes(moment).slice(0, 1)) note('dead-node', text);
       const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
       const check = checkWrites(state);
       found = check?.found ?? [];
@@ -132,6 +135,17 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       if (check && has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
       looks = [];
     }
+  }
+  const outages = outagesOf(history, timeline);
+  for (const scenario of new Set(outages.map(({ period }) => period.scenario ?? first))) {
+    const own = outages.filter(({ period }) => (period.scenario ?? first) === scenario);
+    const failures = own.filter(({ isFailure }) => isFailure);
+    // Each node of a deploy repeats the outage of the first.
+    for (const outage of failures.filter((each) => each === failures.find(({ period }) => period.kind === each.period.kind))) {
+      const problem = outageProblem(history, timeline, outage);
+      sightings.set(`${scenario} ${problem.key}`, { problem, at: outage.until, scenario, fault: outage.period.fault, lasting: false });
+    }
+    if (failures.length === 0) notes.push({ scenario, text: handoverNote(own) });
   }
   const checked = new Set([...found, ...lost]);
   const acknowledged = events.flatMap((event) => (event.type === 'write' && event.outcome === 'acknowledged' ? [event.value] : []));

@@ -1,9 +1,9 @@
-/** The invariants of a drill file, which must hold at every look, also during a fault. */
+/** The invariants of a drill. `eventually` must hold once the cluster has settled, and the others at every look, also during a fault. */
 import type { Holder, Invariant, Pid } from '../../history/drill';
 import { placeOf, subjectOf } from './names';
-import type { Moment, Problem } from './problem';
+import type { LookOracle, Moment, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
-import { nodesText } from './text';
+import { byAnswer, isRaised, nodesText } from './text';
 
 /** Nodes answer a look at different moments, so a handover can show two holders once. An overlap counts when it has lasted this long. */
 export const overlapMs = 900;
@@ -62,3 +62,16 @@ export function brokenInvariants({ history, baseline, state }: Moment): readonly
     return [{ kind: 'always-false', key: `always ${name}`, subject: `"${name}"`, place: target ?? place, nodes, details }];
   });
 }
+
+export const eventualInvariants: LookOracle = ({ history, state }) =>
+  history.drill.invariants.flatMap(({ name, place, target }): readonly Problem[] => {
+    const answers = [...state.looks].flatMap(([label, { unmet = [] }]) =>
+      unmet.flatMap((each) => (each.name === name ? [[label, each.answer] as const] : [])),
+    );
+    if (answers.length === 0) return [];
+    const about = { key: `eventually ${name}`, subject: `"${name}"`, place: target ?? place, nodes: answers.map(([label]) => label) };
+    const details = byAnswer(answers).map((line) => `"${name}" on ${line}`);
+    const isMistake = !state.fault && answers.length === state.looks.size && answers.every(([, answer]) => isRaised(answer));
+    if (!isMistake) return [{ ...about, kind: 'never-true', details }];
+    return [{ ...about, kind: 'unknown', details: [`"${name}" fails on every node, even without a fault: ${answers[0]?.[1]}`] }];
+  });

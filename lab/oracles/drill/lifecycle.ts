@@ -2,6 +2,7 @@
 
 import { shortened } from '../../../core/text/words';
 import { consoleLabel, type DrillEvent, type Label, type NodeState, type Report } from '../../history/drill';
+import type { Baseline } from './baseline';
 import type { Problem, ProblemKind } from './problem';
 
 const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
@@ -14,7 +15,7 @@ const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
 export const isBroken = (state: NodeState): boolean => state in kinds;
 
 /** `before` has the events of the timeline up to this one. */
-export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[]): Problem | undefined {
+export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[], baseline: Baseline): Problem | undefined {
   if (event.type !== 'node' || event.node === consoleLabel) return undefined;
   const kind = kinds[event.state];
   if (!kind) return undefined;
@@ -25,6 +26,10 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   const culprit = gaveUp.find(({ place }) => place) ?? gaveUp[0];
   const crashes = reports.filter((report) => report.kind === 'crash').reverse();
   const crash = crashes.find(({ module, place }) => place && (culprit ? module === culprit.module : kind === 'boot-fails'));
+  const first = reports
+    .filter((report) => report.kind === 'crash' || report.kind === 'child-exit')
+    .find((each) => isUnusual(each, baseline));
+  const isRepeated = first?.module === crash?.module && first?.reason === crash?.reason;
   const reason = event.reason ?? exit?.reason;
   return {
     kind,
@@ -34,10 +39,21 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
     place: crash?.place ?? culprit?.place ?? event.place ?? exit?.place,
     nodes: [event.node],
     details: [
+      ...(first && !isRepeated
+        ? [`${first.module} ${first.kind === 'crash' ? 'crashed' : 'exited'} first on node ${event.node}: ${shortened(first.reason, 300)}`]
+        : []),
       ...(crash ? [`${crash.module} crashed on node ${event.node}: ${shortened(crash.reason, 300)}`] : []),
       ...(reason && !/^:?shutdown$/.test(reason) ? [`node ${event.node}: ${causeOf(reason)}`] : []),
     ],
   };
+}
+
+/** Whether a process ends in a way that it does not on one node alone. */
+export function isUnusual(
+  { module, place }: Extract<Report, { kind: 'crash' | 'child-exit' }>,
+  { controlCrashes, controlExits }: Baseline,
+): boolean {
+  return ![...controlCrashes, ...controlExits].some((other) => other.module === module && other.place?.line === place?.line);
 }
 
 /** The cause comes last, so a long reason loses the supervisors above the child that failed. */

@@ -2,6 +2,8 @@
 import type { Holder, Label, Pid, Process } from '../../history/drill';
 import type { ClusterState, NameRecord } from './cluster-state';
 
+const lastingMs = 900;
+
 export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonly Holder[]>, processes: ReadonlyMap<Pid, Process>): void {
   for (const [key, holders] of held) {
     const [first] = holders;
@@ -9,9 +11,16 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
     const record = state.names.get(key) ?? newRecord(first, state.at);
     record.lastSeenAt = state.at;
     record.last = holders.map(({ pid }) => pid);
-    for (const pid of record.last) record.holders.set(pid, processes.get(pid));
+    record.heldSince = new Map(record.last.map((pid) => [pid, record.heldSince.get(pid) ?? state.at]));
+    record.isLasting ||= [...record.heldSince.values()].some((since) => state.lookedSince - since >= lastingMs);
+    for (const pid of record.last) {
+      record.holders.set(pid, processes.get(pid));
+      copyExit(state, record, pid);
+    }
     state.names.set(key, record);
   }
+  for (const [key, record] of state.names)
+    if (record.heldSince.size > 0 && !held.has(key) && !isUnseen(state, record)) record.heldSince = new Map();
   // While nodes join, a conflict takes names away as well.
   if (state.fault || (state.nodes.size > 1 && state.judgedAt.length === 0)) return;
 
@@ -21,8 +30,14 @@ export function noteNames(state: ClusterState, held: ReadonlyMap<string, readonl
   }
 }
 
+/** A node that misses a look says nothing about its holders. */
+function isUnseen({ looks }: ClusterState, { last }: NameRecord): boolean {
+  return last.some((pid) => !looks.has(pid.split('/', 1)[0] ?? ''));
+}
+
 function newRecord({ registry, name }: Holder, at: number): NameRecord {
-  return { registry, name, firstSeenAt: at, lastSeenAt: at, last: [], holders: new Map(), exits: new Map(), releasedWithoutFault: false };
+  const unheld = { last: [], holders: new Map(), heldSince: new Map(), exits: new Map() };
+  return { registry, name, firstSeenAt: at, lastSeenAt: at, ...unheld, isLasting: false, releasedWithoutFault: false };
 }
 
 /** A supervisor that gives up shuts its children down at once; the reports of both arrive within this time. */
@@ -31,9 +46,13 @@ const shutdownMs = 5000;
 export function noteExit(state: ClusterState, node: Label, pid: Pid, reason: string): void {
   const withNode = state.nodes.get(node) !== 'up';
   const forced = withNode || state.at - (state.gaveUpAt.get(node) ?? -Infinity) < shutdownMs;
-  for (const record of state.names.values()) {
-    if (record.holders.has(pid)) record.exits.set(pid, { reason, withNode, finished: !forced && isVoluntary(record, reason) });
-  }
+  state.exits.set(pid, { reason, withNode, forced });
+  for (const record of state.names.values()) if (record.holders.has(pid)) copyExit(state, record, pid);
+}
+
+function copyExit(state: ClusterState, record: NameRecord, pid: Pid): void {
+  const exit = state.exits.get(pid);
+  if (exit) record.exits.set(pid, { ...exit, finished: !exit.forced && isVoluntary(record, exit.reason) });
 }
 
 /** A distributed supervisor moves or drops a child with `:shutdown`, so there that reason does not show that the work is done. */

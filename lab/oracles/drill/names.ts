@@ -1,5 +1,5 @@
 /** Each cluster-wide name has one live holder, which every node knows, and no former holder runs on without it. */
-import type { Holder, Pid, Process } from '../../history/drill';
+import type { Holder, Label, Look, Pid, Process } from '../../history/drill';
 import type { Place } from '../../history/place';
 import { isFromSetup, isFromWorkload, modulesOf } from './baseline';
 import type { ClusterState, NameRecord } from './cluster-state';
@@ -12,10 +12,6 @@ export const names: LookOracle = (moment) => {
   const held = liveHolders(state);
   const processes = liveProcesses(state);
   const holding = new Set([...held.values()].flat().map(({ pid }) => pid));
-  const known = [...state.looks].map(([label, look]) => ({
-    label,
-    keys: new Map(look.names.map((holder) => [nameKey(holder), holder.pid])),
-  }));
 
   return [...new Map([...baseline.permanent, ...state.names])].flatMap(([key, record]): readonly Problem[] => {
     // Such a name ends with the process that it is made of.
@@ -47,9 +43,16 @@ export const names: LookOracle = (moment) => {
         },
       ];
     }
+    // Nodes answer at different moments, so one look can catch a name as it comes or goes. Two looks in a row cannot.
+    const saw = (label: Label, pid: Pid) => {
+      const earlier = state.earlierLooks.get(label);
+      return earlier && holdersIn(earlier).get(key) === pid;
+    };
+    const isNew = ({ pid }: Holder) =>
+      !isRole(record) && saw(nodeOf(pid), pid) === false && holdersIn(state.looks.get(nodeOf(pid))).get(key) === pid;
     if (holders.length > 1) {
       const pids = holders.map(({ pid }) => pid).sort();
-      return isLocal(moment, record)
+      return isLocal(moment, record) || holders.filter((each) => !isNew(each)).length < 2
         ? []
         : [
             problem(
@@ -66,13 +69,25 @@ export const names: LookOracle = (moment) => {
       const detail = `is held on node ${nodeOf(holder.pid)}, and its former holder runs on without it on ${nodesText(nodesOf(twins))}`;
       return [problem('twin', nodesOf([holder.pid, ...twins]), detail, twins.sort()[0])];
     }
-    const unaware = known.filter(({ keys }) => keys.get(key) !== holder.pid).map(({ label }) => label);
-    if (unaware.length === 0 || isLocal(moment, record)) return [];
+    const unaware = [...state.looks].flatMap(([label, look]) =>
+      holdersIn(look).get(key) === holder.pid || saw(label, holder.pid) ? [] : [label],
+    );
+    if (unaware.length === 0 || isNew(holder) || isLocal(moment, record)) return [];
     return [
       problem('name-unknown', unaware, `is held on node ${nodeOf(holder.pid)}, but not found from ${nodesText(unaware)}`, holder.pid),
     ];
   });
 };
+
+const holdersOfLooks = new WeakMap<Look['names'], ReadonlyMap<string, Pid>>();
+
+/** The holder of each name as one node sees it, by `nameKey`. */
+function holdersIn(look: Look | undefined): ReadonlyMap<string, Pid> {
+  const names = look?.names ?? [];
+  const holders = holdersOfLooks.get(names) ?? new Map(names.map((holder) => [nameKey(holder), holder.pid]));
+  holdersOfLooks.set(names, holders);
+  return holders;
+}
 
 export function subjectOf({ registry, name }: Pick<Holder, 'registry' | 'name'>): string {
   if (registry === 'role') return `"${name}"`;
@@ -103,7 +118,8 @@ function needOf({ history, baseline, state }: Moment, key: string, record: NameR
   // A name with a number or a string may be different at each start.
   if (baseline.permanent.has(key)) return baseline.seenInCluster.has(key) || !/[\d"]/.test(record.name) ? 'certain' : 'none';
 
-  if (!hasMajority || isFromWorkload(state, record) || record.last.some((pid) => record.exits.get(pid)?.finished)) return 'none';
+  if (!record.isLasting || !hasMajority || isFromWorkload(state, record) || record.last.some((pid) => record.exits.get(pid)?.finished))
+    return 'none';
   if (!fromSetup && modules.some((module) => baseline.transientModules.has(module))) return 'none';
   if (!fromSetup && !state.judgedAt.some((at) => at >= record.firstSeenAt)) return 'none';
   const diedWithNode = record.last.every((pid) => record.exits.get(pid)?.withNode ?? true);
@@ -119,8 +135,8 @@ export function belongsToNode(name: string): boolean {
   return /@(?:127\.0\.0\.1|localhost)\b/.test(name);
 }
 
-function isTwin({ baseline }: Moment, key: string, { registry }: NameRecord, process: Process | undefined): boolean {
-  if (!process || baseline.transientNames.has(key)) return false;
+function isTwin({ baseline }: Moment, key: string, { registry, isLasting }: NameRecord, process: Process | undefined): boolean {
+  if (!process || !isLasting || baseline.transientNames.has(key)) return false;
   // Without a sound cluster to compare with, a process that lost an election by name may be a standby.
   return baseline.standbyModules ? !baseline.standbyModules.has(process.module) : registry === 'horde';
 }

@@ -1,5 +1,6 @@
 /** What `observe` returns is the same on every node, and still what it was after the setup. */
-import type { Label, Observation } from '../../history/drill';
+import { counted } from '../../../core/text/words';
+import type { Elements, Label, Observation, ObservedValue } from '../../history/drill';
 import type { Place } from '../../history/place';
 import type { ClusterState } from './cluster-state';
 import { belongsToNode } from './names';
@@ -48,16 +49,9 @@ export const observed: LookOracle = (moment) => {
   if (!expressions.observe || all.length === 0 || (expressions.setup && state.setupAt === undefined)) return [];
   const subject = expressions.observe.text;
   const details = byAnswer(all.map(([label, observation]) => [label, textOf(observation)]));
-  const nodesAgree = new Set(all.map(([, observation]) => textOf(observation))).size === 1;
-  const problem = (kind: Problem['kind'], nodes: readonly Label[], before: readonly string[] = []): readonly Problem[] => [
-    {
-      kind,
-      key: kind,
-      subject,
-      place: movedProcess(moment, nodesAgree) ?? targetOf(moment, 'observe'),
-      nodes,
-      details: [...before, ...details],
-    },
+  const nodesAgree = new Set(all.map(([, observation]) => ('digest' in observation ? observation.digest : textOf(observation)))).size === 1;
+  const problem = (kind: Problem['kind'], nodes: readonly Label[], lines = details): readonly Problem[] => [
+    { kind, key: kind, subject, place: movedProcess(moment, nodesAgree) ?? targetOf(moment, 'observe'), nodes, details: lines },
   ];
 
   const failing = all.flatMap(([label, observation]) => ('error' in observation ? [label] : []));
@@ -68,15 +62,47 @@ export const observed: LookOracle = (moment) => {
   }
   if (failing.length > 0) return problem('state-unreadable', failing);
 
-  const digests = all.flatMap(([label, observation]) => ('digest' in observation ? [{ label, digest: observation.digest }] : []));
+  const values = all.flatMap(([label, observation]) => ('digest' in observation ? [[label, observation] as const] : []));
+  const isLong = ({ text }: ObservedValue) => text.length > longestWhole;
   const { expected } = state;
   if (expected && 'digest' in expected && mustSurvive(moment, expected)) {
-    const changed = digests.filter(({ digest }) => digest !== expected.digest).map(({ label }) => label);
-    if (changed.length > 0) return problem('state-lost', changed, [`before: ${expected.text}`]);
+    const changed = values.filter(([, { digest }]) => digest !== expected.digest);
+    const asDifference = changed.every(([, value]) => value.lost && (isLong(expected) || isLong(value)));
+    const lines = asDifference
+      ? byAnswer(values.map(([label, value]) => [label, changeOf(value)]))
+      : [`before: ${expected.text}`, ...details];
+    if (changed.length > 0)
+      return problem(
+        'state-lost',
+        changed.map(([label]) => label),
+        lines,
+      );
   }
-  if (baseline.observationDrifts || new Set(digests.map(({ digest }) => digest)).size <= 1) return [];
-  return problem('state-differs', [...state.looks.keys()]);
+  if (baseline.observationDrifts || new Set(values.map(([, { digest }]) => digest)).size <= 1) return [];
+  const asDifference = values.every(([, { unshared }]) => unshared) && values.some(([, value]) => isLong(value));
+  return problem('state-differs', [...state.looks.keys()], asDifference ? differenceOf(values, details) : details);
 };
+
+/** A longer value is shown as a difference. */
+const longestWhole = 80;
+
+function elementsText({ count, some }: Elements): string {
+  return [...some, ...(count > some.length ? [`and ${count - some.length} more`] : [])].join(', ');
+}
+
+function differenceOf(values: readonly (readonly [Label, ObservedValue])[], whole: readonly string[]): readonly string[] {
+  if (values.every(([, { unshared }]) => !unshared?.count))
+    return ['The nodes have the same elements, in a different order or arrangement. If that does not matter, sort the value.', ...whole];
+  const lines = byAnswer(values.map(([label, { unshared }]) => [label, unshared?.count ? elementsText(unshared) : 'none of them']));
+  return ['The elements that not all nodes have:', ...lines];
+}
+
+function changeOf({ lost, added }: ObservedValue): string {
+  if (!lost || !added) return 'as after the setup';
+  const part = (verb: string, elements: Elements) =>
+    elements.count > 0 ? [`${verb} ${counted(elements.count, 'element')} (${elementsText(elements)})`] : [];
+  return [...part('lost', lost), ...part('gained', added)].join(' and ') || 'the same elements as after the setup, in a different order';
+}
 
 function textOf(observation: Observation): string {
   if ('error' in observation) return observation.error;

@@ -15,6 +15,7 @@ export type ProblemKind =
   | 'mnesia-split'
   | 'overlap'
   | 'always-false'
+  | 'never-true'
   | 'two-holders'
   | 'twin'
   | 'runs-twice'
@@ -29,6 +30,9 @@ export type ProblemKind =
   | 'state-lost'
   | 'state-differs'
   | 'state-unreadable'
+  | 'dead-node'
+  | 'calls-keep-failing'
+  | 'calls-fail'
   | 'crash'
   /** Nothing can be concluded yet. If that lasts, the scenario is inconclusive. */
   | 'unknown';
@@ -45,6 +49,12 @@ export interface Problem {
   readonly nodes: readonly Label[];
   /** How many writes are concerned. */
   readonly count?: number;
+  /** For calls that fail: their values, when the first began, and when the last ended. */
+  readonly writes?: readonly number[];
+  readonly since?: number;
+  readonly until?: number;
+  /** The nodes that a value names although they are gone. */
+  readonly dead?: readonly Label[];
   readonly details: readonly string[];
   /** The process that held a lost name is still running. */
   readonly runsOn?: boolean;

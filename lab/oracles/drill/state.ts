@@ -21,6 +21,7 @@ export function emptyState(): ClusterState {
     links: { state: 'open', sides: [] },
     clocks: new Map(),
     lastLooks: new Map(),
+    earlierLooks: new Map(),
     looks: new Map(),
     lookedSince: 0,
     fault: undefined,
@@ -29,6 +30,8 @@ export function emptyState(): ClusterState {
     expected: undefined,
     writes: [],
     names: new Map(),
+    exits: new Map(),
+    observedWith: new Map(),
     gaveUpAt: new Map(),
   };
 }
@@ -70,6 +73,7 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
       break;
     case 'judged':
       state.judgedAt.push(event.at);
+      for (const [label, now] of state.nodes) if (now === 'up') state.observedWith.set(label, [...state.looks.values()][0]?.observed);
       break;
   }
 }
@@ -84,6 +88,7 @@ function isFault(state: ClusterState, event: DrillEvent): event is EventOf<'node
 }
 
 function applyLook(state: ClusterState, { since, answered, changed }: EventOf<'look'>): void {
+  for (const [label, look] of state.lastLooks) if (answered.includes(label)) state.earlierLooks.set(label, look);
   for (const [label, look] of Object.entries(changed)) state.lastLooks.set(label, look);
   state.lookedSince = since;
   state.looks.clear();

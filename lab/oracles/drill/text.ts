@@ -19,3 +19,6 @@ export function byAnswer(answers: Iterable<readonly [Label, string]>): readonly 
   for (const [label, answer] of answers) nodes.set(answer, [...(nodes.get(answer) ?? []), label]);
   return [...nodes].map(([answer, labels]) => `${nodesText(labels)}: ${answer}`);
 }
+
+/** Whether an expression raised, exited or timed out. Any other answer is a value that it returned. */
+export const isRaised = (answer: string): boolean => /^(?:\(|no answer within|it did not return)/.test(answer);

@@ -14,11 +14,11 @@ defmodule Netsplit.Drill do
     Map.put(Program.compile(program), :landmarks, Places.landmarks())
   end
 
-  @spec look(%{observe: boolean}) :: map
-  def look(%{observe: observe?}) do
+  @spec look(%{required(:observe) => boolean, optional(:known) => [String.t()]}) :: map
+  def look(%{observe: observe?} = request) do
     Reports.attach()
-    observed = if observe? and Program.observes?(), do: %{observed: Program.observe()}, else: %{}
-    Map.merge(Look.take(), observed)
+    read = if observe?, do: Program.read(request[:known] || []), else: %{}
+    Map.merge(Look.take(), read)
   end
 
   @spec setup(map) :: String.t()

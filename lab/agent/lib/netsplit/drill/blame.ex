@@ -42,6 +42,11 @@ defmodule Netsplit.Drill.Blame do
     {culprit, remember(blame, {supervisor, :supervisor, culprit})}
   end
 
+  @doc "A child that has exited, unless it logged why. One that a link or a kill ends logs nothing."
+  @spec unreported(t, keyword) :: culprit | nil
+  def unreported(blame, offender),
+    do: if(not List.keymember?(blame.ended, pid(offender[:pid]), 0), do: child(offender))
+
   @spec application(t, atom, term) :: Places.place() | nil
   def application(blame, application, reason) do
     by_child? = reason == :shutdown or find(reason, &(&1 == :failed_to_start_child))

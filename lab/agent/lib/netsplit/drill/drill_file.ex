@@ -5,7 +5,7 @@ defmodule Netsplit.Drill.DrillFile do
 
   @version 1
   @code [:setup, :write, :observe]
-  @invariants %{at_most_one: "at-most-one", always: "always"}
+  @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
   @doc "`scenarios` are the names that a drill may list, and `max_nodes` is the lab's limit."
   @spec parse(%{text: String.t(), scenarios: [String.t()], max_nodes: pos_integer}) :: map
@@ -90,6 +90,9 @@ defmodule Netsplit.Drill.DrillFile do
     end
   end
 
+  defp value({:console_name, _, [name]}, _limits) when is_binary(name),
+    do: if(name =~ ~r/\A\w[\w-]{0,99}(@[\w.-]{1,100})?\z/, do: name)
+
   defp value(_form, _limits), do: nil
 
   defp expected(key, _) when key in @code, do: "`#{key}` takes one expression or a `do` block"
@@ -97,6 +100,9 @@ defmodule Netsplit.Drill.DrillFile do
   defp expected(:repeat, _), do: "`repeat` is a number from 1 up"
   defp expected(:settle, _), do: ~s(`settle` takes a duration such as "30s" or "2m")
   defp expected(:unique_name, _), do: "`unique_name` takes one cluster-wide name"
+
+  defp expected(:console_name, _),
+    do: ~s(`console_name` takes a node name such as "debug" or "debug@127.0.0.1")
 
   defp expected(:split, limits),
     do:
@@ -111,6 +117,7 @@ defmodule Netsplit.Drill.DrillFile do
     do: ~s(`#{key}` takes a name and an expression: #{key} "NAME", EXPRESSION)
 
   defp expected(_key, _) do
-    "expected nodes, split, scenarios, repeat, settle, setup, write, observe, at_most_one, always or unique_name"
+    "expected nodes, split, scenarios, repeat, settle, console_name, setup, write, observe, " <>
+      "at_most_one, always, eventually or unique_name"
   end
 end

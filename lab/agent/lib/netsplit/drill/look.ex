@@ -8,7 +8,7 @@ defmodule Netsplit.Drill.Look do
 
   use GenServer
 
-  alias Netsplit.Drill.{Evaluation, Libraries, Processes, Program, Text}
+  alias Netsplit.Drill.{Evaluation, Libraries, Ownership, Places, Processes, Program, Text}
 
   @wait 1_000
   # Longer than the default timeout of a call.
@@ -21,7 +21,7 @@ defmodule Netsplit.Drill.Look do
   def take, do: GenServer.call(__MODULE__, :take, :infinity)
 
   @impl true
-  def init(nil), do: {:ok, %{modules: %{}, holders: MapSet.new(), late: [], remote: %{}}}
+  def init(nil), do: {:ok, %{modules: %{}, holders: %{}, late: [], remote: %{}}}
 
   @impl true
   def handle_call(:take, _from, state) do
@@ -29,11 +29,16 @@ defmodule Netsplit.Drill.Look do
     {answers, late} = ask(Libraries.questions(processes) ++ Program.questions(), state.late)
     facts = answers ++ Libraries.read(processes)
 
-    local = for {:name, _, _, pid} when is_pid(pid) and node(pid) == node() <- facts, do: pid
-    holders = Enum.into(local, state.holders)
-    Enum.each(MapSet.difference(holders, state.holders), &Process.monitor/1)
+    new =
+      for {:name, registry, name, pid} when is_pid(pid) and node(pid) == node() <- facts,
+          not is_map_key(state.holders, pid),
+          into: %{},
+          do: {pid, {registry, name}}
+
+    Enum.each(Map.keys(new), &Process.monitor/1)
     # A holder that has started since the first list must not look dead.
     {processes, modules} = Processes.list(modules)
+    holders = Map.merge(state.holders, adopted(new, processes))
 
     names =
       for {:name, registry, name, holder} <- facts do
@@ -63,7 +68,7 @@ defmodule Netsplit.Drill.Look do
   @impl true
   def handle_info({:DOWN, _, :process, pid, reason}, state) do
     # `:noproc` is for a holder that was dead when it was first seen.
-    if MapSet.member?(state.holders, pid) and reason != :noproc do
+    if is_map_key(state.holders, pid) and reason != :noproc do
       report = %{
         kind: "holder-down",
         pid: Text.pid(pid),
@@ -73,7 +78,7 @@ defmodule Netsplit.Drill.Look do
       Netsplit.Control.emit(:drill_report, report)
     end
 
-    {:noreply, %{state | holders: MapSet.delete(state.holders, pid)}}
+    {:noreply, %{state | holders: Map.delete(state.holders, pid)}}
   end
 
   def handle_info({:whereis, name, from}, state) do
@@ -83,6 +88,18 @@ defmodule Netsplit.Drill.Look do
 
   def handle_info({:is, name, pid}, state), do: {:noreply, put_in(state.remote[name], pid)}
   def handle_info(_late_answer, state), do: {:noreply, state}
+
+  # For each holder, whether it is a library's process that belongs to the user. A leader is elected, not named.
+  defp adopted(holders, _processes) when holders == %{}, do: %{}
+
+  defp adopted(holders, processes) do
+    modules = Map.new(processes)
+
+    Map.new(holders, fn {pid, {registry, name}} ->
+      library? = registry not in [:oban, :ra] and not Places.own?(modules[pid])
+      {pid, library? and Ownership.own?(pid, name, modules)}
+    end)
+  end
 
   # The other node's agent answers in time for the next look.
   defp whereis({name, node}, remote) do

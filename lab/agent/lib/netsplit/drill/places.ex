@@ -70,6 +70,14 @@ defmodule Netsplit.Drill.Places do
     with %{} = place <- index().children[atom], do: refine(place, atom)
   end
 
+  @doc "Whether a supervisor of the user mentions this module or process name."
+  @spec listed?(term) :: boolean
+  def listed?(name), do: is_map_key(index().children, name)
+
+  @doc "Whether an inspected atom is one of the user's modules, or in one that names processes."
+  @spec word(String.t()) :: :module | :name | nil
+  def word(text), do: index().words[text]
+
   @spec function(module, atom, arity) :: place | nil
   def function(module, name, arity) do
     with %{} = place <- module(module) do
@@ -134,9 +142,27 @@ defmodule Netsplit.Drill.Places do
     %{
       modules: Map.new(outlines, &{&1.module, start(&1)}),
       landmarks: landmarks,
-      children: children
+      children: children,
+      words: words(outlines)
     }
   end
+
+  # A library's module is that library's name, whoever mentions it.
+  defp words(outlines) do
+    atoms =
+      for %{facts: facts} <- outlines,
+          find(facts, &names?/1),
+          {{:atom, atom}, _} <- facts,
+          uniq: true,
+          do: atom
+
+    modules = MapSet.new(:code.all_available(), &to_string(elem(&1, 0)))
+    names = for atom <- atoms, Atom.to_string(atom) not in modules, do: {inspect(atom), :name}
+    Map.new(names ++ for(%{module: module} <- outlines, do: {inspect(module), :module}))
+  end
+
+  defp names?({:call, module, name, _}), do: {module, name} in @naming
+  defp names?(fact), do: fact in [{:atom, :global}, {:atom, :via}]
 
   defp supervises?(%{facts: facts}),
     do:

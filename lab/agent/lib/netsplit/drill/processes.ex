@@ -105,20 +105,22 @@ defmodule Netsplit.Drill.Processes do
 
   @doc """
   Describes the user's processes, the `holders`, and the servers of watched libraries.
+  A holder maps to `true` if it is the user's although its module is not.
   `whereis` finds a process that is registered on another node.
   """
-  @spec describe([{pid, module}], MapSet.t(pid), ({atom, node} -> pid | nil)) :: map
+  @spec describe([{pid, module}], %{pid => boolean}, ({atom, node} -> pid | nil)) :: map
   def describe(processes, holders, whereis) do
     for {pid, module} <- processes,
-        listed? <- [Places.own?(module) or MapSet.member?(holders, pid)],
+        listed? <- [Places.own?(module) or is_map_key(holders, pid)],
         listed? or module in @watched,
         {:current_function, current} <- [Process.info(pid, :current_function)],
         waits <- [if(calling?(current), do: waits(pid, whereis))],
         listed? or waits != nil or module != :erpc,
         into: %{} do
       process = Places.put(%{module: inspect(module)}, Places.module(module))
-      temporary? = MapSet.member?(holders, pid) and temporary?(module)
+      temporary? = is_map_key(holders, pid) and temporary?(module)
       process = if temporary?, do: Map.put(process, :temporary, true), else: process
+      process = if holders[pid], do: Map.put(process, :own, true), else: process
       {Text.pid(pid), if(waits, do: Map.put(process, :waits, waits), else: process)}
     end
   end

@@ -6,7 +6,7 @@ defmodule Netsplit.Drill.Program do
   see its variables. With a setup, nothing else runs on a node before it has those closures.
   """
 
-  alias Netsplit.Drill.{Clock, Evaluation, Outline, Places, Text}
+  alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Text}
   alias Netsplit.Source
 
   @module Netsplit.Drill.Expressions
@@ -157,10 +157,11 @@ defmodule Netsplit.Drill.Program do
     nil
   end
 
-  @doc "The invariants, as questions of a look."
+  @doc "The invariants that also hold during a fault, as questions of a look."
   @spec questions() :: [{String.t(), function}]
   def questions do
     for %{kind: kind, name: name, key: key} <- :persistent_term.get(__MODULE__).invariants,
+        kind != "eventually",
         holds? = part(key),
         do: {"the invariant #{inspect(name)}", fn -> facts(kind, name, holds?.()) end}
   end
@@ -174,23 +175,51 @@ defmodule Netsplit.Drill.Program do
 
   # `{:error, :no_quorum}` and `:follower` are truthy, and would make every node a leader.
   defp facts(_kind, name, value) do
-    returned = Text.shorten(Text.value(value))
-    [{:unread, "the invariant #{inspect(name)}: it returned #{returned}, not true or false"}]
+    [{:unread, "the invariant #{inspect(name)}: it returned #{answer(value)}, not true or false"}]
   end
 
-  @spec observes?() :: boolean
-  def observes?, do: part(:observe) != nil
+  @doc """
+  Evaluates `observe` and each `eventually`. An observed value comes with its elements, unless its
+  digest is `known`.
+  """
+  @spec read([String.t()]) :: map
+  def read(known) do
+    goals =
+      for %{kind: "eventually", name: name, key: key} <-
+            :persistent_term.get(__MODULE__).invariants,
+          holds? = part(key),
+          do: {name, holds?}
 
-  @spec observe() :: map
-  def observe do
-    case Evaluation.run(part!(:observe), @observe_timeout) do
-      {:ok, value} -> if part(:write), do: counters(value), else: summary(Text.value(value))
-      {:error, why} -> %{error: why}
-      :timeout -> %{error: "it did not return within #{div(@observe_timeout, 1_000)} s"}
+    observed = if part(:observe), do: %{observed: observe(known)}, else: %{}
+    if goals == [], do: observed, else: Map.put(observed, :unmet, Enum.flat_map(goals, &unmet/1))
+  end
+
+  defp unmet({name, holds?}) do
+    case evaluate(holds?) do
+      {:ok, value} -> if refused?(value), do: [%{name: name, answer: answer(value)}], else: []
+      {:error, why} -> [%{name: name, answer: why}]
     end
   end
 
-  defp summary(text), do: %{text: Text.shorten(text), digest: Text.digest(text)}
+  defp observe(known) do
+    case evaluate(part!(:observe)) do
+      {:ok, value} -> if part(:write), do: counters(value), else: summary(value, known)
+      {:error, why} -> %{error: why}
+    end
+  end
+
+  defp evaluate(function) do
+    with :timeout <- Evaluation.run(function, @observe_timeout),
+         do: {:error, "it did not return within #{div(@observe_timeout, 1_000)} s"}
+  end
+
+  defp summary(value, known) do
+    text = Text.value(value)
+    summary = %{text: Text.shorten(text), digest: Text.digest(text)}
+    if summary.digest in known, do: summary, else: Map.put(summary, :elements, Elements.of(value))
+  end
+
+  defp answer(value), do: Text.shorten(Text.value(value))
 
   defp counters(value) do
     items = items(value)
@@ -200,7 +229,7 @@ defmodule Netsplit.Drill.Program do
     else
       %{
         error:
-          "it returned #{Text.shorten(Text.value(value))}. With `write`, it must return the stored " <>
+          "it returned #{answer(value)}. With `write`, it must return the stored " <>
             "values of `i`: a list, a MapSet or the keys of a map, also inside `{:ok, …}`"
       }
     end
@@ -216,16 +245,20 @@ defmodule Netsplit.Drill.Program do
   def write(i, timeout) do
     write = part!(:write)
 
-    case Evaluation.run(fn -> write.(i) end, timeout) do
-      {:ok, value} ->
-        if refused?(value), do: unacknowledged(Text.value(value)), else: %{acknowledged: true}
-
-      {:error, why} ->
-        unacknowledged(why)
-
-      :timeout ->
-        unacknowledged("no answer within #{timeout} ms")
+    case Evaluation.run(fn -> attempt(write, i) end, timeout) do
+      {:ok, outcome} -> outcome
+      {:error, why} -> unacknowledged(why)
+      :timeout -> unacknowledged("no answer within #{timeout} ms")
     end
+  end
+
+  defp attempt(write, i) do
+    value = write.(i)
+    if refused?(value), do: unacknowledged(Text.value(value)), else: %{acknowledged: true}
+  catch
+    kind, reason ->
+      why = Text.failure(kind, reason, __STACKTRACE__)
+      Places.put(unacknowledged(why), Places.frame(__STACKTRACE__))
   end
 
   defp refused?(value) when tuple_size(value) > 0, do: elem(value, 0) in @refusals

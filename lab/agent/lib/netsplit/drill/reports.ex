@@ -83,8 +83,16 @@ defmodule Netsplit.Drill.Reports do
 
   # `DynamicSupervisor` and its copy in Horde have another label than `:supervisor`.
   defp event({:report, %{report: [{:supervisor, _} | _] = report}}, _meta) do
-    if report[:errorContext] in [:shutdown, :start_error],
-      do: {:supervisor, self(), :application.get_application(), Map.new(report)}
+    case report[:errorContext] do
+      context when context in [:shutdown, :start_error] ->
+        {:supervisor, self(), :application.get_application(), Map.new(report)}
+
+      :child_terminated ->
+        if report[:offender][:restart_type] != :temporary, do: {:child, Map.new(report)}
+
+      _other ->
+        nil
+    end
   end
 
   defp event({_format, [_ | _] = arguments}, %{error_logger: %{emulator: true}}) do
@@ -135,6 +143,17 @@ defmodule Netsplit.Drill.Reports do
       emit(state, Places.put(report, place))
     else
       state
+    end
+  end
+
+  defp report({:child, %{offender: offender, reason: reason}}, state) do
+    case Blame.unreported(state.blame, offender) do
+      nil ->
+        state
+
+      {module, place} ->
+        report = Places.put(%{kind: "child-exit", module: inspect(module)}, place)
+        emit(state, report, fn -> %{reason: Text.exit_reason(reason)} end)
     end
   end
 

@@ -32,6 +32,10 @@ defmodule Netsplit.Drill.Text do
   @spec value(term) :: String.t()
   def value(term), do: IO.iodata_to_binary(print(term, &kind/1))
 
+  @doc "Whether a map is a struct that prints as one value, such as a date."
+  @spec plain?(map) :: boolean
+  def plain?(map), do: Map.get(map, :__struct__) in @inspected
+
   @doc "Why a process or an expression failed, on one line."
   @spec failure(:error | :exit | :throw, term, Exception.stacktrace()) :: String.t()
   def failure(kind, reason, stack) do

@@ -1,0 +1,67 @@
+defmodule Netsplit.Drill.Ownership do
+  @moduledoc """
+  Tells whether a process of a library's module is the user's: their code names it or starts it.
+  What a library starts for itself, under a name of its own, is not.
+  """
+
+  alias Netsplit.Drill.{Evaluation, Places}
+
+  # They start whatever they are given.
+  @supervisors [
+    DynamicSupervisor,
+    PartitionSupervisor,
+    Task.Supervisor,
+    Horde.DynamicSupervisor,
+    Horde.DynamicSupervisorImpl,
+    Horde.ProcessesSupervisor
+  ]
+
+  @doc "`name` is as `Netsplit.Drill.Text` prints it. `modules` has each local process."
+  @spec own?(pid, String.t(), %{pid => module}) :: boolean
+  def own?(pid, name, modules), do: named?(name) or started?(pid, modules)
+
+  defp named?(name) do
+    unquoted = String.replace(name, ~r/:?"(?:[^"\\]|\\.)*"|#\w+<[^>]*>/, "")
+    words = List.flatten(Regex.scan(~r/[A-Z][\w.]*|:\w+/, unquoted))
+    kinds = Enum.map(words, &Places.word/1)
+    :module in kinds or (kinds != [] and nil not in kinds)
+  end
+
+  defp started?(pid, modules) do
+    case Process.info(pid, :dictionary) do
+      {:dictionary, dictionary} ->
+        {_, ancestors} = List.keyfind(dictionary, :"$ancestors", 0, {nil, []})
+        started_by?(ancestors, modules, own_application?(pid))
+
+      nil ->
+        false
+    end
+  end
+
+  defp started_by?([], _modules, own_application?), do: own_application?
+
+  defp started_by?([parent | above], modules, own_application?) do
+    module = modules[if(is_atom(parent), do: Process.whereis(parent), else: parent)]
+
+    cond do
+      module == Evaluation or Places.own?(module) -> true
+      passes_on?(module, parent, above) -> started_by?(above, modules, own_application?)
+      true -> false
+    end
+  end
+
+  # A supervisor without a module may be a library's, unless it is the root or the user named it.
+  defp passes_on?(Supervisor.Default, parent, above),
+    do: length(above) <= 1 or Places.listed?(parent)
+
+  defp passes_on?(module, _parent, _above),
+    do: module in [nil, :application_master | @supervisors]
+
+  # A drill's expressions run in no application.
+  defp own_application?(pid) do
+    case :application.get_application(pid) do
+      {:ok, application} -> application in Netsplit.Node.project().applications
+      :undefined -> true
+    end
+  end
+end

@@ -1,0 +1,100 @@
+/** Compares the elements of the observed values. A value may have very many, so the history gets only those that tell something. */
+import { createHash } from 'node:crypto';
+import { shortened } from '../../core/text/words';
+import type { Elements, Label, Look, ObservedValue } from '../history/drill';
+import type { AgentLook } from './agent';
+
+const mostShown = 10;
+const longest = 120;
+
+interface Value {
+  readonly elements: readonly string[];
+  readonly nodes: ObservedValue['nodes'];
+}
+
+export class Comparison {
+  /** The digest of the value after the setup. */
+  expected: string | undefined;
+  /** By digest: the values of the last look that had any, and the expected one. */
+  #values = new Map<string, Value>();
+
+  /** `hide` masks a text. It comes before any cut, which could take away what shows that a secret follows. */
+  constructor(
+    private readonly names: ReadonlyMap<Label, string>,
+    private readonly hide: (text: string) => string,
+  ) {}
+
+  /** The digests of the values whose elements a node need not send. */
+  get known(): readonly string[] {
+    return [...this.#values.keys()];
+  }
+
+  /** Takes the answers to one look. */
+  compare(looks: readonly (AgentLook | undefined)[]): readonly (Look | undefined)[] {
+    const values = new Map<string, Value>();
+    for (const observed of looks.map((look) => look?.observed)) {
+      if (!observed || !('digest' in observed) || values.has(observed.digest)) continue;
+      const { digest, elements = [] } = observed;
+      values.set(digest, this.#values.get(digest) ?? { elements, nodes: this.#nodesIn(elements) });
+    }
+    if (values.size === 0) return looks;
+    const expected = this.#values.get(this.expected ?? '');
+    this.#values = new Map(expected && this.expected ? [...values, [this.expected, expected]] : values);
+
+    const lists = [...values.values()].map(({ elements }) => elements);
+    const shared = lists.reduce((common, list) => without(common, without(common, list)));
+    return looks.map((look) => {
+      if (!look?.observed || !('digest' in look.observed)) return look;
+      const { text, digest } = look.observed;
+      const { elements = [], nodes } = values.get(digest) ?? {};
+      const others = lists.flatMap((list) => (list === elements ? [] : without(list, shared).slice(0, mostShown)));
+      const unshared = values.size > 1 && { unshared: this.#shown(without(elements, shared), others) };
+      const change = expected && digest !== this.expected && this.#change(expected.elements, elements);
+      return { ...look, observed: { text, digest, ...unshared, ...change, ...(nodes && { nodes }) } };
+    });
+  }
+
+  #change(before: readonly string[], now: readonly string[]): Pick<ObservedValue, 'lost' | 'added'> {
+    const [lost, added] = [without(before, now), without(now, before)];
+    return { lost: this.#shown(lost, added), added: this.#shown(added, lost) };
+  }
+
+  #shown(elements: readonly string[], others: readonly string[]): Elements {
+    const rivals = others.slice(0, 10 * mostShown).map(this.hide);
+    return { count: elements.length, some: elements.slice(0, mostShown).map((element) => aroundDifference(this.hide(element), rivals)) };
+  }
+
+  #nodesIn(elements: readonly string[]): ObservedValue['nodes'] {
+    const candidates = elements.filter((element) => element.includes('@'));
+    const named = [...this.names].flatMap(([label, name]) => {
+      const word = new RegExp(`(?<![\\w-])${name.replaceAll('.', '\\.')}(?![\\w-]|\\.\\w)`);
+      const own = candidates.filter((element) => word.test(element)).sort();
+      const digest = createHash('sha256').update(own.join('\n')).digest('hex').slice(0, 16);
+      return own.length > 0 ? [[label, { text: shortened(own.slice(0, mostShown).map(this.hide).join(', '), 300), digest }] as const] : [];
+    });
+    return named.length > 0 ? Object.fromEntries(named) : undefined;
+  }
+}
+
+/** Each of `others` takes away one equal element. */
+function without(elements: readonly string[], others: readonly string[]): readonly string[] {
+  const counts = new Map<string, number>();
+  for (const other of others) counts.set(other, (counts.get(other) ?? 0) + 1);
+  return elements.filter((element) => {
+    const count = counts.get(element) ?? 0;
+    counts.set(element, count - 1);
+    return count <= 0;
+  });
+}
+
+/** Of a long element, its start and the place where it first differs from the most similar of `others`. */
+function aroundDifference(element: string, others: readonly string[]): string {
+  const sharedWith = (other: string) => {
+    let length = 0;
+    while (length < element.length && element[length] === other[length]) length++;
+    return length;
+  };
+  const from = Math.max(0, ...others.filter((other) => other !== element).map(sharedWith)) - longest / 4;
+  if (element.length <= longest || from < longest / 2) return shortened(element, longest);
+  return `${element.slice(0, longest / 3)} … ${shortened(element.slice(from), (2 * longest) / 3)}`;
+}

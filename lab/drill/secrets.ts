@@ -1,0 +1,38 @@
+/** Masks the history of a drill. Results, reports and pictures are computed from that alone, so none of them shows a secret. */
+import { maskWith } from '../../core/text/mask';
+import type { DrillHistory } from '../history/drill';
+
+/** These fields identify something, and hold none of the application's data. */
+const verbatim = new Set(['id', 'path', 'pid', 'on', 'digest']);
+
+/** Masked before, or what the oracles read in a name such as `{:token_cache, node()}`. */
+const noSecret = /^(?:\*\*\*\d*…?|:"?[\w-]+@(?:127\.0\.0\.1|localhost)"?|#(?:PID|Reference|Port)<.*>)$/;
+
+/** Numbers the secrets of one drill, as `***1` and `***2`, so that texts are equal after masking only if they were before. */
+export class Secrets {
+  readonly #numbers = new Map<string, number>();
+
+  readonly hide = (text: string): string =>
+    maskWith(text, (secret) => {
+      if (noSecret.test(secret)) return secret;
+      if (!this.#numbers.has(secret)) this.#numbers.set(secret, this.#numbers.size + 1);
+      return `***${this.#numbers.get(secret)}`;
+    });
+
+  hideIn(history: DrillHistory): DrillHistory {
+    // Looks share their unchanged parts, and repeat their texts.
+    const copies = new Map<unknown, unknown>();
+    const copyOf = (value: unknown): unknown => {
+      if (typeof value !== 'string' && (typeof value !== 'object' || value === null)) return value;
+      if (!copies.has(value)) copies.set(value, typeof value === 'string' ? this.hide(value) : copyOfParts(value));
+      return copies.get(value);
+    };
+    const copyOfParts = (value: object) =>
+      Array.isArray(value)
+        ? value.map(copyOf)
+        : Object.fromEntries(Object.entries(value).map(([key, part]) => [key, verbatim.has(key) ? part : copyOf(part)]));
+    const masked = copyOf(history) as DrillHistory;
+    // The editor finds a drill by its name.
+    return { ...masked, drill: { ...masked.drill, name: history.drill.name } };
+  }
+}

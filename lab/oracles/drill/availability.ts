@@ -1,0 +1,220 @@
+/**
+ * Writes on healthy nodes succeed during a deploy, and on all nodes once the cluster has recovered from a fault. An error that also occurs
+ * without a fault does not count, and a brief handover is only noted.
+ */
+import { counted, seconds, shortened } from '../../../core/text/words';
+import {
+  type DrillEvent,
+  type DrillHistory,
+  type EventOf,
+  type Label,
+  nodeIsSilent,
+  type ScenarioName,
+  type Timeline,
+} from '../../history/drill';
+import type { ClusterState } from './cluster-state';
+import { targetOf } from './observed';
+import type { Problem } from './problem';
+import { applyEvent, emptyState, incremental, upNodes } from './state';
+import { isRaised, nodesText } from './text';
+
+/** Calls that begin this long after the first one failed must succeed again. */
+const handoverMs = 2000;
+/** An outage is over when no call has failed for this long. */
+const gapMs = 1500;
+/** Fewer calls that fail at once are stray ones. */
+const leastFailures = 6;
+
+type Write = EventOf<'write'>;
+
+/** The time from one fault or judgement to the next. `sound` is before the workload's first fault. */
+interface Period {
+  readonly kind: 'sound' | 'deploy' | 'fault' | 'recovered';
+  readonly since: number;
+  readonly scenario: ScenarioName | undefined;
+  readonly fault: ClusterState['fault'];
+  /** The nodes that have been up since the cluster was last judged. */
+  readonly healthy: readonly Label[];
+  readonly up: number;
+  /** A node was killed and has not returned, so it may still hold a lease or a lock. */
+  readonly awaitsKilled: boolean;
+}
+
+interface Call {
+  readonly write: Write;
+  readonly period: Period;
+}
+
+interface Calls {
+  readonly state: ClusterState;
+  readonly periods: Period[];
+  /** Those on a node that was healthy throughout, in a period in which they must succeed. */
+  readonly due: Call[];
+  /** The errors of the sound period, by `errorKey`. */
+  readonly usual: Set<string>;
+  readonly looks: EventOf<'look'>[];
+  hasQuorumStore: boolean;
+}
+
+const callsOf = incremental<Calls>(
+  () => ({ state: emptyState(), periods: [], due: [], usual: new Set(), looks: [], hasQuorumStore: false }),
+  noteEvent,
+);
+
+function noteEvent(calls: Calls, event: DrillEvent): void {
+  const { state, periods } = calls;
+  applyEvent(state, event);
+  if (event.type === 'judged' || event === state.fault) periods.push(periodAfter(event, periods.at(-1), state));
+  if (event.type === 'look') {
+    calls.looks.push(event);
+    calls.hasQuorumStore ||= Object.values(event.changed).some(({ views }) => views.some(({ kind }) => kind === 'ra' || kind === 'mnesia'));
+  }
+  if (event.type !== 'write' || event.answer === nodeIsSilent) return;
+  const first = periods.filter(({ since }) => since <= event.since).length - 1;
+  const spanned = periods.slice(Math.max(0, first));
+  const period = spanned.at(-1);
+  if (!period || spanned.some(({ kind }) => kind === 'fault')) return;
+  if (period.kind === 'sound') {
+    if (event.outcome !== 'acknowledged') calls.usual.add(errorKey(event));
+  } else if (spanned.every(({ healthy }) => healthy.includes(event.node))) calls.due.push({ write: event, period });
+}
+
+function periodAfter({ type, at }: DrillEvent, last: Period | undefined, state: ClusterState): Period {
+  const { scenario, fault, writes, nodes } = state;
+  const up = upNodes(state);
+  const common = { since: at, scenario, fault, up: up.length, awaitsKilled: [...nodes.values()].includes('killed') };
+  if (type === 'judged') return { ...common, kind: writes.length === 0 || last?.kind === 'sound' ? 'sound' : 'recovered', healthy: up };
+  const kind = scenario === 'rolling' || scenario === 'replace' ? 'deploy' : 'fault';
+  return { ...common, kind, healthy: up.filter((label) => last?.healthy.includes(label)) };
+}
+
+/** The same for errors that differ only in their numbers, strings and nodes. */
+function errorKey({ answer = '' }: Write): string {
+  const shape = answer.replace(/:?"(?:[^"\\]|\\.)*"?|:[\w-]+@[\w.-]+|-?\d+/g, '_').replace(/_(?:, _)+/g, '_');
+  return answer.endsWith('…') ? shape.slice(0, 60) : shape;
+}
+
+/** The application did not choose this answer: the call raised, exited, timed out or did not arrive. */
+const isBreakdown = ({ answer = '' }: Write): boolean =>
+  isRaised(answer) || /:(?:badrpc|nodedown|noconnection|noproc|node_not_running)\b/.test(answer);
+
+const isAcknowledged = ({ outcome }: Write) => outcome === 'acknowledged';
+
+/** A single node that never accepts a write lacks a quorum, so its errors are not those of a sound cluster. */
+const worksAlone = (history: Pick<DrillHistory, 'control'>): boolean => callsOf(history.control).state.writes.some(isAcknowledged);
+
+function usualErrors(history: Pick<DrillHistory, 'control' | 'clusters'>): ReadonlySet<string> {
+  return new Set(
+    [...(worksAlone(history) ? [history.control] : []), ...history.clusters].flatMap((timeline) => [...callsOf(timeline).usual]),
+  );
+}
+
+export interface Outage {
+  readonly period: Period;
+  readonly failed: readonly [Write, ...Write[]];
+  /** When the last of them ended. */
+  readonly until: number;
+  /** Too long for a handover, or after a fault as long as the time to settle. */
+  readonly isFailure: boolean;
+}
+
+export function outagesOf(history: DrillHistory, timeline: Timeline): readonly Outage[] {
+  const { due, looks, hasQuorumStore } = callsOf(timeline);
+  const usual = usualErrors(history);
+  const needsMajority = hasQuorumStore || !worksAlone(history);
+  const counts = ({ write, period }: Call) => {
+    if (isAcknowledged(write) || usual.has(errorKey(write))) return false;
+    const hasMajority = period.up * 2 > history.drill.nodes;
+    return isBreakdown(write) ? hasMajority || !needsMajority : hasMajority && !period.awaitsKilled;
+  };
+  const runs: { period: Period; failed: [Write, ...Write[]]; until: number }[] = [];
+  for (const { write, period } of due.filter(counts)) {
+    const run = runs.at(-1);
+    const goesOn = run && (run.period === period || (run.period.kind === 'deploy' && period.kind === 'deploy'));
+    if (goesOn && write.since - run.until <= gapMs) {
+      run.failed.push(write);
+      run.until = write.at;
+    } else runs.push({ period, failed: [write], until: write.at });
+  }
+  return runs.map((run) => {
+    const starts = run.failed.map(({ since }) => since).sort((a, b) => a - b);
+    const [first = 0, last = 0] = [starts[0], starts.at(-1)];
+    // On a busy machine a handover takes longer, and so does a look.
+    const lookTimes = looks.flatMap(({ since, at }) => (at >= first && since <= run.until ? [at - since] : [])).sort((a, b) => a - b);
+    const slackMs = 3 * Math.min(lookTimes[lookTimes.length >> 1] ?? 0, 1000);
+    const allowedMs = slackMs + (run.period.kind === 'deploy' ? handoverMs : Math.max(handoverMs, history.settle.ms));
+    const isSustained = run.failed.length >= leastFailures || run.failed.some(({ since, at }) => at - since >= handoverMs);
+    return { ...run, isFailure: isSustained && last - first >= allowedMs };
+  });
+}
+
+/** Whether calls are failing now, and it is too early to tell whether that is a failure. The drill then keeps calling. */
+export function isUndecided(history: DrillHistory, timeline: Timeline): boolean {
+  const outages = outagesOf(history, timeline);
+  const last = outages.at(-1);
+  const { state, periods } = callsOf(timeline);
+  const isLikeNow = ({ period }: Outage) => period.kind === periods.at(-1)?.kind && period.scenario === state.scenario;
+  if (!last || !isLikeNow(last) || outages.some((each) => each.isFailure && isLikeNow(each))) return false;
+  return state.at - last.until <= gapMs;
+}
+
+/** How many writes a cluster had made when each of its outages had failed a few. The control makes as many, to show a limit that is by design. */
+export function writesBeforeOutages(history: DrillHistory): number {
+  if (!worksAlone(history)) return 0;
+  const counts = history.clusters.flatMap((timeline) => {
+    const { writes } = callsOf(timeline).state;
+    const outage = outagesOf(history, timeline).find(({ isFailure }) => isFailure);
+    return outage ? [writes.indexOf(outage.failed.slice(0, leastFailures).at(-1) ?? outage.failed[0]) + 1] : [];
+  });
+  return Math.max(0, ...counts);
+}
+
+/** How many calls had to succeed, and the errors among them that did not count because they also occur without a fault. */
+export function availabilityOf(history: DrillHistory): { readonly calls: number; readonly usual: readonly string[] } {
+  const usual = usualErrors(history);
+  const writes = history.clusters.flatMap((timeline) => callsOf(timeline).due.map(({ write }) => write));
+  const excused = writes.filter((write) => !isAcknowledged(write) && usual.has(errorKey(write)));
+  return { calls: writes.length, usual: byError(excused).map(([first]) => first.answer ?? '') };
+}
+
+/** The most frequent first. */
+function byError(writes: readonly Write[]): readonly (readonly [Write, ...Write[]])[] {
+  const groups = new Map<string, [Write, ...Write[]]>();
+  for (const write of writes) if (!groups.get(errorKey(write))?.push(write)) groups.set(errorKey(write), [write]);
+  return [...groups.values()].sort((a, b) => b.length - a.length);
+}
+
+const callersOf = (writes: readonly Write[]): readonly Label[] => [...new Set(writes.map(({ node }) => node))].sort();
+
+export function outageProblem(history: DrillHistory, timeline: Timeline, { period, failed, until }: Outage): Problem {
+  const { since } = failed[0];
+  const made = callsOf(timeline).due.filter(({ write }) => write.at >= failed[0].at && write.at <= until).length;
+  const errors = byError(failed);
+  const kind = period.kind === 'deploy' ? 'calls-fail' : 'calls-keep-failing';
+  return {
+    kind,
+    key: `${kind} ${since}`,
+    subject: history.drill.expressions.write?.text ?? '',
+    place: errors[0]?.[0].place ?? targetOf({ history }, 'write'),
+    nodes: callersOf(failed),
+    count: failed.length,
+    writes: failed.map(({ value }) => value),
+    since,
+    until,
+    // A refusal may be the application's own decision.
+    doubtful: !failed.some(isBreakdown),
+    details: [
+      `${failed.length} of ${counted(made, 'call')} failed within ${seconds(until - since)}, from ${seconds(since)} on.`,
+      ...errors.slice(0, 3).map((same) => `${counted(same.length, 'call')} on ${nodesText(callersOf(same))}: ${same[0].answer}`),
+      ...(period.kind === 'deploy' ? [] : ['They still failed when the time to settle was over. Use --settle to wait longer.']),
+    ],
+  };
+}
+
+/** One sentence for the brief outages of a scenario. */
+export function handoverNote(outages: readonly Outage[]): string {
+  const failed = outages.flatMap((outage) => outage.failed);
+  const longest = Math.max(...outages.map(({ failed: [first], until }) => until - first.since));
+  const answer = shortened(byError(failed)[0]?.[0].answer ?? '', 160);
+  return `${counted(failed.length, 'call')} on ${nodesText(callersOf(failed))} failed briefly, for at most ${seconds(longest)}: ${answer}`;
+}

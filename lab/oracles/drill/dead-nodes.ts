@@ -1,0 +1,76 @@
+/**
+ * A value on which the nodes agree does not name a dead node as it did while that node ran. An entry that changed when the node left, such
+ * as its status or a line of a log, shows that the application knows.
+ */
+import { consoleLabel, type Label, type Observation } from '../../history/drill';
+import { observations, targetOf } from './observed';
+import type { LookOracle, Moment } from './problem';
+import { stateOf } from './state';
+import { nodesText } from './text';
+
+interface Mention {
+  readonly node: Label;
+  /** The elements that name it. */
+  readonly text: string;
+}
+
+export const deadNodes: LookOracle = (moment) => {
+  const stale = unchangedMentions(moment).filter((mention) => excuseFor(moment, mention) === undefined);
+  if (stale.length === 0) return [];
+  const dead = stale.map(({ node }) => node);
+  return [
+    {
+      kind: 'dead-node',
+      key: `dead-node ${dead}`,
+      subject: moment.history.drill.expressions.observe?.text ?? '',
+      place: targetOf(moment, 'observe'),
+      nodes: [...moment.state.looks.keys()],
+      dead,
+      doubtful: true,
+      details: [
+        ...stale.map(({ node, text }) => `node ${node} is gone, and every node still has ${text}`),
+        'If this is a record of the past, leave the node out of what you observe.',
+      ],
+    },
+  ];
+};
+
+/** The dead nodes that the value may name, with the reason. */
+export function deadNodeNotes(moment: Moment): readonly string[] {
+  return unchangedMentions(moment).flatMap((mention) => {
+    const excuse = excuseFor(moment, mention);
+    const advice = 'If it must not, say so with `eventually`.';
+    return excuse ? [`The observed value still names dead ${nodesText([mention.node])}, which is taken for ${excuse}. ${advice}`] : [];
+  });
+}
+
+function entriesOf(observation: Observation | undefined, node: Label) {
+  return observation && 'digest' in observation ? observation.nodes?.[node] : undefined;
+}
+
+function unchangedMentions({ state, baseline }: Moment): readonly Mention[] {
+  const all = observations(state).map(([, observation]) => observation);
+  if (all.length === 0 || baseline.observationDrifts) return [];
+  return [...state.nodes].flatMap(([node, now]) => {
+    const before = now === 'killed' || now === 'stopped' ? entriesOf(state.observedWith.get(node), node) : undefined;
+    return before && all.every((each) => entriesOf(each, node)?.digest === before.digest) ? [{ node, text: before.text }] : [];
+  });
+}
+
+const pastWords = /\b(?:logs?|history|audits?|events?|journal|trail|created|creator|origin|author|\w+(?:ed|en) by)\b/;
+
+/** Nothing in a value says whether it is about the present, so what may well be about the past gets the benefit of the doubt. */
+function excuseFor({ history, state }: Moment, { node, text }: Mention): string | undefined {
+  const { observe, setup } = history.drill.expressions;
+  const alone = stateOf(history.control);
+  const namedAlone = alone.expected && 'digest' in alone.expected ? Object.keys(alone.expected.nodes ?? {}) : [];
+  if (namedAlone.some((label) => !alone.nodes.has(label))) return 'configuration, since it also names nodes that never ran';
+
+  const words = `${observe?.text} ${text}`.replace(/([a-z])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
+  if (pastWords.test(words.toLowerCase())) return 'a log or a history';
+
+  const before = state.observedWith.get(node);
+  const isOnlyName = before && 'text' in before && /^(?:\{:ok, |\[)?:?"?[\w-]+@[\w.-]+"?[}\]]?$/.test(before.text);
+  const listsMembers = node === consoleLabel || [...state.looks.keys()].every((label) => entriesOf(before, label));
+  return setup && !isOnlyName && !listsMembers ? 'data that the setup stored' : undefined;
+}

@@ -1,0 +1,31 @@
+/** What of all that a drill watched is the user's own. A dependency's mailbox or group says nothing about their code. */
+import type { DrillHistory, Look, Process, View } from '../../history/drill';
+import type { Baseline } from './baseline';
+import type { NameRecord } from './cluster-state';
+
+export interface OwnCode {
+  isName(record: NameRecord): boolean;
+  isView(view: View): boolean;
+  /** The user's modules whose processes ran, but held no name, were in no group and were no singleton. */
+  readonly otherModules: readonly string[];
+}
+
+const isOwn = (process: Process | undefined): boolean => process?.place !== undefined || process?.own === true;
+
+/** A presence is its topic and key, then its process. */
+const pidOf = (member: string): string => member.slice(member.lastIndexOf(' ') + 1);
+
+export function ownCodeOf({ landmarks }: DrillHistory, baseline: Baseline, looks: readonly Look[]): OwnCode {
+  const processes = new Map(looks.flatMap((look) => Object.entries(look.processes)).filter(([, process]) => isOwn(process)));
+  const pids = new Set(
+    looks.flatMap(({ names, views }) => [...names.map(({ pid }) => pid), ...views.flatMap(({ members }) => members.map(pidOf))]),
+  );
+  const checked = new Set([...baseline.singletons.keys(), ...[...pids].map((pid) => processes.get(pid)?.module)]);
+  return {
+    isName: ({ registry, holders }) => (registry === 'ra' ? landmarks.ra !== undefined : [...holders.values()].some(isOwn)),
+    // Horde's members agree whether or not a process of the user's runs on them. A store that the user sets up holds their data.
+    isView: ({ kind, members }) =>
+      kind === 'mnesia' || kind === 'ra' ? landmarks[kind] !== undefined : members.some((member) => processes.has(pidOf(member))),
+    otherModules: [...new Set([...processes.values()].map(({ module }) => module))].filter((module) => !checked.has(module)).sort(),
+  };
+}
