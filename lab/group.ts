@@ -7,11 +7,12 @@ import { type Installation, introduce, LabNode, prepareVm } from './nodes/node';
 import type { Project } from './nodes/project';
 import { Relay } from './nodes/relay';
 import type { Run } from './nodes/run';
+import type { WorkingCopy } from './nodes/working-copy';
 
 export class NodeGroup {
   readonly relay = new Relay();
   readonly #cookie = randomBytes(24).toString('hex');
-  readonly #installations = new Map<string, Installation>();
+  readonly #installations = new Map<string, Promise<Installation>>();
   readonly #boots: Promise<LabNode>[] = [];
 
   constructor(
@@ -19,20 +20,15 @@ export class NodeGroup {
     private readonly project: Project,
     private readonly databases: Copy,
     private readonly members: readonly string[],
+    /** One for each label that will boot. */
+    private readonly copies: readonly WorkingCopy[],
   ) {}
 
   /** Boots a VM without starting the application; if `isBare`, without its code. A label that was used before keeps its files. */
   async boot(label: string, name: string, isBare = false): Promise<LabNode> {
     try {
-      const identity = { name, cookie: this.#cookie, members: this.members };
-      const installation = this.#installations.get(label) ?? prepareVm(this.run, this.project, label, [], identity);
-      this.#installations.set(label, installation);
-      const booting = LabNode.boot(
-        this.run,
-        this.project,
-        label,
-        name,
-        isBare ? { ...installation, loadInto: async () => null } : installation,
+      const booting = this.#install(label, name).then((installation) =>
+        LabNode.boot(this.run, this.project, label, name, isBare ? { ...installation, loadInto: async () => null } : installation),
       );
       this.#boots.push(booting);
       const node = await booting;
@@ -41,6 +37,16 @@ export class NodeGroup {
     } catch (error) {
       throw diskError(error);
     }
+  }
+
+  #install(label: string, name: string): Promise<Installation> {
+    const known = this.#installations.get(label);
+    if (known) return known;
+    const copy = this.copies[this.#installations.size];
+    if (!copy) throw new Error(`The group was opened without files for node ${label}.`);
+    const installation = prepareVm(this.run, this.project, label, [], { name, cookie: this.#cookie, members: this.members }, copy);
+    this.#installations.set(label, installation);
+    return installation;
   }
 
   /** Lets a node reach these labels through the relay. The other nodes in `names` are known to it, but out of reach. */
@@ -58,9 +64,6 @@ export class NodeGroup {
     this.relay.close();
     // After an abort the run removes the rest.
     if (this.run.signal.aborted) return;
-    await Promise.allSettled([
-      this.databases.drop(),
-      ...[...this.#installations.values()].map(({ home }) => rm(home, { recursive: true, force: true })),
-    ]);
+    await Promise.allSettled([this.databases.drop(), ...this.copies.map(({ home }) => rm(home, { recursive: true, force: true }))]);
   }
 }

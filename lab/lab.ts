@@ -1,5 +1,6 @@
 /** The lab: the compiled project, its scratch databases and its nodes. Start here. */
 import { randomBytes } from 'node:crypto';
+import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Database } from './database/database';
 import { type Isolation, isolateDatabases, type Template } from './database/isolation';
@@ -8,12 +9,13 @@ import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
 import { diskError } from './nodes/explain';
 import { LabNode, prepareVm } from './nodes/node';
-import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project } from './nodes/project';
-import { event, type NoArgument, request } from './nodes/protocol';
+import { watchLeftOut } from './nodes/notices';
+import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
+import { event, request } from './nodes/protocol';
 import { Run } from './nodes/run';
 import { findToolchain } from './nodes/toolchain';
-import { patchCache } from './nodes/user-build';
 import type { Vm } from './nodes/vm';
+import { WorkingCopy } from './nodes/working-copy';
 
 export interface LabOptions {
   /** A directory of the Mix project. */
@@ -29,6 +31,8 @@ export interface LabOptions {
   readonly databaseHosts?: readonly string[] | undefined;
   /** `--node-name`: names for the first nodes, for an application that has them in its code. */
   readonly nodeNames?: readonly string[] | undefined;
+  /** `--copy`: absolute paths that the nodes get whole, however large. */
+  readonly copies?: readonly string[] | undefined;
 }
 
 /** What differs between the commands that use the lab. */
@@ -61,7 +65,6 @@ export const maxNodes = 9;
 export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
 
 const paused = event<'loaded' | 'tested'>('mix_paused');
-const resume = request<NoArgument, null>('Mix.Tasks.Netsplit.Test', 'resume');
 const isolate = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
 /** Compiles the project and creates its scratch databases. Call `close` in a `finally`. */
@@ -74,6 +77,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
   const mixEnv = mixEnvOf(options.env, use.mixEnv);
   const root = findProjectRoot(options.cwd);
   checkNodeNames(options.nodeNames ?? []);
+  const whole = (options.copies ?? []).map(copiedDirectory);
   options.signal?.throwIfAborted();
   const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}));
   options.signal?.addEventListener('abort', () => run.abort(options.signal?.reason), { once: true, signal: run.signal });
@@ -81,7 +85,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
     run.progress(
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
     );
-    const project = await buildProject(run, root, mixEnv, await findToolchain(run, root));
+    const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole);
     const isolation = await isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
     return new Lab(run, project, isolation, options.nodeNames ?? []);
   } catch (error) {
@@ -89,6 +93,11 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
     run.removeDirectory();
     throw error;
   }
+}
+
+function copiedDirectory(file: string): string {
+  if (!existsSync(file)) throw new LabError(`${file} does not exist, so it cannot be copied to the nodes. Correct the path.`);
+  return realpathSync(file);
 }
 
 function checkNodeNames(names: readonly string[]): void {
@@ -121,6 +130,11 @@ export class Lab {
     return this.run.directory;
   }
 
+  /** What the nodes lack of the user's files, as sentences for the report. */
+  get notices(): readonly string[] {
+    return this.run.notices;
+  }
+
   /** Aborted when the lab is interrupted or closed, or has refused a database connection. */
   get signal(): AbortSignal {
     return this.run.signal;
@@ -136,20 +150,32 @@ export class Lab {
     return this.nodeNames[index] ?? `${label}@${this.nodeNames[0]?.split('@')[1] ?? '127.0.0.1'}`;
   }
 
-  /** Nodes that share no cookie, file or database with the lab's others. No Repo gets more connections than `poolLimit`. */
-  async openGroup(poolLimit: number, members: readonly string[]): Promise<NodeGroup> {
+  /**
+   * Nodes that share no cookie, file or database with the lab's others. No Repo gets more connections than `poolLimit`.
+   * The files of the `members`, and of `later` more nodes, are copied now, before the group's relay runs.
+   */
+  async openGroup(poolLimit: number, members: readonly string[], later = 0): Promise<NodeGroup> {
+    const copies = await this.#copies(members.length + later);
     const databases = (await this.template?.copy(poolLimit)) ?? { guard: this.isolation.guard, drop: async () => {} };
-    return new NodeGroup(this.run, this.project, databases, members);
+    return new NodeGroup(this.run, this.project, databases, members, copies);
+  }
+
+  async #copies(count: number): Promise<WorkingCopy[]> {
+    const copying = Array.from({ length: count }, () => WorkingCopy.create(this.run, this.project));
+    // None may still be writing when the run's directory is removed.
+    await Promise.allSettled(copying);
+    return Promise.all(copying).catch((error) => Promise.reject(diskError(error)));
   }
 
   /** Boots more nodes, labelled `a`, `b`, …, without connecting them or starting the application. */
   async boot(count: number, { beforeStart, erlFlags = [] }: BootOptions = {}): Promise<LabNode[]> {
     if (this.#nodes.length + count > maxNodes) throw new LabError(`the lab runs at most ${maxNodes} nodes at a time. Ask for fewer.`);
-    const booting = Array.from({ length: count }, async () => {
+    const copies = await this.#copies(count);
+    const booting = copies.map(async (copy) => {
       const index = this.#booted++;
       const label = labelOf(index);
       const name = this.nameOf(index, label);
-      const installation = prepareVm(this.run, this.project, label, erlFlags, { name, cookie: this.#cookie });
+      const installation = await prepareVm(this.run, this.project, label, erlFlags, { name, cookie: this.#cookie }, copy);
       const node = await LabNode.boot(this.run, this.project, label, name, installation);
       this.#nodes.push(node);
       void node.vm.exited.then(() => this.#nodes.splice(this.#nodes.indexOf(node), 1));
@@ -177,13 +203,18 @@ export class Lab {
     for (const node of [...this.#nodes].reverse()) await node.stopApplication();
   }
 
-  /** Runs `mix test` without its aliases, in the project's directory, against the scratch databases. */
-  async mixTest({ args, beforeStart, afterTests, onOutput }: MixTestOptions): Promise<{ status: number | null; output: string }> {
+  /** Runs `mix test` without its aliases, in the mirror, against the scratch databases. */
+  mixTest(options: MixTestOptions): Promise<{ status: number | null; output: string }> {
+    return this.project.exclusively(() => this.#mixTest(options));
+  }
+
+  async #mixTest({ args, beforeStart, afterTests, onOutput }: MixTestOptions): Promise<{ status: number | null; output: string }> {
     const { project, run } = this;
     const vm = run.startVm('mix test', { ...mixCommand(run, project, ['netsplit.test', ...args]), onOutput });
+    watchLeftOut(run, project.root, vm);
     const prepare = async () => {
       const applications = project.applications.map(({ name }) => name);
-      await vm.call(isolate, { applications, root: project.root, cache: patchCache(project) });
+      await vm.call(isolate, { applications, root: project.compiledIn, cache: project.cache });
       await this.isolation.guard(vm, 'mix test');
       await beforeStart?.(vm);
     };

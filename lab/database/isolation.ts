@@ -76,7 +76,7 @@ export async function isolateDatabases(
   const libraries = [...project.applications.map(({ ebin }) => ebin), ...project.dependencies];
   if (!libraries.some((ebin) => existsSync(path.join(ebin, 'Elixir.Ecto.Repo.beam')))) return { database: undefined, guard };
 
-  const { command, loadInto } = prepareVm(run, project, 'database', []);
+  const { command, loadInto } = await prepareVm(run, project, 'database', []);
   const keeper = run.startVm('the process that manages the scratch database', command);
   await loadInto(keeper);
   const applications = libraries.map((ebin) => path.basename(path.dirname(ebin)));

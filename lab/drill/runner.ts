@@ -117,13 +117,13 @@ export class Runner {
 
   readonly #fail = (error: unknown): void => this.#failure.abort(error);
 
-  async #open(repetition: number, role: 'control' | 'reference' | 'with clock' | 'plain'): Promise<Stage> {
+  async #open(repetition: number, role: 'control' | 'reference' | 'with clock' | 'plain', later = 0): Promise<Stage> {
     this.#signal.throwIfAborted();
     const { traits, nextValue, onStep } = this.options;
     const isControl = role === 'control';
     let count = 0;
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
-    const stage = new Stage(await this.lab.openGroup(this.capacity.poolLimit, members), {
+    const stage = new Stage(await this.lab.openGroup(this.capacity.poolLimit, members, later), {
       history: this.history,
       traits,
       repetition,
@@ -189,7 +189,9 @@ export class Runner {
       else if (stage && !needsCluster) await this.#runScenario(stage, name, false);
       else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
         await stage?.cluster.close();
-        stage = await this.#open(repetition, chain.includes('clock', index) ? 'with clock' : 'plain');
+        const joining = chain.slice(index).map((each) => (each === 'replace' ? this.drill.outline.nodes : Number(each === 'console')));
+        const later = joining.reduce((sum, count) => sum + count);
+        stage = await this.#open(repetition, chain.includes('clock', index) ? 'with clock' : 'plain', later);
         this.#clusters.push(stage.timeline);
         // In a drill that has the scenario `boot`, a failure to boot belongs to that.
         const bootsFirst = !scenario.form && this.drill.outline.scenarios.includes('boot');

@@ -9,6 +9,8 @@ export interface Command {
   readonly args: readonly string[];
   readonly cwd: string;
   readonly env: Environment;
+  /** Copies of the user's files. They are removed from the paths that a VM reports, which leaves the real ones. */
+  readonly trees?: readonly string[];
   /** Receives standard output and standard error as they arrive. */
   readonly onOutput?: ((text: string) => void) | undefined;
 }

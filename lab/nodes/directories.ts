@@ -45,14 +45,19 @@ function isDead(name: string): boolean {
 }
 
 const prefix = 'netsplit-run-';
+/** For a directory under another host name, whose process cannot be checked. A laptop often takes its name from the network. */
+const abandonedAfterMs = 24 * 3600 * 1000;
 
 /** Creates a directory in `parent` that only the user can read, and removes those of dead runs. */
 export function createRunDirectory(parent: string): string {
   mkdirSync(parent, { recursive: true, mode: 0o700 });
   for (const name of entriesOf(parent)) {
-    if (!name.startsWith(prefix) || !isDead(name.slice(prefix.length))) continue;
+    if (!name.startsWith(prefix)) continue;
     const directory = path.join(parent, name);
-    if (lstatSync(directory, { throwIfNoEntry: false })?.uid === process.getuid?.()) remove(directory);
+    const stat = lstatSync(directory, { throwIfNoEntry: false });
+    if (!stat || stat.uid !== process.getuid?.()) continue;
+    const isAbandoned = !name.startsWith(prefix + machine()) && Date.now() - stat.mtimeMs > abandonedAfterMs;
+    if (isAbandoned || isDead(name.slice(prefix.length))) remove(directory);
   }
   return realpathSync(mkdtempSync(path.join(parent, `${prefix}${owner()}-`)));
 }

@@ -1,12 +1,14 @@
 /** One node of the user's application: boot, peers, start and stop. */
-import { existsSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Command, killGroup } from './child';
 import { configurationError, nodeNamesError, startError, startTimeoutError } from './explain';
+import { variablesOf } from './layout';
+import { watchLeftOut } from './notices';
+import { outOf } from './paths';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
-import { patchCache } from './user-build';
 import { AgentError, TimeoutError, type Vm } from './vm';
 import { WorkingCopy } from './working-copy';
 
@@ -14,15 +16,14 @@ interface Sources {
   readonly paths: readonly string[];
   readonly applications: readonly string[];
   readonly root: string;
-  /** `config.exs` in the working copy, and in the project. */
-  readonly configs: readonly string[];
+  readonly config: string;
   readonly cache: string;
-  readonly home: string | undefined;
 }
 
 const load = request<Sources, null>('Netsplit.Node', 'load');
 export const start = request<NoArgument, null>('Netsplit.Node', 'start');
 const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
+const filesRemoved = request<NoArgument, null>('Netsplit.Node', 'files_removed');
 const evaluate = request<{ code: string }, string>('Netsplit.Node', 'eval');
 const listeningPort = request<NoArgument, number>('Netsplit.Cluster', 'port');
 export const introduce = request<{ ports: ReadonlyMap<string, number | null> }, null>('Netsplit.Cluster', 'introduce');
@@ -43,37 +44,49 @@ export interface Identity {
   readonly members?: readonly string[];
 }
 
-/** A working copy and the command for a VM in it. Without `identity` the VM is not distributed. */
-export function prepareVm(run: Run, project: Project, label: string, flags: readonly string[], identity?: Identity) {
-  const home = mkdtempSync(path.join(run.directory, `${label}-`));
-  const copy = new WorkingCopy(project.root, path.join(home, 'work', path.basename(project.root)), run.cache);
-  // `:code.priv_dir/1` is the sibling of `ebin`.
-  const own = project.applications.map(({ name, directory, ebin }) => {
-    const library = path.join(home, 'lib', name);
-    mkdirSync(library, { recursive: true });
-    symlinkSync(ebin, path.join(library, 'ebin'));
-    const priv = copy.locate(path.join(directory, 'priv'));
-    if (existsSync(priv)) symlinkSync(priv, path.join(library, 'priv'));
-    return path.join(library, 'ebin');
-  });
-  if (identity) writeFileSync(path.join(home, '.erlang.cookie'), identity.cookie, { mode: 0o400 });
-  const naming = identity ? [/@.*\./.test(identity.name) ? '-name' : '-sname', identity.name, ...distributionFlags] : [];
-  const { erl, agent, libraries } = project.toolchain;
+/** The command for a VM in a working copy, by default a new one. Without `identity` the VM is not distributed. */
+export async function prepareVm(
+  run: Run,
+  project: Project,
+  label: string,
+  flags: readonly string[],
+  identity?: Identity,
+  given?: WorkingCopy,
+) {
+  const copy = given ?? (await WorkingCopy.create(run, project));
+  const { layout, toolchain } = project;
+  const inCopy = (file: string) => copy.tree + outOf(layout.mirror, file);
+  const cookieFile = path.join(copy.home, 'cookie');
+  if (identity) writeFileSync(cookieFile, identity.cookie, { mode: 0o400 });
+  const naming = identity
+    ? [/@.*\./.test(identity.name) ? '-name' : '-sname', identity.name, '-nocookie', '-netsplit_cookie', cookieFile, ...distributionFlags]
+    : [];
   const command: Command = {
-    program: erl,
-    args: [...emulatorFlags, ...flags, ...naming, '-pa', agent, '-s', 'Elixir.Netsplit.Control', 'start'],
-    cwd: copy.directory,
+    program: toolchain.erl,
+    args: [
+      ...emulatorFlags,
+      ...flags,
+      ...naming,
+      '-boot',
+      'no_dot_erlang',
+      '-pa',
+      toolchain.agent,
+      '-s',
+      'Elixir.Netsplit.Control',
+      'start',
+    ],
+    cwd: inCopy(project.root),
+    trees: [copy.tree, layout.mirror],
     env: {
       ...run.env,
+      ...variablesOf(layout, copy.tree, run.env),
       // These can carry the name and the cookie of a real cluster.
       ERL_FLAGS: undefined,
       ERL_AFLAGS: undefined,
       ERL_ZFLAGS: undefined,
-      ERL_LIBS: [libraries, run.env.ERL_LIBS].filter(Boolean).join(path.delimiter),
+      ERL_LIBS: [toolchain.libraries, run.env.ERL_LIBS].filter(Boolean).join(path.delimiter),
       ERL_CRASH_DUMP_SECONDS: '0',
-      HOME: home,
-      TMPDIR: home,
-      PWD: copy.directory,
+      TMPDIR: run.temporaryDirectory(),
       MIX_ENV: project.mixEnv,
       MIX_BUILD_PATH: project.build,
       PORT: '0',
@@ -82,21 +95,22 @@ export function prepareVm(run: Run, project: Project, label: string, flags: read
     },
   };
   const sources: Sources = {
-    paths: [project.consolidated, ...own, ...project.dependencies],
+    paths: [project.consolidated, ...project.applications.map(({ ebin }) => inCopy(ebin)), ...project.dependencies],
     applications: project.applications.map(({ name }) => name),
-    root: project.root,
-    configs: [copy.locate(project.config), project.config],
-    cache: patchCache(project),
-    home: run.env.HOME,
+    root: project.compiledIn,
+    config: inCopy(project.config),
+    cache: project.cache,
   };
   /** Loads the code and the configuration, and starts no application. */
-  const loadInto = (vm: Vm) =>
-    vm.call(load, sources).catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.message) : error));
-  return { home, copy, command, loadInto };
+  const loadInto = (vm: Vm) => {
+    watchLeftOut(run, project.root, vm);
+    return vm.call(load, sources).catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.message) : error));
+  };
+  return { copy, command, loadInto };
 }
 
 /** The files of a node, and how to start its VM. A node that restarts keeps them. */
-export type Installation = ReturnType<typeof prepareVm>;
+export type Installation = Awaited<ReturnType<typeof prepareVm>>;
 
 export class LabNode {
   #isRunning = false;
@@ -164,6 +178,7 @@ export class LabNode {
     await this.call(stop, {}, startTimeoutMs);
     this.#isRunning = false;
     this.copy.removeNewFiles();
+    await this.call(filesRemoved, {});
   }
 
   /** Ends the VM from outside, and then the programs that it started. `SIGTERM` stops its applications first, as in a release. */

@@ -1,4 +1,4 @@
-/** Finds the Mix project and compiles it into a build directory of the lab's own. */
+/** Finds the Mix project and compiles it in the lab's mirror. */
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
@@ -6,22 +6,27 @@ import type { Aliases } from './aliases';
 import type { Command, Environment } from './child';
 import { digest, entriesOf, remove, withLock } from './directories';
 import { missingVariable } from './explain';
-import { event } from './protocol';
+import { foreignDirectories, type Layout, layoutOf, variablesOf } from './layout';
+import { Mirror, type Sources } from './mirror';
+import { noticeCopy, watchLeftOut } from './notices';
+import { resolved } from './paths';
+import { event, type NoArgument, request } from './protocol';
+import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { followUserBuild } from './user-build';
 
 export interface Application {
   readonly name: string;
-  /** Its source directory, absolute. */
+  /** The user's directory of its sources. */
   readonly directory: string;
-  /** Its compiled modules, absolute. */
+  /** Its compiled modules, in the mirror. */
   readonly ebin: string;
 }
 
 /** What `Mix.Tasks.Netsplit.Build` reports. Paths are absolute. */
 interface Description {
-  /** The user's own applications: one, or the children of an umbrella. */
+  /** The user's own applications: one, or the children of an umbrella; and those of a poncho project. */
   readonly applications: readonly Application[];
   /** The `ebin` directories of the dependencies. */
   readonly dependencies: readonly string[];
@@ -30,18 +35,30 @@ interface Description {
   readonly aliases: Aliases;
 }
 
-export interface Project extends Description {
+interface Location {
   /** The directory of `mix.exs`; in an umbrella, of the outermost one. */
   readonly root: string;
+  /** `root` in the mirror. The paths in compiled code start with it. */
+  readonly compiledIn: string;
   readonly mixEnv: string;
-  /** `MIX_BUILD_PATH`. It is kept between runs, so it can hold caches that depend on the compiled code. */
+  /** `MIX_BUILD_PATH` */
   readonly build: string;
+  readonly layout: Layout;
   readonly toolchain: Toolchain;
 }
 
-type Location = Omit<Project, keyof Description>;
+export interface Project extends Description, Location {
+  /** Where the agent keeps the modules that it has rewritten. They are keyed by their code, so they stay valid in a new build. */
+  readonly cache: string;
+  /** `--copy`, absolute. */
+  readonly whole: readonly string[];
+  /** Runs `work` while no other run changes the mirror. */
+  exclusively<T>(work: () => Promise<T>): Promise<T>;
+}
 
-const built = event<Description>('built');
+const sourcesFound = event<Sources>('sources');
+const built = event<Description & { readonly paths: readonly Application[] }>('built');
+export const resume = request<NoArgument, null>('Netsplit.Control', 'resume');
 
 export function findProjectRoot(cwd: string): string {
   let root = realpathSync(cwd);
@@ -65,35 +82,97 @@ export function mixEnvOf(env: Environment, fallback: string): string {
   return mixEnv;
 }
 
-/** Runs a Mix task of the agent in the project's directory. */
-export function mixCommand(run: Run, { root, mixEnv, build, toolchain }: Location, args: readonly string[]): Command {
+/** Runs a Mix task of the agent in the mirror. It starts in the user's directory, where a version manager selects the project's Elixir. */
+export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: Location, args: readonly string[]): Command {
   return {
     program: 'elixir',
     args: ['-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
     cwd: root,
-    env: { ...run.env, MIX_ENV: mixEnv, MIX_BUILD_PATH: build, ERL_CRASH_DUMP_SECONDS: '0' },
+    trees: [layout.mirror],
+    env: {
+      ...run.env,
+      ...variablesOf(layout, layout.mirror, run.env),
+      MIX_ENV: mixEnv,
+      MIX_BUILD_PATH: build,
+      ERL_CRASH_DUMP_SECONDS: '0',
+    },
   };
 }
 
-export async function buildProject(run: Run, root: string, mixEnv: string, toolchain: Toolchain): Promise<Project> {
-  const builds = path.join(run.cache, 'builds');
+export async function buildProject(
+  run: Run,
+  root: string,
+  mixEnv: string,
+  toolchain: Toolchain,
+  whole: readonly string[],
+): Promise<Project> {
+  const builds = path.join(resolved(run.cache), 'builds');
   removeOrphans(builds);
   const home = path.join(builds, digest(root, mixEnv, toolchain.elixir, toolchain.otp));
   mkdirSync(home, { recursive: true, mode: 0o700 });
-  const location = { root, mixEnv, toolchain, build: path.join(home, '_build', mixEnv) };
-  const onWait = () => run.progress('Waiting for another run that is compiling this project');
-  return withLock(path.join(home, 'lock'), run.signal, onWait, async () => {
+  const onWait = () => run.progress('Waiting for another run that is compiling or testing this project');
+  const exclusively = <T>(work: () => Promise<T>) => withLock(path.join(home, 'lock'), run.signal, onWait, work);
+  return exclusively(async () => {
     writeFileSync(path.join(home, 'project'), root);
-    followUserBuild(run.env, location);
+    const [build, deps] = [path.join(root, '_build', mixEnv), path.resolve(root, run.env.MIX_DEPS_PATH || 'deps')];
+    const foreign = foreignDirectories(run, toolchain);
+    const mirror = new Mirror({ home, root, build, deps, whole, skipped: foreign, signal: run.signal });
+    const repository = repositoryOf(root);
     run.progress(`Compiling the project (MIX_ENV=${mixEnv})`);
-    const mix = run.startVm('mix compile', mixCommand(run, location, ['netsplit.build']));
-    let description: Description | undefined;
-    mix.on(built, (data) => (description = data));
-    await mix.exited;
-    run.signal.throwIfAborted();
-    if (!description) throw compileError(mix.output(), mixEnv);
-    return { ...location, ...description };
+    // Only Mix can tell where the dependencies are, so a first run may start again with more of them.
+    for (let sources = mirror.sources; ; ) {
+      await mirror.update(sources);
+      if (repository) await cloneRepository(run, mirror, repository);
+      const layout = layoutOf(mirror, root, build, repository, foreign);
+      const location = { root, compiledIn: mirror.tree + root, mixEnv, toolchain, layout, build: mirror.tree + build };
+      await followUserBuild(run, mirror, location);
+      const { needs, description, output } = await compile(run, location, mirror).finally(() => mirror.noteBuild());
+      if (needs) {
+        sources = needs;
+        continue;
+      }
+      noticeCopy(run, root, mirror);
+      if (!description) throw compileError(output, mixEnv);
+      return { ...location, ...description, cache: path.join(home, 'rewritten'), whole, exclusively };
+    }
   });
+}
+
+async function compile(
+  run: Run,
+  location: Location,
+  mirror: Mirror,
+): Promise<{ needs?: Sources; description?: Description; output: string }> {
+  const mix = run.startVm('mix compile', mixCommand(run, location, ['netsplit.build']));
+  watchLeftOut(run, location.root, mix);
+  const result: { needs?: Sources; description?: Description } = {};
+  mix.on(sourcesFound, (found) => {
+    const needs = mirror.lacks(found);
+    if (!needs) return void mix.call(resume, {}).catch(() => {});
+    result.needs = needs;
+    void mix.stop();
+  });
+  mix.on(built, ({ paths, ...description }) => {
+    const inMirror = (file: string) => mirror.tree + file;
+    const own = paths.filter(({ directory }) => isOwn(directory, location.root));
+    result.description = {
+      ...description,
+      applications: [...own, ...description.applications].map((application) => ({ ...application, ebin: inMirror(application.ebin) })),
+      dependencies: description.dependencies.filter((ebin) => !own.some((each) => each.ebin === ebin)).map(inMirror),
+      consolidated: inMirror(description.consolidated),
+    };
+  });
+  await mix.exited;
+  run.signal.throwIfAborted();
+  return { ...result, output: mix.output() };
+}
+
+/** Whether a path dependency is the user's own code, as in a poncho project: it is in their repository, and is not a library that they keep there. */
+function isOwn(directory: string, root: string): boolean {
+  const [repository, manifest] = [repositoryOf(root), path.join(directory, 'mix.exs')];
+  if (repository === undefined || repositoryOf(directory) !== repository || !existsSync(manifest)) return false;
+  const isVendored = /(?:^|\/)(?:\w*deps|vendor\w*|third[_-]party)\//.test(path.relative(root, directory));
+  return !isVendored && !/\bpackage:/.test(readFileSync(manifest, 'utf8'));
 }
 
 /** Removes the builds of projects that no longer exist. */

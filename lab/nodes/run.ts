@@ -1,11 +1,19 @@
 /** What one run of the lab owns: its temporary directory and its processes. */
+import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { type Command, type Environment, startChild } from './child';
 import { createRunDirectory, remove } from './directories';
 import { Vm } from './vm';
 
+/** The length of the usual `TMPDIR` on macOS, where the path of a Unix socket has at most 104 bytes. */
+const maxTemporaryPath = 48;
+
 export class Run {
   readonly directory: string;
+  readonly notices: string[] = [];
+  #shortDirectory: string | undefined;
+  #temporaries = 0;
   readonly #abort = new AbortController();
   readonly #stops = new Set<() => Promise<unknown>>();
   /** Aborted when the run fails or is interrupted. */
@@ -18,6 +26,31 @@ export class Run {
     readonly progress: (message: string) => void,
   ) {
     this.directory = createRunDirectory(env.TMPDIR || tmpdir());
+  }
+
+  /** Shows a limit of the run at once, and keeps it for the report. */
+  notice(text: string): void {
+    if (this.notices.includes(text)) return;
+    this.notices.push(text);
+    this.progress(text);
+  }
+
+  /** A new `TMPDIR` for a node, short enough to hold a Unix socket wherever the user's is. */
+  temporaryDirectory(): string {
+    const name = (this.#temporaries++).toString(36);
+    const isShort = Buffer.byteLength(path.join(this.directory, name)) <= maxTemporaryPath;
+    const directory = path.join(isShort ? this.directory : (this.#shortDirectory ??= this.#createShortDirectory()), name);
+    mkdirSync(directory);
+    return directory;
+  }
+
+  #createShortDirectory(): string {
+    try {
+      // On macOS the path without links is longer.
+      return path.join('/tmp', path.basename(createRunDirectory('/tmp')));
+    } catch {
+      return this.directory;
+    }
   }
 
   /** Stops every process of the run. Pending and future requests are rejected with `reason`. */
@@ -55,6 +88,7 @@ export class Run {
 
   removeDirectory(): void {
     remove(this.directory);
+    if (this.#shortDirectory) remove(this.#shortDirectory);
   }
 
   #own(exited: Promise<unknown>, end: () => void): void {

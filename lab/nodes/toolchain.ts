@@ -1,7 +1,7 @@
 /** The user's Elixir, and the agent compiled for it. */
 /// <reference path="./agent-sources.d.ts" />
 import sources from 'netsplit:agent';
-import { existsSync, mkdirSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import { createRunDirectory, digest, entriesOf, remove } from './directories';
@@ -37,13 +37,30 @@ export async function findToolchain(run: Run, root: string): Promise<Toolchain> 
   return { elixir, otp, erl: path.join(erlang, 'bin/erl'), libraries: path.resolve(library, '..'), agent };
 }
 
+const checksumFile = 'checksum';
+
+function checksumOf(agent: string): string {
+  const modules = entriesOf(agent).filter((name) => name.endsWith('.beam'));
+  return digest(...modules.sort().map((name) => readFileSync(path.join(agent, name), 'latin1')));
+}
+
+/** A cleaner may remove files from the cache and keep its folders. */
+function isIntact(agent: string): boolean {
+  try {
+    return readFileSync(path.join(agent, checksumFile), 'utf8') === checksumOf(agent);
+  } catch {
+    return false;
+  }
+}
+
 async function compileAgent(run: Run, root: string, version: string): Promise<string> {
   const agents = path.join(run.cache, 'agents');
   const compiled = path.join(agents, `${version}-${digest(JSON.stringify(sources))}`);
-  if (existsSync(compiled)) {
+  if (isIntact(compiled)) {
     utimesSync(compiled, new Date(), new Date());
     return compiled;
   }
+  remove(compiled);
   run.progress(`Compiling Netsplit's agent (once for each Elixir version)`);
   const staging = createRunDirectory(agents);
   try {
@@ -57,6 +74,7 @@ async function compileAgent(run: Run, root: string, version: string): Promise<st
     mkdirSync(ebin);
     const { status, output } = await run.execute({ program: 'elixirc', args: ['-o', ebin, ...files], cwd: root, env: run.env });
     if (status !== 0) throw new LabError(`Netsplit's agent does not compile on Elixir ${version}. Please report this.${excerpt(output)}`);
+    writeFileSync(path.join(ebin, checksumFile), checksumOf(ebin));
     try {
       renameSync(ebin, compiled);
     } catch (error) {

@@ -1,48 +1,80 @@
-/** Keeps the lab's build in step with the user's `_build`. */
-import { constants, cpSync, existsSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
+/** Keeps the lab's build in step with the user's `_build`, which it only reads. */
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Environment } from './child';
-import { digest, entriesOf, remove } from './directories';
+import { inflateSync } from 'node:zlib';
+import { copyEntries } from './copy';
+import { entriesOf, remove } from './directories';
+import { listFiles } from './listing';
+import type { Mirror } from './mirror';
+import { resolved } from './paths';
+import type { Run } from './run';
 
 interface Location {
   readonly root: string;
   readonly mixEnv: string;
+  /** In the mirror. */
   readonly build: string;
 }
 
-/** Where the agent keeps the modules that it has rewritten. They are keyed by their code, so they stay valid in a new build. */
-export function patchCache({ build }: Pick<Location, 'build'>): string {
-  return path.join(build, 'netsplit');
-}
+/** Other manifests hold absolute paths, and Mix deletes the files that they name. */
+const unportableManifest = /\/\.mix\/(?!compile\.(?:elixir|app|fetch|lock))[^/]+$/;
 
 /**
- * Starts from what the user has compiled, so that even the first run need not compile the dependencies. Mix recompiles what it sees is stale. For the
- * rest users delete or rebuild `_build`, so the lab's build starts again whenever theirs has changed.
+ * Mix recompiles what it sees is stale. For the rest users delete or rebuild `_build`, so the lab's build of an application starts again whenever
+ * theirs has. A fetched dependency starts from theirs, so that even the first run need not compile it.
  */
-export function followUserBuild(env: Environment, { root, mixEnv, build }: Location): void {
-  const source = path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv));
-  const version = versionOf(source);
-  const versionFile = path.join(build, '../../copied');
-  if (existsSync(build) && existsSync(versionFile) && readFileSync(versionFile, 'utf8') === version) return;
-  remove(versionFile);
-  if (existsSync(source)) {
-    const staging = `${build}.partial`;
-    remove(staging);
-    cpSync(realpathSync(source), staging, { recursive: true, preserveTimestamps: true, mode: constants.COPYFILE_FICLONE });
-    remove(patchCache({ build: staging }));
-    if (existsSync(patchCache({ build }))) renameSync(patchCache({ build }), patchCache({ build: staging }));
-    remove(build);
-    renameSync(staging, build);
-  } else remove(build);
-  writeFileSync(versionFile, version);
+export async function followUserBuild(run: Run, mirror: Mirror, { root, mixEnv, build }: Location): Promise<void> {
+  const theirs = resolved(path.resolve(root, run.env.MIX_BUILD_PATH ?? path.join(run.env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
+  const names = new Set([theirs, build].flatMap((directory) => entriesOf(path.join(directory, 'lib'))));
+  const applications = [...names].map((name) => {
+    const source = path.join(theirs, 'lib', name);
+    const modules = entriesOf(path.join(source, 'ebin')).map((file) => path.join(source, 'ebin', file));
+    const isFetched = existsSync(path.join(mirror.sources.deps, name));
+    const hasChanged = mirror.hasChanged(`build of ${name}`, versionOf(modules));
+    return { source, target: path.join(build, 'lib', name), modules, isFetched, hasChanged };
+  });
+  // Mix notices a new version of a dependency only if it compiles that itself.
+  const hasNewDependency = applications.some(({ isFetched, hasChanged }) => isFetched && hasChanged);
+  for (const { source, target, modules, isFetched, hasChanged } of applications) {
+    if (hasChanged || (hasNewDependency && !isFetched)) remove(target);
+    if (!isFetched || modules.length === 0 || existsSync(target) || modules.some((file) => namesDirectory(file, root))) continue;
+    const { signal } = run;
+    const { entries } = await listFiles({ roots: [source], isWhole: () => true, skipped: [], followsLinks: false, signal });
+    const portable = [...entries].filter(([file]) => file.startsWith(source) && !unportableManifest.test(file));
+    await copyEntries(portable, { from: '', to: mirror.tree, signal });
+    mkdirSync(path.dirname(target), { recursive: true });
+    renameSync(mirror.tree + source, target);
+  }
 }
 
-/** Changes when a module is compiled or removed, but not when tests only run. */
-function versionOf(build: string): string {
-  const applications = entriesOf(path.join(build, 'lib')).map((name) => path.join(build, 'lib', name));
-  const directories = [build, ...applications].flatMap((parent) => [path.join(parent, 'ebin'), path.join(parent, 'consolidated')]);
-  const modules = directories.flatMap((directory) =>
-    entriesOf(directory).flatMap((name) => (name.endsWith('.beam') ? [path.join(directory, name)] : [])),
-  );
-  return digest(modules.map((file) => `${file} ${statSync(file, { throwIfNoEntry: false })?.mtimeMs}`).join('\n'));
+/** The time of the oldest module, which changes only when all are compiled again. Empty without modules. */
+function versionOf(files: readonly string[]): string {
+  const times = files.flatMap((file) => (file.endsWith('.beam') && statSync(file, { throwIfNoEntry: false })?.mtimeMs) || []);
+  return times.length === 0 ? '' : String(times.reduce((a, b) => Math.min(a, b)));
+}
+
+/** Whether a module or an application file has a path below `directory` among its constants, other than that of a source file. */
+function namesDirectory(file: string, directory: string): boolean {
+  try {
+    const bytes = readFileSync(file);
+    const constants = file.endsWith('.beam') ? constantsOf(bytes) : bytes;
+    const [, ...rests] = constants.toString('latin1').split(Buffer.from(directory).toString('latin1'));
+    return rests.some((rest) => !/^\/[\w./-]*\.(?:ex|erl|hrl|h?eex)/.test(rest));
+  } catch {
+    return true;
+  }
+}
+
+/** The chunks of a BEAM file that hold its literals and the strings that it builds binaries from. */
+function constantsOf(beam: Buffer): Buffer {
+  const found: Buffer[] = [];
+  for (let at = 12; at < beam.length; ) {
+    const [name, size] = [beam.toString('latin1', at, at + 4), beam.readUInt32BE(at + 4)];
+    const chunk = beam.subarray(at + 8, at + 8 + size);
+    // Since OTP 28 the literals are not compressed, and their size is given as 0.
+    if (name === 'LitT' && chunk.readUInt32BE(0) > 0) found.push(inflateSync(chunk.subarray(4)));
+    else if (name === 'LitT' || name === 'StrT') found.push(chunk);
+    at += 8 + Math.ceil(size / 4) * 4;
+  }
+  return Buffer.concat(found);
 }

@@ -32,6 +32,7 @@ export class Vm {
   readonly #requests: Writable;
   readonly #pending = new Map<number, { resolve(value: never): void; reject(error: Error): void }>();
   readonly #listeners = new Map<string, Set<(data: never) => void>>();
+  readonly #withRealPaths: (text: string) => string;
   #lastId = 0;
   #failure: Error | undefined;
   /** The exit status; `null` after a signal. */
@@ -42,10 +43,15 @@ export class Vm {
     readonly title: string,
     command: Command,
   ) {
-    this.#child = startChild(command);
+    const { trees = [], onOutput } = command;
+    const without = (prefixes: readonly string[]) => (text: string) =>
+      prefixes.reduce((rest, tree) => rest.replaceAll(`${tree}/`, '/'), text);
+    const inJson = without(trees.map((tree) => JSON.stringify(tree).slice(1, -1)));
+    this.#withRealPaths = without(trees);
+    this.#child = startChild({ ...command, onOutput: onOutput && ((text) => onOutput(this.#withRealPaths(text))) });
     this.#requests = this.#child.process.stdio[3] as Writable;
     createInterface({ input: this.#child.process.stdio[4] as Readable })
-      .on('line', (line) => this.#receive(line))
+      .on('line', (line) => this.#receive(inJson(line)))
       .on('error', () => {});
     this.exited = this.#child.exited.then((status) => {
       this.fail(new LabError(`${title} exited unexpectedly${status === null ? '' : ` with status ${status}`}.${excerpt(this.output())}`));
@@ -84,7 +90,7 @@ export class Vm {
 
   /** The end of its standard output and standard error. */
   output(): string {
-    return this.#child.output();
+    return this.#withRealPaths(this.#child.output());
   }
 
   /** Rejects all pending and future requests. The first error stays. */

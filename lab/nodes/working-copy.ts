@@ -1,29 +1,37 @@
-/** A node's own copy of the project, so that relative paths and `priv` can be read and written without touching the sources. */
-import { constants, copyFileSync, mkdirSync, readdirSync, readlinkSync, statSync, symlinkSync } from 'node:fs';
+/** A node's own copy of the project: relative paths, `priv` and paths that were fixed at compile time all lead into it. */
+import { existsSync, statSync } from 'node:fs';
+import { mkdtemp, readdir, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { copyEntries } from './copy';
 import { entriesOf, remove } from './directories';
-
-/** Large, and not written by a running application. */
-const linked = new Set(['deps', 'node_modules', '.git']);
-const omitted = /^(?:_build|\.elixir_ls|\.expert|\.lexical|Mnesia\..*|netsplit-run-.*)$/;
+import { type Entry, listFiles } from './listing';
+import { ancestorsOf, isWithin, outOf } from './paths';
+import type { Project } from './project';
+import type { Run } from './run';
 
 export class WorkingCopy {
   /** The entries that each copied directory started with. */
   readonly #contents = new Map<string, { readonly names: ReadonlySet<string>; modified: number }>();
 
-  /** `skipped` is a directory that must not be copied if it is inside the project, such as the cache. */
-  constructor(
-    private readonly source: string,
-    readonly directory: string,
-    private readonly skipped: string,
-  ) {
-    this.#copy(source, directory);
+  private constructor(
+    /** A temporary directory for the copy and the node's other files. */
+    readonly home: string,
+  ) {}
+
+  /** Copies from the mirror. */
+  static async create(run: Run, project: Project): Promise<WorkingCopy> {
+    const { mirror } = project.layout;
+    const entries = await entriesFor(run, project);
+    const copy = new WorkingCopy(await mkdtemp(path.join(run.directory, 'node-')));
+    await copyEntries(entries, { from: mirror, to: copy.tree, signal: run.signal });
+    // The only link that leaves the copy. It leads to the lab's own build.
+    for (const { ebin } of project.applications) await symlink(ebin, copy.tree + outOf(mirror, ebin));
+    for (const [file, { kind }] of entries) if (kind === 'directory') await copy.#note(copy.tree + file);
+    return copy;
   }
 
-  /** Where a file of the project is in the copy. A file outside the project stays where it is. */
-  locate(file: string): string {
-    const relative = path.relative(this.source, file);
-    return relative.split(path.sep)[0] === '..' ? file : path.join(this.directory, relative);
+  get tree(): string {
+    return path.join(this.home, 'tree');
   }
 
   /** Removes the files and directories that were created since the copy was made. */
@@ -37,21 +45,29 @@ export class WorkingCopy {
     }
   }
 
-  #copy(from: string, to: string): void {
-    mkdirSync(to, { recursive: true });
-    for (const entry of readdirSync(from, { withFileTypes: true })) {
-      const [source, target] = [path.join(from, entry.name), path.join(to, entry.name)];
-      if (omitted.test(entry.name) || source === this.skipped) continue;
-      try {
-        if (linked.has(entry.name)) symlinkSync(source, target);
-        else if (entry.isSymbolicLink()) symlinkSync(this.locate(path.resolve(from, readlinkSync(source))), target);
-        else if (entry.isDirectory()) this.#copy(source, target);
-        else if (entry.isFile()) copyFileSync(source, target, constants.COPYFILE_FICLONE);
-      } catch (error) {
-        // The application could not read it either, such as the volume of a container.
-        if (!['EACCES', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-      }
-    }
-    this.#contents.set(to, { names: new Set(entriesOf(to)), modified: statSync(to).mtimeMs });
+  async #note(directory: string): Promise<void> {
+    this.#contents.set(directory, { names: new Set(await readdir(directory)), modified: statSync(directory).mtimeMs });
   }
+}
+
+/** By real path. The mirror has nothing large of the user's, but compiling and the tests may have added such things. */
+async function entriesFor({ signal }: Run, { layout, whole, applications }: Project): Promise<ReadonlyMap<string, Entry>> {
+  const { mirror, lazy } = layout;
+  const roots = layout.roots.filter((root) => !lazy.some((directory) => isWithin(directory, root)));
+  const listing = await listFiles({
+    roots: roots.map((root) => mirror + root),
+    isWhole: (directory) => /\/(?:priv|\.git)$/.test(directory) || whole.includes(outOf(mirror, directory)),
+    skipped: lazy.map((directory) => mirror + directory),
+    followsLinks: false,
+    signal,
+  });
+  const entries = new Map([...listing.entries].flatMap(([file, entry]) => (isWithin(mirror, file) ? [[outOf(mirror, file), entry]] : [])));
+  // `:code.priv_dir/1` is the sibling of `ebin`, and a NIF or another program must find the node's own there too.
+  for (const { directory, ebin } of applications) {
+    const library = path.dirname(outOf(mirror, ebin));
+    for (const each of [library, ...ancestorsOf(library)].reverse()) entries.set(each, { kind: 'directory' });
+    const priv = path.join(directory, 'priv');
+    if (existsSync(mirror + priv)) entries.set(path.join(library, 'priv'), { kind: 'link', target: priv });
+  }
+  return entries;
 }

@@ -214,7 +214,7 @@ export class Runner {
     const textOf = ({ text, quoted }: Source) => ({ text, quoted });
     const { prelude, setup, ...rest } = Object.fromEntries(parts.map(([name, part]) => [name, textOf(part)]));
     const written = parts.find(([, { place }]) => place)?.[1].place;
-    const file = written && path.resolve(this.lab.project.root, written.path);
+    const file = written && path.resolve(this.lab.project.compiledIn, written.path);
     const compiled = await this.nodes[0].call(compile, { prelude, setup, parts: rest, file: file ?? 'nofile' });
     if ('error' in compiled) throw new ScenarioError(`the scenario does not compile: ${compiled.error}`);
     await Promise.all(this.nodes.map((node) => node.call(load, { code: compiled.code, file })));

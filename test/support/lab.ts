@@ -1,5 +1,5 @@
 /** Mix projects and labs for the suite test/lab. */
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { type LabOptions, openLab } from '../../lab/lab';
@@ -30,6 +30,14 @@ export function writeProject(files: Files, root = temporaryDirectory()): string 
     writeFileSync(path.join(root, name), text);
   }
   return root;
+}
+
+/** Each file and directory with its size and its time of modification. */
+export function stateOf(root: string): readonly string[] {
+  return readdirSync(root, { recursive: true, encoding: 'utf8' }).map((file) => {
+    const { size, mtimeMs } = lstatSync(path.join(root, file));
+    return `${file} ${size} ${mtimeMs}`;
+  });
 }
 
 /** The `mix.exs` of an application. `project` and `application` are more keywords. */

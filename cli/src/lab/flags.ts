@@ -23,6 +23,7 @@ export const budgetFlags = (parts: string): Flags => ({
 export const bootFlags: Flags = {
   'database-host': { value: 'HOST', repeatable: true, help: 'allow a scratch database on this server, which is not on this machine' },
   'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
+  copy: { value: 'PATH', repeatable: true, help: 'copy this folder to the nodes, although it is large and git ignores it' },
 };
 
 export const sharedLabFlags = sharedFlags(labFormats, 'pretty');

@@ -1,4 +1,5 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
+import path from 'node:path';
 import type { LabOptions } from '../../../lab/lab';
 import type { Parsed } from '../arguments';
 import { Failure } from '../failure';
@@ -28,6 +29,7 @@ export async function runInLab<Event extends LabEvent, Result>(
       cwd: root,
       env,
       cache: folderOf(env),
+      copies: parsed.values('copy').map((file) => path.resolve(host.cwd, file)),
       signal: controller.signal,
       progress: progress.message,
       onEvent: progress.event,

@@ -6,19 +6,25 @@ defmodule Netsplit.Cache do
   def fetch(name, key, compute) do
     file = Path.join(Netsplit.Node.project().cache, name)
 
-    with {:ok, stored} <- File.read(file),
-         {^key, result} <- :erlang.binary_to_term(stored) do
-      result
-    else
-      _stale ->
-        result = compute.()
-        # Several nodes may store the same file at once.
-        partial = "#{file}.#{System.pid()}"
-        File.mkdir_p!(Path.dirname(file))
-        File.write!(partial, :erlang.term_to_binary({key, result}))
-        File.rename!(partial, file)
-        result
+    case read(file) do
+      {^key, result} -> result
+      _stale -> tap(compute.(), &write(file, :erlang.term_to_binary({key, &1})))
     end
+  end
+
+  defp read(file) do
+    with {:ok, stored} <- File.read(file), do: :erlang.binary_to_term(stored)
+  rescue
+    ArgumentError -> :damaged
+  end
+
+  @doc "Replaces a file in one step, because several nodes may store it at once."
+  @spec write(Path.t(), binary) :: :ok
+  def write(file, content) do
+    partial = "#{file}.#{System.pid()}"
+    File.mkdir_p!(Path.dirname(file))
+    File.write!(partial, content)
+    File.rename!(partial, file)
   end
 
   @doc "A key that changes when one of the files does. It does not read them."

@@ -13,15 +13,15 @@ defmodule Netsplit.Control do
   @spec start() :: :ok
   def start do
     {:ok, _} = :application.ensure_all_started(:elixir)
-    :proc_lib.start(__MODULE__, :init, [])
+    :ok = :proc_lib.start(__MODULE__, :init, [])
   end
 
   @doc "The entry point of a Mix task. Mix prunes the code path, so the agent is loaded first."
   @spec mix() :: term
   def mix do
     directory = __MODULE__ |> :code.which() |> Path.dirname()
-    modules = for file <- File.ls!(directory), do: file |> Path.rootname() |> String.to_atom()
-    :ok = :code.ensure_modules_loaded(modules)
+    files = Enum.filter(File.ls!(directory), &String.ends_with?(&1, ".beam"))
+    :ok = :code.ensure_modules_loaded(Enum.map(files, &String.to_atom(Path.rootname(&1))))
     start()
     Mix.start()
     Mix.CLI.main()
@@ -30,6 +30,20 @@ defmodule Netsplit.Control do
   @doc "Sends an event. It is written before this returns, so later messages cannot overtake it."
   @spec emit(atom | String.t(), term) :: :ok
   def emit(name, data), do: write(%{event: name, data: data})
+
+  @doc "Sends an event, and waits until the CLI calls `resume/1`."
+  @spec pause(atom, term) :: :ok
+  def pause(name, data) do
+    send(__MODULE__, {:paused, self()})
+    emit(name, data)
+    receive do: ({__MODULE__, :resume} -> :ok)
+  end
+
+  @spec resume(map) :: nil
+  def resume(_) do
+    send(__MODULE__, :resume)
+    nil
+  end
 
   @doc "Registers a function to run when the channel has closed. The CLI may be dead by then."
   @spec before_halt(function) :: :ok
@@ -54,6 +68,8 @@ defmodule Netsplit.Control do
     Process.register(self(), __MODULE__)
     Process.register(Port.open({:fd, 4, 4}, [:out, :binary]), @output)
     input = Port.open({:fd, 3, 3}, [:in, :binary, :eof, packet: 4])
+    # This process owns its table.
+    Netsplit.Files.install()
     :proc_lib.init_ack(:ok)
     loop(input, %{})
   end
@@ -72,6 +88,14 @@ defmodule Netsplit.Control do
 
       {:before_halt, function} ->
         Process.put(:before_halt, [function | Process.get(:before_halt, [])])
+        loop(input, running)
+
+      {:paused, pid} ->
+        Process.put(:paused, pid)
+        loop(input, running)
+
+      :resume ->
+        send(Process.get(:paused), {__MODULE__, :resume})
         loop(input, running)
 
       {^input, :eof} ->

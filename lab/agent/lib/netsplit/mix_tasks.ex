@@ -5,31 +5,28 @@ defmodule Mix.Tasks.Netsplit.Build do
   @impl true
   @spec run([String.t()]) :: :ok
   def run(_) do
+    paths = for {name, Mix.SCM.Path} <- Mix.Project.deps_scms(), do: name
+    paths = Map.take(Mix.Project.deps_paths(), paths)
+    sources = %{deps: Mix.Project.deps_path(), paths: Enum.sort(Map.values(paths))}
+    Netsplit.Control.pause(:sources, sources)
+
     Mix.Task.run("compile", [])
     config = Mix.Project.config()
-    own = Map.merge(siblings(), Mix.Project.apps_paths() || %{config[:app] => "."})
+    own = Mix.Project.apps_paths() || %{config[:app] => "."}
     ebin = &Path.join([Mix.Project.build_path(), "lib", to_string(&1), "ebin"])
 
-    applications =
-      for {name, path} <- own, do: %{name: name, directory: Path.expand(path), ebin: ebin.(name)}
+    describe = fn {name, path} ->
+      %{name: name, directory: Path.expand(path), ebin: ebin.(name)}
+    end
 
     Netsplit.Control.emit(:built, %{
-      applications: applications,
+      applications: Enum.map(own, describe),
+      paths: Enum.map(Map.drop(paths, Map.keys(own)), describe),
       dependencies: Enum.map(Mix.Project.deps_apps() -- Map.keys(own), ebin),
       consolidated: Mix.Project.consolidation_path(),
       config: Path.expand(config[:config_path]),
       aliases: Netsplit.Database.Aliases.read()
     })
-  end
-
-  # A path dependency outside `deps` that Mix compiles is the user's own code, as in a poncho project.
-  defp siblings do
-    for {name, Mix.SCM.Path} <- Mix.Project.deps_scms(),
-        path = Mix.Project.deps_paths()[name],
-        File.exists?(Path.join(path, "mix.exs")),
-        not String.starts_with?(path, Mix.Project.deps_path() <> "/"),
-        into: %{},
-        do: {name, path}
   end
 end
 
@@ -42,20 +39,9 @@ defmodule Mix.Tasks.Netsplit.Test do
   def run(arguments) do
     Process.register(self(), __MODULE__)
     Mix.Task.run("app.config", [])
-    pause(:loaded)
+    Netsplit.Control.pause(:mix_paused, :loaded)
     Mix.Task.run("netsplit.test_application", arguments)
-    pause(:tested)
-  end
-
-  @spec resume(map) :: nil
-  def resume(_) do
-    send(__MODULE__, {__MODULE__, :resume})
-    nil
-  end
-
-  defp pause(stage) do
-    Netsplit.Control.emit(:mix_paused, stage)
-    receive do: ({__MODULE__, :resume} -> :ok)
+    Netsplit.Control.pause(:mix_paused, :tested)
   end
 end
 

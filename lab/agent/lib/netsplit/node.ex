@@ -9,7 +9,7 @@ defmodule Netsplit.Node do
 
   @baseline {__MODULE__, :baseline}
 
-  @doc "The user's own applications, their source directory, and a cache that is kept between runs."
+  @doc "The user's own applications, where they were compiled, and a cache that is kept between runs."
   @spec project() :: project
   def project, do: :persistent_term.get(__MODULE__)
 
@@ -19,21 +19,12 @@ defmodule Netsplit.Node do
 
   @doc "Sets up the code path and the configuration as `mix run --no-start` does."
   @spec load(map) :: nil
-  def load(%{paths: paths, configs: [copied, original], home: home} = project) do
-    # HOME pointed at the cookie file while the VM booted.
-    if home, do: System.put_env("HOME", home)
+  def load(%{paths: paths, config: config} = project) do
     paths |> Enum.reverse() |> Enum.each(&Code.prepend_path/1)
     Mix.start()
     # Configuration and code may call the project's module, or Mix.Project.
-    Code.compile_file(Path.join(project.root, "mix.exs"))
-
-    try do
-      configure(copied)
-    rescue
-      # The configuration may import a file from outside the project.
-      File.Error -> configure(original)
-    end
-
+    Code.compile_file("mix.exs")
+    configure(config)
     {:ok, _} = Application.ensure_all_started(:logger)
     isolate(project)
     disable_endpoints(project().applications)
@@ -104,6 +95,13 @@ defmodule Netsplit.Node do
       Application.put_all_env([{application, env}])
     end
 
+    nil
+  end
+
+  @doc "The CLI has removed the files that the node created."
+  @spec files_removed(map) :: nil
+  def files_removed(_) do
+    Netsplit.Files.forget()
     nil
   end
 

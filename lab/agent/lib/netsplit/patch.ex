@@ -14,13 +14,35 @@ defmodule Netsplit.Patch do
   def wrap(module, functions, hook) do
     path = :code.which(module)
     beam = File.read!(path)
-    versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
-    key = Base.encode16(:erlang.md5([beam, versions, :erlang.term_to_binary({functions, hook})]))
+    key = key(beam, functions, hook)
     code = Cache.fetch("#{module}-#{key}", key, fn -> compile(module, beam, functions, hook) end)
 
     :code.purge(module)
     {:module, ^module} = :code.load_binary(module, path, code)
     :persistent_term.put(__MODULE__, Map.put(wrapped(), module, module.module_info(:md5)))
+  end
+
+  @doc """
+  Like `wrap/3`, for a module of OTP or Elixir. The result is a file that all projects share, and
+  that the module can be rewritten from once more.
+  """
+  @spec replace(module, [{atom, arity}], {module, atom}) :: :ok
+  def replace(module, functions, hook) do
+    {^module, beam, _} = :code.get_object_code(module)
+    agent = Path.dirname(:code.which(__MODULE__))
+    file = Path.join([agent, "patched", key(beam, functions, hook), "#{module}.beam"])
+
+    code =
+      with {:ok, code} <- File.read(file),
+           {:ok, ^module, _} <- :beam_lib.all_chunks(code) do
+        code
+      else
+        _ -> tap(compile(module, beam, functions, hook, [:debug_info]), &Cache.write(file, &1))
+      end
+
+    :code.unstick_mod(module)
+    {:module, ^module} = :code.load_binary(module, String.to_charlist(file), code)
+    :ok
   end
 
   @doc "Raises if a wrapped module has been replaced since."
@@ -38,10 +60,15 @@ defmodule Netsplit.Patch do
 
   defp wrapped, do: :persistent_term.get(__MODULE__, %{})
 
-  defp compile(module, beam, functions, hook) do
+  defp key(beam, functions, hook) do
+    versions = for module <- [__MODULE__, Rewrite], do: module.module_info(:md5)
+    Base.encode16(:erlang.md5([beam, versions, :erlang.term_to_binary({functions, hook})]))
+  end
+
+  defp compile(module, beam, functions, hook, options \\ []) do
     with {:ok, forms} <- Rewrite.forms(beam),
          changed when changed != forms <- Enum.map(forms, &wrap_form(&1, functions, hook)),
-         {:ok, _, code} <- :compile.forms(changed, [:return_errors, :no_ssa_opt]) do
+         {:ok, _, code} <- :compile.forms(changed, [:return_errors, :no_ssa_opt | options]) do
       code
     else
       _ ->

@@ -1,0 +1,35 @@
+/** Writes listed files into a tree. The work is done off the main thread, which carries the relays of a drill. */
+import { constants } from 'node:fs';
+import { copyFile, mkdir, symlink, utimes } from 'node:fs/promises';
+import { type Entry, unreadable } from './listing';
+import { outOf } from './paths';
+
+/** The size of libuv's thread pool. */
+const parallel = 4;
+
+export interface Trees {
+  /** Empty for the real files. */
+  readonly from: string;
+  readonly to: string;
+  readonly signal: AbortSignal;
+}
+
+/** `entries` have real paths. A link leads into `to`, wherever it led before, so no write passes through it. */
+export async function copyEntries(entries: Iterable<readonly [string, Entry]>, { from, to, signal }: Trees): Promise<void> {
+  const pending: (() => Promise<void>)[] = [];
+  for (const [file, entry] of entries) {
+    if (entry.kind === 'directory') await mkdir(to + file, { recursive: true });
+    else if (entry.kind === 'link') pending.push(() => symlink(to + (from ? outOf(from, entry.target) : entry.target), to + file));
+    else
+      pending.push(async () => {
+        await copyFile(from + file, to + file, constants.COPYFILE_FICLONE);
+        await utimes(to + file, new Date(), entry.mtimeMs / 1000);
+      });
+  }
+  const work = async () => {
+    for (let next = pending.pop(); next && !signal.aborted; next = pending.pop()) await next().catch(unreadable(undefined));
+  };
+  const failed = (await Promise.allSettled(Array.from({ length: parallel }, work))).find(({ status }) => status === 'rejected');
+  signal.throwIfAborted();
+  if (failed?.status === 'rejected') throw failed.reason;
+}

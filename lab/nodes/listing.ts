@@ -1,0 +1,173 @@
+/** Which files the lab copies: all, but for the output of tools and for what is both ignored by git and large. */
+import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import path from 'node:path';
+import { createMatcher, ignoreFileMatcher, type Matcher } from '../../core/text/globs';
+import { ancestorsOf, isWithin } from './paths';
+
+export type Entry =
+  | { readonly kind: 'directory' }
+  | { readonly kind: 'file'; readonly size: number; readonly mtimeMs: number }
+  /** `target` is absolute. */
+  | { readonly kind: 'link'; readonly target: string };
+
+export interface Listing {
+  /** By absolute path, from `/` down. A directory stands before what it holds. */
+  readonly entries: ReadonlyMap<string, Entry>;
+  /** Those of the selection, and what their links lead to. */
+  readonly roots: readonly string[];
+  /** Directories that are listed without their ignored content, and single files. */
+  readonly leftOut: readonly string[];
+}
+
+export interface Selection {
+  /** Files and directories, absolute and without links. */
+  readonly roots: readonly string[];
+  /** Directories of which nothing is left out, wherever they are. */
+  isWhole(directory: string): boolean;
+  readonly skipped: readonly string[];
+  /** Whether a link makes its target another root. */
+  readonly followsLinks: boolean;
+  readonly signal: AbortSignal;
+}
+
+/** Every node gets a copy, so more than this is worth leaving out. */
+export const large = { files: 1000, bytes: 20e6 } as const;
+
+const toolOutput = /^(?:_build|\.git|\.elixir_ls|\.expert|\.lexical|Mnesia\..*|netsplit-run-.*)$/;
+
+interface Rules {
+  readonly directory: string;
+  readonly matches: Matcher;
+}
+
+/** Many users ignore these for all their repositories. */
+const usualRules: Rules = { directory: '/', matches: createMatcher(['node_modules/', '.venv/', '.direnv/', '.devenv/', '.jj/']) };
+
+export async function listFiles(selection: Selection): Promise<Listing> {
+  const entries = new Map<string, Entry>();
+  const leftOut = new Set<string>();
+  const roots = [...new Set(selection.roots)];
+
+  async function addDirectory(directory: string, inherited: readonly Rules[] | 'whole'): Promise<void> {
+    selection.signal.throwIfAborted();
+    const all = await readdir(directory, { withFileTypes: true }).catch(unreadable([]));
+    const has = (name: string) => all.some((each) => each.name === name);
+    const isWhole = inherited === 'whole' || selection.isWhole(directory);
+    const rules = isWhole ? 'whole' : [...(has('.gitignore') ? rulesIn(directory, '.gitignore') : []), ...inherited];
+    // The dependencies that are needed are a root of their own.
+    const isOfTool = (child: Dirent) => toolOutput.test(child.name) || (child.name === 'deps' && child.isDirectory() && has('mix.exs'));
+    const children = all.filter((child) => !selection.skipped.includes(path.join(directory, child.name)) && (isWhole || !isOfTool(child)));
+    const isOptional = (child: Dirent) => rules !== 'whole' && isIgnored(path.join(directory, child.name), child.isDirectory(), rules);
+    const optional = children.filter((child) => isOptional(child) && !selection.isWhole(path.join(directory, child.name)));
+    const { dropped, named } = heavyAmong(directory, optional);
+    for (const file of named) leftOut.add(file);
+    for (const child of children) {
+      const file = path.join(directory, child.name);
+      if (!dropped.has(child)) await add(file, rules);
+      else if (child.isDirectory() && named.includes(file)) entries.set(file, { kind: 'directory' });
+    }
+  }
+
+  async function add(file: string, rules: readonly Rules[] | 'whole'): Promise<void> {
+    const stat = attempt(() => lstatSync(file));
+    if (stat?.isFile()) entries.set(file, { kind: 'file', size: stat.size, mtimeMs: stat.mtimeMs });
+    else if (stat?.isSymbolicLink()) addLink(file);
+    else if (stat?.isDirectory()) {
+      entries.set(file, { kind: 'directory' });
+      await addDirectory(file, rules);
+    }
+  }
+
+  const linked: string[] = [];
+  function addLink(file: string): void {
+    const named = path.resolve(path.dirname(file), readlinkSync(file));
+    const follows = selection.followsLinks && existsSync(file);
+    const target = follows ? realpathSync(file) : named;
+    entries.set(file, { kind: 'link', target });
+    if (follows && !roots.some((root) => isWithin(root, target) || isWithin(target, root))) {
+      roots.push(target);
+      linked.push(target);
+    }
+  }
+
+  for (const root of roots) {
+    for (const directory of ancestorsOf(root).reverse()) entries.set(directory, { kind: 'directory' });
+    // What a link leads to is not part of the repository.
+    const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(weigh(root));
+    if (isHeavy) leftOut.add(root);
+    if (!isHeavy) await add(root, rulesAbove(root));
+    else if (statSync(root).isDirectory()) entries.set(root, { kind: 'directory' });
+  }
+  return { entries, roots, leftOut: [...leftOut] };
+}
+
+/** The application could not read it either, such as the volume of a container. */
+export function unreadable<T>(otherwise: T): (error: unknown) => T {
+  return (error) => {
+    if (['EACCES', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return otherwise;
+    throw error;
+  };
+}
+
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+function rulesIn(directory: string, file: string): readonly Rules[] {
+  const text = attempt(() => readFileSync(path.join(directory, file), 'utf8'));
+  return text === undefined ? [] : [{ directory, matches: ignoreFileMatcher(text) }];
+}
+
+/** The innermost first. Those that ignore the root itself do not apply inside it. */
+function rulesAbove(root: string): readonly Rules[] {
+  const directories = [root, ...ancestorsOf(root)];
+  const top = directories.findIndex((directory) => existsSync(path.join(directory, '.git')));
+  const files = directories.slice(1, top + 1).flatMap((directory) => rulesIn(directory, '.gitignore'));
+  const all = [...files, ...rulesIn(directories[top] ?? root, '.git/info/exclude'), usualRules];
+  return all.filter((rules) => !isIgnored(root, true, [rules]));
+}
+
+function isIgnored(file: string, isDirectory: boolean, rules: readonly Rules[]): boolean {
+  for (const { directory, matches } of rules) {
+    const relative = file.slice(directory === '/' ? 1 : directory.length + 1);
+    const verdict = relative === '' ? undefined : matches(isDirectory ? `${relative}/` : relative);
+    if (verdict !== undefined) return verdict;
+  }
+  return false;
+}
+
+interface Weight {
+  files: number;
+  bytes: number;
+}
+
+const isLarge = ({ files, bytes }: Weight): boolean => files > large.files || bytes > large.bytes;
+
+/** Adds to `weight`, and stops once that is large. */
+function weigh(file: string, weight: Weight = { files: 0, bytes: 0 }): Weight {
+  const stat = attempt(() => lstatSync(file));
+  weight.files++;
+  weight.bytes += stat?.isFile() ? stat.size : 0;
+  for (const name of (stat?.isDirectory() && attempt(() => readdirSync(file))) || []) {
+    if (isLarge(weight)) break;
+    weigh(path.join(file, name), weight);
+  }
+  return weight;
+}
+
+/** The ignored children that are large by themselves, so that `.env` stays beside `.venv`; or all of them, as under `uploads/*`. */
+function heavyAmong(directory: string, ignored: readonly Dirent[]): { dropped: ReadonlySet<Dirent>; named: readonly string[] } {
+  const all = { dropped: new Set(ignored), named: [directory] };
+  if (ignored.length > large.files) return all;
+  const weighed = ignored.map((child) => ({ child, ...weigh(path.join(directory, child.name)) }));
+  const [heavy, light] = [weighed.filter(isLarge), weighed.filter((each) => !isLarge(each))];
+  const sum = (key: keyof Weight) => light.reduce((total, each) => total + each[key], 0);
+  // Beside `mix.exs`, ignored files have nothing to do with each other.
+  if (isLarge({ files: sum('files'), bytes: sum('bytes') }) && !existsSync(path.join(directory, 'mix.exs'))) return all;
+  return { dropped: new Set(heavy.map(({ child }) => child)), named: heavy.map(({ child }) => path.join(directory, child.name)) };
+}

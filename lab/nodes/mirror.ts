@@ -1,0 +1,189 @@
+/**
+ * The copy of the project that the lab compiles and runs `mix test` in. It is kept between runs, and nothing in it leads to the user's files: so
+ * neither does a path that is fixed at compile time.
+ */
+import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { copyEntries } from './copy';
+import { digest, entriesOf, remove } from './directories';
+import { type Entry, type Listing, listFiles } from './listing';
+import { isWithin, outOf, resolved } from './paths';
+
+/** What a project is compiled from. Paths are real. */
+export interface Sources {
+  /** The directory of the fetched dependencies. */
+  readonly deps: string;
+  /** The directories of the path dependencies. */
+  readonly paths: readonly string[];
+}
+
+interface State {
+  sources: Sources;
+  /** For each copied file, the sizes and times that it and its copy had. */
+  stamps: Record<string, string>;
+  /** What compiling has added to the sources, such as a NIF. */
+  products: readonly string[];
+  /** A digest of the compiled modules' names and sizes. Absent while Mix may be changing them. */
+  modules?: string | undefined;
+  /** What `user-build.ts` and `repository.ts` saw last. */
+  seen: Record<string, string>;
+}
+
+export interface MirrorOptions {
+  /** Its directory in the cache. */
+  readonly home: string;
+  readonly root: string;
+  /** Where the lab's build would be in the user's project. */
+  readonly build: string;
+  readonly deps: string;
+  /** `--copy` */
+  readonly whole: readonly string[];
+  /** Directories that are not copied even if they are inside the project, such as the cache. */
+  readonly skipped: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+/** Use it only while holding the project's lock. */
+export class Mirror {
+  readonly tree: string;
+  readonly #state: State;
+  #listing: Listing = { entries: new Map(), roots: [], leftOut: [] };
+
+  constructor(private readonly options: MirrorOptions) {
+    this.tree = path.join(options.home, 'tree');
+    const stored = this.#readState();
+    if (!stored)
+      for (const name of entriesOf(options.home)) if (name !== 'lock' && name !== 'project') remove(path.join(options.home, name));
+    mkdirSync(this.tree, { recursive: true });
+    this.#state = stored ?? { sources: { deps: options.deps, paths: [] }, stamps: {}, products: [], seen: {} };
+  }
+
+  get sources(): Sources {
+    return this.#state.sources;
+  }
+
+  get listing(): Listing {
+    return this.#listing;
+  }
+
+  /** Whether `value` differs from the last one under this name, which is empty at first. */
+  hasChanged(name: string, value: string): boolean {
+    const last = this.#state.seen[name];
+    this.#state.seen[name] = value;
+    return (last ?? '') !== value;
+  }
+
+  /** The sources to update with, unless they are the present ones. A path dependency counts only if it was not copied with something else. */
+  lacks({ deps, paths }: Sources): Sources | undefined {
+    const { roots, leftOut } = this.#listing;
+    const holds = (directories: readonly string[], file: string) => directories.some((directory) => isWithin(directory, resolved(file)));
+    const apart = paths.filter(
+      (file) => this.sources.paths.includes(file) || !holds([...roots, resolved(deps)], file) || holds(leftOut, file),
+    );
+    return deps === this.sources.deps && apart.join() === this.sources.paths.join() ? undefined : { deps, paths: apart };
+  }
+
+  /** Makes the mirror equal to the user's files, apart from what compiling has added. */
+  async update(sources: Sources): Promise<void> {
+    const { root, whole, skipped, signal } = this.options;
+    const state = this.#state;
+    state.sources = sources;
+    const roots = [root, sources.deps, ...sources.paths, ...whole].map(resolved);
+    const complete = [sources.deps, ...whole].map(resolved);
+    const isWhole = (directory: string) => complete.includes(directory);
+    this.#listing = await listFiles({ roots, isWhole, skipped, followsLinks: true, signal });
+    for (const file of this.#extras()) if (!state.products.includes(file)) remove(this.tree + file);
+
+    const stale = [...this.#listing.entries].filter(([file, entry]) => !this.#isCurrent(file, entry));
+    for (const [file] of stale) remove(this.tree + file);
+    // A file may have been edited while the last run was compiling. Mix would take it for older than its build.
+    const deps = resolved(sources.deps);
+    const isEdited = (file: string) => file in state.stamps && !isWithin(deps, file);
+    const dated = stale.map(
+      ([file, entry]) => [file, entry.kind === 'file' && isEdited(file) ? { ...entry, mtimeMs: Date.now() } : entry] as const,
+    );
+    await copyEntries(dated, { from: '', to: this.tree, signal });
+
+    const copied = new Set(stale.map(([file]) => file));
+    const stampOf = (file: string, entry: Entry) => (copied.has(file) ? this.#stampOf(file, entry) : state.stamps[file]) ?? '';
+    state.stamps = Object.fromEntries([...this.#listing.entries].map(([file, entry]) => [file, stampOf(file, entry)]));
+    state.modules = undefined;
+    this.#writeState();
+  }
+
+  /** Call it after Mix has ended, however it did. */
+  noteBuild(): void {
+    this.#relink();
+    const { roots } = this.#listing;
+    this.#state.products = this.#extras().filter((file) => roots.some((root) => isWithin(root, file)));
+    this.#state.modules = this.#modules();
+    this.#writeState();
+  }
+
+  /** Mix links `priv` and the like to a dependency's directory, which `mix.exs` may give as an absolute path. */
+  #relink(): void {
+    const inside = (directory: string) => entriesOf(directory).map((name) => path.join(directory, name));
+    for (const link of inside(path.join(this.tree + this.options.build, 'lib')).flatMap(inside)) {
+      const target = lstatSync(link).isSymbolicLink() ? path.resolve(path.dirname(link), readlinkSync(link)) : link;
+      if (outOf(this.tree, target) !== target) continue;
+      remove(link);
+      symlinkSync(this.tree + target, link);
+    }
+  }
+
+  #stampOf(file: string, entry: Entry): string | undefined {
+    const copy = lstatSync(this.tree + file, { throwIfNoEntry: false });
+    if (entry.kind === 'directory') return copy?.isDirectory() ? 'directory' : undefined;
+    if (entry.kind === 'link') return copy?.isSymbolicLink() ? `${entry.target} ${readlinkSync(this.tree + file)}` : undefined;
+    return copy?.isFile() ? `${entry.size} ${entry.mtimeMs} ${copy.size} ${copy.mtimeMs}` : undefined;
+  }
+
+  #isCurrent(file: string, entry: Entry): boolean {
+    const stamp = this.#stampOf(file, entry);
+    return stamp === 'directory' || (stamp !== undefined && stamp === this.#state.stamps[file]);
+  }
+
+  /** The outermost files and directories that the user does not have. Files in the place of a directory go at once. */
+  #extras(directory = '/'): readonly string[] {
+    return entriesOf(this.tree + directory).flatMap((name) => {
+      const file = path.join(directory, name);
+      const entry = this.#listing.entries.get(file);
+      if (!entry)
+        return isWithin(file, this.options.build) || (name === '.git' && !isWithin(resolved(this.sources.deps), file)) ? [] : [file];
+      const isDirectory = lstatSync(this.tree + file).isDirectory();
+      if (isDirectory !== (entry.kind === 'directory')) remove(this.tree + file);
+      return isDirectory && entry.kind === 'directory' ? this.#extras(file) : [];
+    });
+  }
+
+  #modules(): string {
+    const files = modulesIn(this.tree + this.options.build);
+    return digest(...files.map((file) => `${file} ${lstatSync(file, { throwIfNoEntry: false })?.size}`));
+  }
+
+  /** Undefined if it, or the build that it describes, is missing or damaged. */
+  #readState(): State | undefined {
+    try {
+      const state: State = JSON.parse(readFileSync(path.join(this.options.home, 'state.json'), 'utf8'));
+      const isWhole =
+        (state.modules ?? this.#modules()) === this.#modules() && state.products.every((file) => existsSync(this.tree + file));
+      return isWhole && state.sources.paths && state.stamps && state.seen ? state : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  #writeState(): void {
+    const file = path.join(this.options.home, 'state.json');
+    writeFileSync(`${file}.partial`, JSON.stringify(this.#state));
+    renameSync(`${file}.partial`, file);
+  }
+}
+
+/** The modules and application files of a build. */
+function modulesIn(build: string): readonly string[] {
+  const parents = [build, ...entriesOf(path.join(build, 'lib')).map((name) => path.join(build, 'lib', name))];
+  return parents
+    .flatMap((parent) => [path.join(parent, 'ebin'), path.join(parent, 'consolidated')])
+    .flatMap((directory) => entriesOf(directory).map((name) => path.join(directory, name)));
+}

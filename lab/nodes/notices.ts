@@ -1,0 +1,43 @@
+/** Tells the user what the nodes' copies lack, and why copying is slow. */
+import path from 'node:path';
+import { enumerated } from '../../core/text/words';
+import { large } from './listing';
+import type { Mirror } from './mirror';
+import { isWithin, resolved } from './paths';
+import { event } from './protocol';
+import type { Run } from './run';
+import type { Vm } from './vm';
+
+const named = 4;
+/** A copy takes a second or more at this many times what is large. */
+const slow = 10;
+
+export function noticeCopy(run: Run, root: string, { listing, sources }: Mirror): void {
+  noticeLeftOut(run, root, listing.leftOut);
+  const deps = resolved(sources.deps);
+  const byFolder = new Map<string, number>();
+  for (const [file, entry] of listing.entries) {
+    if (entry.kind !== 'file' || isWithin(deps, file)) continue;
+    const folder = path.dirname(path.relative(root, file)).split(path.sep).slice(0, 3).join('/');
+    byFolder.set(folder, (byFolder.get(folder) ?? 0) + 1 / large.files + entry.size / large.bytes);
+  }
+  const ranked = [...byFolder].sort(([, a], [, b]) => b - a);
+  if (ranked.reduce((sum, [, weight]) => sum + weight, 0) > slow)
+    run.notice(
+      `Every node gets a copy of the project, which is large, most of all in ${ranked[0]?.[0]}. A large folder that git ignores is left out.`,
+    );
+}
+
+/** A VM leaves out a large directory above the project when the application lists it. */
+export function watchLeftOut(run: Run, root: string, vm: Vm): void {
+  vm.on(event<string>('left_out'), (directory) => noticeLeftOut(run, root, [directory]));
+}
+
+function noticeLeftOut(run: Run, root: string, files: readonly string[]): void {
+  if (files.length === 0) return;
+  const paths = files.map((file) => path.relative(root, file) || '.').sort();
+  const shown = paths.length > named ? [...paths.slice(0, named - 1), `${paths.length - named + 1} more`] : paths;
+  run.notice(
+    `Not copied, because large and not in git: ${enumerated(shown)}. The nodes see such a folder as empty. To copy one, pass --copy ${paths[0]}.`,
+  );
+}

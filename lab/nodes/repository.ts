@@ -1,0 +1,30 @@
+/** The user's git repository: `mix.exs` and the configuration often ask it for a version. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { digest, remove } from './directories';
+import type { Mirror } from './mirror';
+import { ancestorsOf } from './paths';
+import type { Run } from './run';
+
+/** The top directory of the repository that holds `directory`. */
+export function repositoryOf(directory: string): string | undefined {
+  return [directory, ...ancestorsOf(directory)].find((each) => existsSync(path.join(each, '.git')));
+}
+
+/** Set inside a git hook, they would lead git from a copy to the user's repository. */
+export const withoutRepository = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined, GIT_COMMON_DIR: undefined };
+
+/** Gives the mirror a repository of its own, which only reads the objects of the user's. Without git, it has none. */
+export async function cloneRepository(run: Run, mirror: Mirror, top: string): Promise<void> {
+  const git = (cwd: string, ...args: string[]) => run.execute({ program: 'git', args, cwd, env: { ...run.env, ...withoutRepository } });
+  const clone = path.join(mirror.tree + top, '.git');
+  const { status, output } = await git(top, 'show-ref', '--head', '--heads', '--tags');
+  const head = await git(top, 'symbolic-ref', 'HEAD');
+  if (!mirror.hasChanged('repository', digest(output, head.output)) && existsSync(path.join(clone, 'index'))) return;
+  remove(clone);
+  if (status !== 0 || (await git(top, 'clone', '--quiet', '--bare', '--shared', '--template=', '.', clone)).status !== 0) return;
+  await git(clone, '--git-dir=.', 'config', 'core.bare', 'false');
+  // A push from the copy must not reach the user's repository.
+  await git(clone, '--git-dir=.', 'config', '--remove-section', 'remote.origin');
+  await git(clone, '--git-dir=.', 'read-tree', 'HEAD');
+}
