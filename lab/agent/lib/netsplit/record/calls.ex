@@ -164,7 +164,9 @@ defmodule Netsplit.Record.Calls do
     with {_, stack} <- Process.info(test, :current_stacktrace) do
       Enum.find_value(stack, fn {_, _, _, at} ->
         file = to_string(at[:file])
-        if String.ends_with?(file, "_test.exs"), do: %{path: Path.expand(file), line: at[:line]}
+
+        if String.ends_with?(file, "_test.exs"),
+          do: %{path: Netsplit.Files.real(Path.expand(file)), line: at[:line]}
       end)
     end
   end
