@@ -189,7 +189,7 @@ defmodule Netsplit.Files do
          {:ok, to} <- :prim_file.open(partial, [:write, :binary]) do
       :file.copy(from, to)
       Enum.each([from, to], &:prim_file.close/1)
-      info = File.Stat.to_record(%{stat | uid: :undefined, gid: :undefined})
+      info = File.Stat.to_record(%{stat(partial) | mode: stat.mode, mtime: stat.mtime})
       :prim_file.write_file_info(partial, info, time: :posix)
       if stat(target), do: :prim_file.delete(partial), else: :prim_file.rename(partial, target)
     end
