@@ -140,7 +140,7 @@ export function describeMark({ at, detail }: Mark): string {
 }
 
 function isUrgent({ kind, isBlamed }: Span): boolean {
-  return isBlamed ?? ['lost', 'duplicated', 'broken'].includes(kind);
+  return isBlamed ?? ['lost', 'duplicated', 'failing', 'broken'].includes(kind);
 }
 
 function spansView(spans: readonly Span[], y: number, scale: Scale): string {

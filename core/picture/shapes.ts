@@ -19,7 +19,7 @@ export const spanKinds: Readonly<Record<SpanKind, { readonly meaning: string; re
   none: { meaning: 'no holder', height: 18, glyph: '0' },
   agree: { meaning: 'nodes agree', height: 4 },
   wrong: { meaning: 'check does not hold', height: 16, glyph: '!' },
-  failing: { meaning: 'process or call fails', height: 16, glyph: '!' },
+  failing: { meaning: 'process or call fails', height: 14, glyph: '!' },
   sees: { meaning: 'what the node sees', height: 14, glyph: '…' },
   acknowledged: { meaning: 'write acknowledged', height: 6 },
   indeterminate: { meaning: 'write indeterminate', height: 6 },

@@ -1,7 +1,7 @@
 /** For each kind of problem that an oracle reports, a history that has it, and what the picture must then show. */
 import type { DrillHistory, Look, NodeState, Process } from '../../lab/history/drill';
 import type { ruleOf } from '../../lab/oracles/drill/causes';
-import { type Cluster, type Design, historyOf, type Plant, placeOf, processOf } from './drill-model';
+import { type Cluster, type Design, historyOf, listsEveryNode, type Plant, placeOf, processOf } from './drill-model';
 
 export interface Headline {
   readonly history: () => DrillHistory;
@@ -148,6 +148,38 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     },
     ['cluster: observed: nodes disagree'],
     { data: 'writes' },
+  ),
+  'never-true': {
+    history() {
+      const history = historyOf(plain, [on('c', () => ({ unmet: [{ name: 'drained', answer: 'false' }] }))]);
+      const unsettled = history.clusters.map(({ repetition, events }) => ({
+        repetition,
+        events: events.map((event, index) =>
+          event.type === 'judged' && index === events.length - 2 ? { ...event, settled: false } : event,
+        ),
+      }));
+      return { ...history, clusters: unsettled, drill: { ...history.drill, invariants: [{ kind: 'eventually', name: 'drained' }] } };
+    },
+    red: ['c: "drained": not true'],
+  },
+  'dead-node': planted(listsEveryNode, ['b: observed nodes: names dead node a', 'c: observed nodes: names dead node a'], {
+    scenarios: ['kill'],
+    data: 'state',
+  }),
+  'calls-fail': planted(
+    { act: (cluster) => cluster.failWrites(3000, '(exit) no process') },
+    ['b: writes: 15 failing', 'c: writes: 15 failing', 'cluster: writes: 30 failing'],
+    { scenarios: ['rolling'], data: 'writes' },
+  ),
+  'calls-keep-failing': planted(
+    {
+      act(cluster) {
+        cluster.settle();
+        cluster.failWrites(9000, '(exit) no process', ['c']);
+      },
+    },
+    ['c: writes: 45 failing'],
+    { scenarios: ['kill'], data: 'writes' },
   ),
   crash: planted({ act: (cluster) => crash(cluster, 'c') }, ['c: Peers: crashes']),
 };

@@ -154,6 +154,7 @@ export function lostGames(): Story {
     look(3500, Object.fromEntries(labels.map((label) => [label, seenFrom(label)]))),
     { at: 3600, type: 'judged', since: 3000, settled: true },
     ...writes.map(({ isLost: _, ...write }) => write),
+    look(4500, {}),
     links(6000, 'silent', 'abcd', 'efghi'),
     links(13_000, 'closed', 'abcd', 'efghi'),
     links(15_000, 'open'),

@@ -16,7 +16,8 @@ function drawn(history: DrillHistory) {
   const { failures, scenes } = pictureOf(history, result);
   return result.failures.map(({ rule, message, at }, index) => {
     const { lanes, summaries } = scenes[failures[index]!.scene!]!;
-    const isRed = ({ from, to, kind, isBlamed }: Span) => (isBlamed || kind === 'broken') && from <= at + 1 && at - 1 <= to;
+    const isRed = ({ from, to, kind, isBlamed }: Span) =>
+      (isBlamed || kind === 'broken' || kind === 'failing') && from <= at + 1 && at - 1 <= to;
     const redIn = (where: string, rows: readonly Row[]) =>
       rows.flatMap(({ title, spans }) => spans.filter(isRed).map(({ label }) => `${where}: ${title}: ${label}`));
     const inLanes = lanes.flatMap(({ node, states, rows }) => redIn(node, [{ title: 'state', spans: states }, ...rows]));
@@ -31,7 +32,7 @@ for (const kind of Object.keys(ruleOf) as (keyof typeof ruleOf)[]) {
     const history = headline.history();
     assert.ok(examine(history, history.clusters[0]!).sightings.some(({ problem }) => problem.kind === kind));
     const { message, red } = drawn(history).find(({ rule }) => rule === ruleOf[kind])!;
-    const named = /(?:on|from|:) nodes? (\w(?:(?:, | and )\w)*)\b/.exec(message)?.[1]?.split(/, | and /) ?? [];
+    const named = /(?:on|from|healthy|:) nodes? (\w(?:(?:, | and )\w)*)\b/.exec(message)?.[1]?.split(/, | and /) ?? [];
     const absent = [
       ...headline.red.filter((each) => !red.includes(each)),
       ...named.filter((node) => !red.some((each) => each.startsWith(`${node}: `))),
@@ -53,6 +54,12 @@ test('more failures than the picture has rows for are all drawn', () => {
     drawn(history).map(({ red }, index) => red.includes(`c: ${modules[index]}: crashes`)),
     modules.map(() => true),
   );
+});
+
+test('a long value shows how it differs', () => {
+  const observed = { text: `[${'1, '.repeat(40)}…]`, digest: 'd0', lost: { count: 2, some: ['41', '42'] } };
+  const history = historyOf({ ...plain, data: 'state' }, [{ distort: (look, label) => (label === 'c' ? { ...look, observed } : look) }]);
+  assert.ok(drawn(history)[0]?.red.includes('c: observed: lost 2: 41, 42'));
 });
 
 test('nothing is red in the picture of a correct application', () => {

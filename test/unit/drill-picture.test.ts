@@ -89,7 +89,7 @@ test('the steps end with the failure', () => {
 
 test('a dead holder that a registry still lists is no holder, until another node takes over', () => {
   const stale = { names: job('a').names };
-  const scene = sceneWith(look(2000, { a: job('a'), b: stale }), node(3000, 'a', 'killed'), look(5000, { b: job('b') }));
+  const scene = sceneWith(look(2000, { a: job('a'), b: stale }), look(2950, {}), node(3000, 'a', 'killed'), look(5000, { b: job('b') }));
   assert.deepEqual(spansOf(scene.summaries[0]), ['2000-3000 one', '3000-5000 none no holder', '5000-9000 one']);
   assert.deepEqual(scene.lanes[0]?.marks, [{ at: 3000, kind: 'kill', detail: 'killed' }]);
 });
@@ -100,7 +100,11 @@ test('a frozen node keeps its role, a holder that finished leaves no gap, and a 
   const report = { kind: 'holder-down', pid: 'a/:job', reason: ':normal' } as const;
   const finished = sceneWith(look(2000, { a: job('a') }), { at: 3000, type: 'report', node: 'a', report }, look(3100, { a: {} }));
   assert.deepEqual(spansOf(finished.summaries[0]), ['2000-3100 one']);
-  const twin = sceneWith(look(2000, { a: job('a') }), look(4000, { a: { ...job('a'), names: job('b').names }, b: job('b') }));
+  const twin = sceneWith(
+    look(2000, { a: job('a') }),
+    look(2950, {}),
+    look(4000, { a: { ...job('a'), names: job('b').names }, b: job('b') }),
+  );
   assert.deepEqual(spansOf(rowOf(twin, 'a', ':job')), ['2000-4000 holds :job', '4000-9000 twin runs on without its name']);
 });
 

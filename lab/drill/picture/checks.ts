@@ -14,6 +14,7 @@ interface Reading extends Pick<Track, 'title' | 'isAbout'> {
   readonly byNode: ReadonlyMap<Label, Value>;
 }
 
+const longestValue = 60;
 const agreed: Value = { kind: 'agree' };
 const disagreed: Value = { kind: 'wrong', label: 'nodes disagree', short: 'disagree' };
 
@@ -97,7 +98,10 @@ function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undef
   };
   return collect(looks, (look) => (look.observed ? [['observed', look.observed] as const] : [])).map(([title, seen]) => {
     const summary = summaryOf([...seen.values()]);
-    const byNode = mapped(seen, (one) => ({ kind: 'sees', label: shortened(textOf(one), 60), short: shortened(textOf(one), 16) }));
+    const byNode = mapped(seen, (one) => {
+      const text = (textOf(one).length > longestValue && differenceOf(one)) || textOf(one);
+      return { kind: 'sees', label: shortened(text, longestValue), short: shortened(text, 16) };
+    });
     return {
       title,
       isAbout: ({ kind }) => ['state-lost', 'state-differs', 'state-unreadable'].includes(kind),
@@ -105,6 +109,20 @@ function observed(looks: ReadonlyMap<Label, Look>, expected: Observation | undef
       byNode: summary === agreed ? new Map() : byNode,
     };
   });
+}
+
+/** Long values that differ mostly begin alike. */
+function differenceOf(one: Observation): string | undefined {
+  if (!('digest' in one)) return undefined;
+  const [verb, elements] =
+    (
+      [
+        ['lost', one.lost],
+        ['gained', one.added],
+        ['also has', one.unshared],
+      ] as const
+    ).find(([, each]) => each?.count) ?? [];
+  return elements ? `${verb} ${elements.count}: ${elements.some.join(', ')}` : undefined;
 }
 
 function broken(looks: ReadonlyMap<Label, Look>): readonly Reading[] {

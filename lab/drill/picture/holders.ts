@@ -103,7 +103,8 @@ function fateOf(
   unnamed: (pid: Pid) => Process | undefined,
 ): Pick<Name, 'twins' | 'isRetired'> {
   const known = state.names.get(key);
-  if (!known || baseline.transientNames.has(key)) return { twins: [], isRetired: known !== undefined };
+  if (!known || baseline.transientNames.has(key) || !(known.isLasting || isRole(known)))
+    return { twins: [], isRetired: known !== undefined };
   const twins = [...known.holders.keys()].filter((pid) => {
     const process = unnamed(pid);
     return process !== undefined && !baseline.standbyModules?.has(process.module);

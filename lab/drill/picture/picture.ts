@@ -1,6 +1,7 @@
 /** From a drill's history and result to its picture: a scene for each failure, and for one run of each other scenario. */
 import type { Failure, Picture, Place, Scenario, Scene, Stretch } from '../../../core/picture/types';
 import type { DrillHistory, ScenarioName, Timeline } from '../../history/drill';
+import { outagesOf } from '../../oracles/drill/availability';
 import { baselineOf } from '../../oracles/drill/baseline';
 import { type Examination, examine } from '../../oracles/drill/index';
 import { isBroken } from '../../oracles/drill/lifecycle';
@@ -10,7 +11,7 @@ import { holdersOf } from './holders';
 import { sceneOf } from './scene';
 import type { Track } from './spans';
 import { verdictsOf } from './verdicts';
-import { writesOf } from './writes';
+import { type Blamed, writesOf } from './writes';
 
 export type { Picture };
 
@@ -49,7 +50,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     };
     studied.set(timeline, { tracks, examination });
     const sightings = examination.sightings.filter(({ scenario }) => scenario === run.scenario);
-    const writes = writesOf(timeline, hasFailed ? examination : { lost: new Set(), duplicated: new Set() });
+    const writes = writesOf(timeline, hasFailed ? blamedWrites(history, timeline, examination) : {});
     indexes.set(key, scenes.length);
     const verdicts = verdictsOf(history, timeline, sightings, tracks, { from, to });
     const material = { events: timeline.events, tracks: [...tracks, ...verdicts], writes, sightings };
@@ -87,6 +88,12 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     ...(place && { place }),
     ...(history.stopped && { stopped: history.stopped.message }),
   };
+}
+
+/** A failure tells of the first outage of a deploy. Those at the other nodes are drawn too. */
+function blamedWrites(history: DrillHistory, timeline: Timeline, { lost, duplicated }: Examination): Blamed {
+  const failed = outagesOf(history, timeline).flatMap((outage) => (outage.isFailure ? outage.failed : []));
+  return { lost, duplicated, failing: new Set(failed.map(({ value }) => value)) };
 }
 
 /** The steps end with the failure itself, so that it has a marker. A single detail becomes that step. */

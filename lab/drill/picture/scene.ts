@@ -167,6 +167,7 @@ function describeReport(report: Report): string | undefined {
       return `application ${report.application} exited: ${report.reason}`;
     case 'mnesia-inconsistent':
       return 'Mnesia reported an inconsistent database';
+    case 'child-exit':
     case 'holder-down':
       return undefined;
   }

@@ -5,15 +5,16 @@ import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/dr
 import { causesOf } from '../../oracles/drill/causes';
 import { type Problem, problemsNow, type Sighting } from '../../oracles/drill/index';
 import { cascadeMs } from '../../oracles/drill/lifecycle';
+import { nodesText } from '../../oracles/drill/text';
 import { showsAt } from './blame';
 import { type Change, record, recordOnNodes, spansIn, type Track, type Value } from './spans';
 
 interface Wording {
-  readonly label: string;
+  readonly label: string | ((problem: Problem) => string);
   readonly kind?: SpanKind;
   /** Of its row, in place of the subject. */
   title?(subject: string): string;
-  /** Its headline names no node. */
+  /** Its headline names no node, or the row of each node's writes shows it. */
   readonly isOfCluster?: true;
 }
 
@@ -32,6 +33,10 @@ const wordings: Readonly<Partial<Record<Problem['kind'], Wording>>> = {
   twin: { label: 'runs twice', isOfCluster: true },
   'write-lost': { kind: 'lost', label: 'lost', title: () => 'writes', isOfCluster: true },
   'write-duplicated': { kind: 'duplicated', label: 'duplicated', title: () => 'writes', isOfCluster: true },
+  'never-true': { label: 'not true' },
+  'dead-node': { label: ({ dead = [] }) => `names dead ${nodesText(dead)}`, title: () => 'observed nodes' },
+  'calls-fail': { kind: 'failing', label: 'failing', title: () => 'writes', isOfCluster: true },
+  'calls-keep-failing': { kind: 'failing', label: 'failing', title: () => 'writes', isOfCluster: true },
   'write-missing': { label: 'missing', title: () => 'stored writes' },
 };
 
@@ -107,7 +112,7 @@ function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): read
     const isCause = (event: DrillEvent) =>
       event.type === 'report' && problem.nodes.includes(event.node) && 'module' in event.report && event.report.module === problem.module;
     const cause = isOfNode(problem) ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event)) : undefined;
-    return { problem, from: cause?.at ?? at - 1, to: at };
+    return { problem, from: problem.since ?? cause?.at ?? at - 1, to: at };
   });
   return stretches
     .flatMap(({ from, to }) => [from, to])
@@ -119,7 +124,8 @@ function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): read
 function describe(problems: readonly Problem[], hasSeveral: boolean, node?: Label): Value | undefined {
   const [first] = problems;
   if (!first) return undefined;
-  const { kind = 'wrong', label = shortened(first.details[0] ?? first.subject, 80) } = wordings[first.kind] ?? {};
+  const { kind = 'wrong', label: words = shortened(first.details[0] ?? first.subject, 80) } = wordings[first.kind] ?? {};
+  const label = typeof words === 'string' ? words : words(first);
   const subjects = new Set(problems.map(({ subject }) => subject)).size;
   const amount = hasSeveral ? counted(subjects, 'name') : node === undefined || first.nodes.length === 1 ? first.count : undefined;
   return amount === undefined ? { kind, label } : { kind, label: `${amount} ${label}`, short: label };

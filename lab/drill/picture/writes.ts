@@ -1,22 +1,24 @@
 /** The writes of a node as a few spans, however many there are. */
 import type { Span, Stretch } from '../../../core/picture/types';
 import type { Label, Timeline } from '../../history/drill';
-import type { Examination } from '../../oracles/drill/index';
 import { slotOf, slots } from './spans';
 
 /** The worst first. */
-const fates = ['lost', 'duplicated', 'indeterminate', 'acknowledged'] as const;
+const fates = ['lost', 'duplicated', 'failing', 'indeterminate', 'acknowledged'] as const;
 
 export interface Write extends Stretch {
   readonly node: Label;
   readonly fate: (typeof fates)[number];
 }
 
-export function writesOf({ events }: Timeline, { lost, duplicated }: Pick<Examination, 'lost' | 'duplicated'>): readonly Write[] {
+/** The values of the writes that a failure is about. */
+export type Blamed = Readonly<Partial<Record<Write['fate'], ReadonlySet<number>>>>;
+
+export function writesOf({ events }: Timeline, blamed: Blamed): readonly Write[] {
   return events.flatMap((event): Write[] => {
     if (event.type !== 'write') return [];
     const { node, since, at, value, outcome } = event;
-    return [{ node, from: since, to: at, fate: lost.has(value) ? 'lost' : duplicated.has(value) ? 'duplicated' : outcome }];
+    return [{ node, from: since, to: at, fate: fates.find((fate) => blamed[fate]?.has(value)) ?? outcome }];
   });
 }
 
