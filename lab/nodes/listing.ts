@@ -2,6 +2,7 @@
 import { type Dirent, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { createMatcher, ignoreFileMatcher, type Matcher } from '../../core/text/globs';
 import { ancestorsOf, isWithin } from './paths';
 
@@ -58,11 +59,16 @@ export async function listFiles(selection: Selection): Promise<Listing> {
     // The dependencies that are needed are a root of their own.
     const isOfTool = (child: Dirent) => toolOutput.test(child.name) || (child.name === 'deps' && child.isDirectory() && has('mix.exs'));
     const children = all.filter((child) => !selection.skipped.includes(path.join(directory, child.name)) && (isWhole || !isOfTool(child)));
-    const isOptional = (child: Dirent) => rules !== 'whole' && isIgnored(path.join(directory, child.name), child.isDirectory(), rules);
-    const optional = children.filter((child) => isOptional(child) && !selection.isWhole(path.join(directory, child.name)));
+    const optional: Dirent[] = [];
+    for (const [index, child] of children.entries()) {
+      await pause(index);
+      const file = path.join(directory, child.name);
+      if (rules !== 'whole' && isIgnored(file, child.isDirectory(), rules) && !selection.isWhole(file)) optional.push(child);
+    }
     const { dropped, named } = heavyAmong(directory, optional);
     for (const file of named) leftOut.add(file);
-    for (const child of children) {
+    for (const [index, child] of children.entries()) {
+      await pause(index);
       const file = path.join(directory, child.name);
       if (!dropped.has(child)) await add(file, rules);
       else if (child.isDirectory() && named.includes(file)) entries.set(file, { kind: 'directory' });
@@ -101,6 +107,9 @@ export async function listFiles(selection: Selection): Promise<Listing> {
   }
   return { entries, roots, leftOut: [...leftOut] };
 }
+
+/** The relay of another cluster may be waiting for this thread. */
+const pause = (index: number): Promise<void> | undefined => (index % 500 === 499 ? setImmediate() : undefined);
 
 /** The application could not read it either, such as the volume of a container. */
 export function unreadable<T>(otherwise: T): (error: unknown) => T {

@@ -116,8 +116,9 @@ export async function buildProject(
     writeFileSync(path.join(home, 'project'), root);
     const [build, deps] = [path.join(root, '_build', mixEnv), path.resolve(root, run.env.MIX_DEPS_PATH || 'deps')];
     const foreign = foreignDirectories(run, toolchain);
-    const mirror = new Mirror({ home, root, build, deps, whole, skipped: foreign, signal: run.signal });
     const repository = repositoryOf(root);
+    const skipped = [...foreign, path.dirname(build), path.join(repository ?? root, '.git')];
+    const mirror = new Mirror({ home, root, build, deps, whole, skipped, signal: run.signal });
     run.progress(`Compiling the project (MIX_ENV=${mixEnv})`);
     // Only Mix can tell where the dependencies are, so a first run may start again with more of them.
     for (let sources = mirror.sources; ; ) {

@@ -65,17 +65,11 @@ defmodule Netsplit.Files do
   @doc false
   @spec program(:cmd, list, function) :: term
   def program(:cmd, [command, arguments, options], original) do
-    paths = Regex.compile!(Regex.escape(layout().mirror) <> "/[^\\s'\"]*")
-
+    %{tree: tree, mirror: mirror, lazy: lazy} = layout()
     # A program reads a dependency's files in the mirror, where they are complete.
-    own = fn
-      text when is_binary(text) ->
-        Regex.replace(paths, text, &if(source(real(&1)), do: &1, else: redirect(&1)))
-
-      other ->
-        other
-    end
-
+    others = Enum.map_join(lazy, "|", &Regex.escape(&1 <> "/"))
+    paths = Regex.compile!("#{Regex.escape(mirror)}(?!#{others})")
+    own = &if(is_binary(&1), do: Regex.replace(paths, &1, fn _ -> tree end), else: &1)
     options = Enum.map(options, &with({:cd, directory} <- &1, do: {:cd, own.(directory)}))
     original.(own.(command), Enum.map(arguments, own), options)
   end
