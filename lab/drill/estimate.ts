@@ -77,7 +77,7 @@ function leftOf({ chains, clusters }: Timetable, pace: number, now: number): num
     const same = ended.filter(({ name }) => name === slot.name);
     const expected = same.length > 0 ? same.reduce((sum, each) => sum + elapsedOf(each, now), 0) / same.length : slot.usualMs * pace;
     // What is overdue is not about to end: the longer it has taken, the longer it will.
-    return Math.max(expected - elapsedOf(slot, now), elapsedOf(slot, now) / 8);
+    return Math.max(expected - elapsedOf(slot, now), elapsedOf(slot, now) / 4);
   };
   const busy = Array.from({ length: clusters }, () => 0);
   for (const chain of chains) {

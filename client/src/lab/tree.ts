@@ -38,7 +38,7 @@ export function pathWithin({ path: folder }: Uri, { path }: Uri): string | undef
   return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
 }
 
-const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit\/[^/]+\.(?:race|drill)\.exs$/.test(path);
+const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit\/[^/.][^/]*\.(?:race|drill)\.exs$/.test(path);
 const isWatched = (uri: Uri): boolean =>
   uri.scheme === 'file' && (isLabFile(uri) || uri.path.endsWith('/mix.exs')) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
 
