@@ -8,11 +8,12 @@ const { findPostgres } = await importTypeScript('test/support/postgres.ts');
 /** Debian's packages: the server, an Erlang driver, and JSON for it; for the lab, Dialyzer and ps. */
 export const debianPackages = ['postgresql', 'erlang-p1-pgsql', 'erlang-jiffy', 'erlang-dialyzer', 'procps'];
 
+const noServer = 'there is no PostgreSQL server on the PATH or in /usr/lib/postgresql';
 const probe = 'Enum.each([:pgsql, :jiffy], &Code.ensure_loaded!/1)';
 
 /** Why generated SQL cannot be run here; undefined when it can. */
 export function postgresMissing() {
-  if (!findPostgres()) return 'there is no PostgreSQL server on the PATH or in /usr/lib/postgresql';
+  if (!findPostgres()) return noServer;
   if (spawnSync('elixir', ['-e', probe]).status === 0) return undefined;
   return elixirMissing() ?? 'this Erlang/OTP lacks p1_pgsql or jiffy';
 }
@@ -21,4 +22,9 @@ export function postgresMissing() {
 export function labMissing() {
   const absent = ['dialyzer', 'ps'].find((program) => spawnSync(program, ['--version']).error);
   return postgresMissing() ?? (absent && `there is no \`${absent}\` on the PATH`);
+}
+
+/** Why the lab cannot be tested on the libraries from Hex here; undefined when it can. */
+export function hexMissing() {
+  return findPostgres() ? elixirMissing() : noServer;
 }

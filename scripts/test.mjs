@@ -1,6 +1,7 @@
 // npm test: builds the product, then runs the suites that need nothing but npm's packages. npm run test:all: every suite; with CI=true none may be
 // skipped. npm test -- FILTER…: the files of any suite whose path below test/ holds a filter: `unit`, `e2e/ui`. Options go to node:
-// --test-name-pattern=…. npm run test:all -- --rest: only the suites that npm test leaves out.
+// --test-name-pattern=…. npm run test:all -- --rest: only the suites that npm test leaves out. npm run test:hex: only test/hex, which all
+// the others leave out.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -8,11 +9,12 @@ import path from 'node:path';
 import { buildEditorTests, buildProducts, buildTests, importTypeScript, root } from './bundles.mjs';
 import { elixirMissing } from './elixir.mjs';
 import { neovimMissing } from './neovim.mjs';
-import { labMissing, postgresMissing } from './postgres.mjs';
+import { hexMissing, labMissing, postgresMissing } from './postgres.mjs';
 
 const all = process.argv.includes('--all');
 const rest = process.argv.includes('--rest');
-const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !['--all', '--rest'].includes(argument));
+const hex = process.argv.includes('--hex');
+const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !['--all', '--rest', '--hex'].includes(argument));
 const filters = process.argv.slice(2).filter((argument) => !argument.startsWith('-'));
 
 const editor = await importTypeScript('test/e2e/host/machine.ts');
@@ -37,8 +39,11 @@ const suites = [
   { name: 'e2e', needsProduct: true, needsExtension: true, missing: editor.missing, downloads: 'DISPLAY' in process.env },
 ];
 
+/** Its first run compiles Ash. */
+const hexSuite = { name: 'hex', needsProduct: true, missing: hexMissing, downloads: true, minutes: 60 };
+
 const skipped = [];
-const asked = suites.filter((suite) => (suite.missing ? all || filters.length > 0 : !rest));
+const asked = hex ? [hexSuite] : suites.filter((suite) => (suite.missing ? all || filters.length > 0 : !rest));
 const chosen = asked.flatMap((suite) => {
   const files = testFiles(suite.name).filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
   const missing = files.length > 0 ? suite.missing?.() : undefined;
@@ -90,7 +95,8 @@ if (parts.length > 1) {
 async function run(some, concurrency) {
   const built = await buildTests(some.flatMap((suite) => suite.files));
   // What waits for an event that never comes is named, not waited for.
-  const limits = [`--test-timeout=${10 * 60_000}`, `--test-concurrency=${concurrency}`];
+  const minutes = Math.max(...some.map((suite) => suite.minutes ?? 10));
+  const limits = [`--test-timeout=${minutes * 60_000}`, `--test-concurrency=${concurrency}`];
   // V8's helper threads can keep a process from ending that has passed all its tests: https://github.com/nodejs/node/issues/54918.
   const flags = ['--single-threaded'];
   // As in cli/src/v8-flags.ts, but more so: most of these processes end before optimised code is worth its price.

@@ -1,0 +1,134 @@
+/** `netsplit race` and `netsplit drill` on the real Ecto, Oban, Mox and Ash. No run may change its project or leave a database. */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import path from 'node:path';
+import test, { after } from 'node:test';
+import { temporaryDirectory } from '../support/lab';
+import { psql } from '../support/lab-database';
+import { startPostgres } from '../support/postgres';
+import { netsplit } from '../support/race';
+import { changesOf, copyLayers, createProject, hexEnv, prepareLibraries, treeOf } from './project';
+
+interface Report {
+  readonly findings: readonly { rule: string; severity: string; path: string; range: { start: { line: number } } }[];
+  readonly scenarios: readonly { name: string; status: string; reason?: string }[];
+  readonly drills: readonly { status: string; watched: { writes: { acknowledged: number; lost: number } } }[];
+}
+
+const libraries = prepareLibraries();
+const postgres = await startPostgres();
+after(() => postgres.stop());
+const env = { ...hexEnv, ...postgres.env, XDG_CACHE_HOME: temporaryDirectory() };
+
+const project = (...layers: readonly string[]) => createProject(libraries, layers);
+
+/** Runs the command, and checks its exit status and that it leaves nothing but what `--save` writes. */
+async function run(root: string, args: readonly string[], expectedStatus: number) {
+  const file = path.join(temporaryDirectory(), 'report.json');
+  const before = treeOf(root);
+  const { status, stdout, stderr } = await netsplit(root, [...args, '--output-file', `json:${file}`], { env });
+  const text = `${stdout}${stderr}`;
+  const isSaved = (name: string) => args.includes('--save') && !before.has(name) && name.startsWith('test/netsplit');
+  const changes = changesOf(before, treeOf(root));
+  assert.deepEqual(
+    changes.filter((name) => !isSaved(name)),
+    [],
+    'the project has changed',
+  );
+  assert.equal(psql(postgres, 'postgres', 'SELECT datname FROM pg_database WHERE NOT datistemplate'), 'postgres');
+  assert.equal(status, expectedStatus, text);
+  const report: Partial<Report> = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+  const { findings = [], scenarios = [], drills = [] } = report;
+  return { text, findings, scenarios, drills, saved: changes.filter((name) => name.endsWith('.exs')) };
+}
+
+const fromTests = (root: string, status: number, ...args: readonly string[]) => run(root, ['race', '--from-tests', ...args], status);
+
+type Result = Awaited<ReturnType<typeof run>>;
+
+const statuses = ({ scenarios }: Result) => scenarios.map(({ status }) => status);
+const statusOf = ({ scenarios }: Result, call: string) => scenarios.find(({ name }) => name.includes(call))?.status;
+const places = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
+
+test('a lost update fails, and so does its saved race until the row is locked', async () => {
+  const root = project('items', 'lost-update');
+  const found = await fromTests(root, 1, '--save');
+  assert.deepEqual(places(found), ['error race-not-serializable lib/stock.ex'], found.text);
+  assert.equal(found.saved.length, 1, found.text);
+  assert.deepEqual(places(await run(root, ['race', ...found.saved], 1)), places(found));
+
+  copyLayers(['lost-update-fixed'], root);
+  assert.deepEqual(statuses(await run(root, ['race', ...found.saved], 0)), ['passed']);
+  const fixed = await fromTests(root, 0, '--save');
+  assert.deepEqual([statuses(fixed), fixed.saved], [['passed'], []], fixed.text);
+});
+
+test('two people who both redeem a single-use voucher are an error', async () => {
+  const result = await fromTests(project('both-win'), 1);
+  assert.deepEqual(places(result), ['error race-not-serializable lib/both_win.ex'], result.text);
+});
+
+test('a finding points at the stale check, not at the atomic update after it', async () => {
+  const root = project('wrong-line');
+  const { findings, text } = await fromTests(root, 1);
+  const lines = findings.map(({ path: file, range }) => readFileSync(path.join(root, file), 'utf8').split('\n')[range.start.line - 1]);
+  assert.equal(lines.length, 1, text);
+  assert.match(lines[0] ?? '', /def finish|job\.state == "open"/);
+});
+
+test('a lost toggle does not hide the duplicated row at the same line', async () => {
+  assert.match((await fromTests(project('masked-failure'), 1)).text, /chores.*\brows?\b|duplicate/);
+});
+
+test('a write in raw SQL is raced, also behind a comment, in a function and in a CTE', async () => {
+  const result = await fromTests(project('items', 'writes-in-raw-sql'), 1);
+  const verdicts = ['plain', 'commented', 'function', 'cte'].map((name) => statusOf(result, `Shop.Raw.${name}/1`));
+  assert.deepEqual(verdicts, ['failed', 'failed', 'failed', 'failed'], result.text);
+});
+
+test('a table that the setup creates in the schema of a tenant is compared', async () => {
+  const result = await run(project('items', 'schema-for-each-tenant'), ['race'], 1);
+  assert.deepEqual(places(result), ['error race-not-serializable lib/tenants.ex'], result.text);
+});
+
+test('a constraint in the second --migrations-path of an alias prevents the race', async () => {
+  const result = await fromTests(project('items', 'second-migrations-path'), 0);
+  assert.equal(statusOf(result, 'Shop.buy/1'), 'passed', result.text);
+});
+
+test('a Repo whose :priv is outside priv/ is migrated', async () => {
+  const root = project('items', 'lost-update', 'priv-elsewhere');
+  mkdirSync(path.join(root, 'test/support'));
+  renameSync(path.join(root, 'priv/repo'), path.join(root, 'test/support/repo'));
+  const result = await fromTests(root, 1);
+  assert.deepEqual(places(result), ['error race-not-serializable lib/stock.ex'], result.text);
+});
+
+test("with Oban's testing: :manual a unique job passes, and a job that is looked up first fails", async () => {
+  const result = await fromTests(project('oban'), 1);
+  const verdicts = ['unique', 'unless_queued'].map((name) => statusOf(result, `Shop.Reminders.${name}/1`));
+  assert.deepEqual(verdicts, ['passed', 'failed'], result.text);
+  assert.doesNotMatch(result.text, /Oban is not recognised/);
+});
+
+test('a call that needs an expectation of Mox is skipped with its reason, and is no pass', async () => {
+  const result = await fromTests(project('mox-call'), 2);
+  assert.deepEqual(statuses(result), ['skipped'], result.text);
+  assert.match(result.scenarios[0]?.reason ?? '', /Mox|BankMock/);
+  assert.match(result.text, /Mox|BankMock/);
+  assert.doesNotMatch(result.text, /\b[1-9]\d* passed/);
+});
+
+test('writes through the actions of Ash are left out with their reason, and are no pass', async () => {
+  const result = await fromTests(project('ash-actions'), 2);
+  assert.ok(!statuses(result).includes('passed'), result.text);
+  assert.match(result.text, /\bAsh\b/);
+});
+
+test('a drill keeps the rows that a Repo acknowledged through a kill and a rolling restart', async () => {
+  const scenarios = ['--nodes', '2', '--scenario', 'kill', '--scenario', 'rolling'];
+  const workload = ['--write', 'Shop.Ledger.add(i)', '--observe', 'Shop.Ledger.all()'];
+  const { drills, text } = await run(project('items', 'drill'), ['drill', ...scenarios, ...workload], 0);
+  const verdicts = drills.map(({ status, watched: { writes } }) => ({ status, wrote: writes.acknowledged > 0, lost: writes.lost }));
+  assert.deepEqual(verdicts, [{ status: 'passed', wrote: true, lost: 0 }], text);
+});

@@ -1,0 +1,3 @@
+import Config
+
+config :shop, Oban, repo: Shop.Repo, testing: :manual

@@ -1,0 +1,4 @@
+defmodule Shop.Repo.Migrations.AddOban do
+  use Ecto.Migration
+  def up, do: Oban.Migration.up()
+end

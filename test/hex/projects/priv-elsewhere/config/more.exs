@@ -1,0 +1,3 @@
+import Config
+
+config :shop, Shop.Repo, priv: "test/support/repo"
