@@ -1,6 +1,7 @@
 /** Baselines: the findings that a project knows of already, in a file, so that only new ones are reported. */
 
 import path from 'node:path';
+import type { LintFinding } from '../../core/lint/linter';
 import type { Severity } from '../../core/lint/rule';
 import { decodeText } from '../../core/text/encoding';
 import { readRegularFile } from '../../server/src/disk.node';
@@ -107,6 +108,7 @@ export function withoutKnown(all: Findings, old: Old, baseline: Baseline | undef
   const baselineFingerprintOf = createFingerprints(all, (shown) => named(shown, file, cwd));
   const formerFingerprintOf = createFingerprints(all, (shown) => named(shown, file, cwd));
   const fingerprintOf = createFingerprints(all);
+  const isKnownAtFormerPlaces = formerPlacesIn(inBaseline, all, (shown) => named(shown, file, cwd));
   const found = new Set<string>();
   let known = 0;
   const results = all.results.flatMap((result) => {
@@ -117,8 +119,9 @@ export function withoutKnown(all: Findings, old: Old, baseline: Baseline | undef
       const fingerprint = former && inBaseline.has(former) ? former : current;
       const before = old.get(fingerprintOf(result.path, finding));
       found.add(fingerprint);
-      if (inBaseline.has(fingerprint)) known++;
-      return !inBaseline.has(fingerprint) && (before === undefined || severities.indexOf(before) > severities.indexOf(finding.severity));
+      const isKnown = inBaseline.has(fingerprint) || isKnownAtFormerPlaces(finding);
+      if (isKnown) known++;
+      return !isKnown && (before === undefined || severities.indexOf(before) > severities.indexOf(finding.severity));
     });
     return findings.length + result.suppressed.length === 0 ? [] : [{ ...result, findings }];
   });
@@ -127,6 +130,22 @@ export function withoutKnown(all: Findings, old: Old, baseline: Baseline | undef
     (entry) => looked.has(entry.path) && !found.has(entry.fingerprint) && commandOfRule(entry.rule) === 'check',
   ).length;
   return { findings: { results, documents: all.documents }, known, gone };
+}
+
+/** A fingerprint counts the equal texts before it, so the former places are taken as a report had them: each once, in the order of their files. */
+function formerPlacesIn(baseline: ReadonlySet<string>, all: Findings, name: (shown: string) => string): (finding: LintFinding) => boolean {
+  const placesOf = (finding: LintFinding) =>
+    (finding.formerPlaces ?? []).map(({ path: shown, range }) => ({
+      key: [finding.rule.id, shown, range.start].join('\0'),
+      shown,
+      former: { ...finding, range },
+    }));
+  const places = findingsOf(all).flatMap(({ finding }) => placesOf(finding));
+  const fingerprintOf = createFingerprints(all, name);
+  const isKnown = new Map<string, boolean>();
+  for (const { key, shown, former } of places.sort((x, y) => x.former.range.start - y.former.range.start))
+    if (!isKnown.has(key)) isKnown.set(key, baseline.has(fingerprintOf(shown, former)));
+  return (finding) => finding.formerPlaces !== undefined && placesOf(finding).every(({ key }) => isKnown.get(key));
 }
 
 function knownFindings(all: Findings, file: string, cwd: string): readonly KnownFinding[] {

@@ -192,6 +192,7 @@ export const flagsOfCommands: Readonly<Record<string, readonly string[]>> = {
     'setup',
     'observe',
     'save',
+    'reveal-race-files',
     'ignore',
     'accept',
     'pause-in',

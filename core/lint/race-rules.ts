@@ -2,7 +2,7 @@
 import type { LabRule } from './rule';
 
 const whyNoEdit =
-  'The run shows that the calls interfere, but not which remedy fits. If `netsplit check` reports the same line, its quick fix usually applies. ' +
+  'The run shows that the calls interfere, but not which remedy fits. If `netsplit check` reports one of its steps, its quick fix usually applies. ' +
   '`netsplit race --save` writes a race file that fails until the bug is fixed.';
 
 export const raceRules: readonly LabRule[] = [
@@ -67,6 +67,9 @@ export const raceRules: readonly LabRule[] = [
       Usually a call reads, decides and writes, and the other call runs in between. Make that one atomic step: a conditional update, a unique
       constraint, a row lock, an atomic operation, or one process that does both. A transaction alone does not help at the default isolation level.
 
+      The finding stands at the read or check that went stale, and the write is among its related places. If that read loads an argument of the call,
+      the finding stands where your code uses the argument: load the row again under a lock, or make the write conditional on the value.
+
       If only the answers differ, and not because both calls succeed, this is a warning. The run does not prove that the calls can overlap in production:
       a function that only one process ever calls fails when it is called directly, so race the entry points.`,
     whyNoEdit,
@@ -79,6 +82,33 @@ export const raceRules: readonly LabRule[] = [
         good: `
           query = from i in Item, where: i.id == ^id and i.stock > 0
           Repo.update_all(query, inc: [stock: -1])`,
+      },
+    ],
+  },
+  {
+    id: 'race-ordering-tie',
+    summary: 'Two overlapping calls give two rows the same position in an ordering column.',
+    category: 'consistency',
+    severity: 'info',
+    rationale: `
+      \`netsplit race\` ran two calls in an interleaving that leaves two rows with one value in an integer column such as \`position\`, \`rank\` or
+      \`sort_order\`. No serial order does. The rest of the scenario is judged without that column, so the tie hides no other failure.
+
+      A tie is usually harmless if queries also sort by a unique column. If positions must be unique, add a unique index or lock the parent row.
+      Duplicates in other columns, such as invoice numbers, and positions of seats, queues or event streams are \`race-not-serializable\`.`,
+    whyNoEdit: 'Whether a tie matters depends on how the rows are read.',
+    examples: [
+      {
+        title: 'Append after the last position',
+        bad: `
+          position = Repo.aggregate(Ecto.assoc(list, :items), :count)
+          Repo.insert!(%Item{list_id: list.id, position: position})`,
+        good: `
+          Repo.transaction(fn ->
+            list = Repo.get!(from(List, lock: "FOR UPDATE"), list.id)
+            position = Repo.aggregate(Ecto.assoc(list, :items), :count)
+            Repo.insert!(%Item{list_id: list.id, position: position})
+          end)`,
       },
     ],
   },

@@ -130,6 +130,8 @@ export interface Finding {
   readonly about?: string;
   /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */
   readonly formerRule?: string;
+  /** Where this used to be reported. A baseline that has all of these places knows it. */
+  readonly formerPlaces?: readonly { readonly path: string; readonly range: Range }[];
 }
 
 /** A finding in a file of the project that is not Elixir. */

@@ -66,7 +66,18 @@ export interface Step {
   readonly label: string;
   /** The name of the table or cache. */
   readonly target: string | null;
+  /** The tables that an SQL statement names or changes. */
+  readonly tables?: readonly string[];
   /** Innermost first. */
+  readonly stack: readonly Frame[];
+  /** If the step loads an argument of the call: where the called function first uses each field of it, in order. */
+  readonly uses?: readonly Use[];
+}
+
+export interface Use {
+  /** `null` for the argument as a whole. */
+  readonly field: string | null;
+  /** Innermost first, up to the called function. */
   readonly stack: readonly Frame[];
 }
 

@@ -1,11 +1,13 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and replays what fails. */
 import type { History, NodeCount, Run, Step, Store } from '../history/race';
+import { isHarmless, tiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides } from '../oracles/race/outcome';
+import { createHider } from '../oracles/race/secrets';
 import { serializable } from '../oracles/race/serializable';
 import type { Failed, FailureKind, Verdict } from '../oracles/race/verdict';
 import { isAccepted } from './accepted';
-import { describeFailure } from './failure';
+import { describeFailure, describeTie } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
@@ -19,7 +21,6 @@ const replays = 3;
 /** A replay waits this long for timers, so that state which converges by itself is no failure. */
 const lingerMs = 200;
 const orders = ['ab', 'ba'] as const;
-const severest: readonly FailureKind[] = ['state', 'hangs', 'raises', 'answers'];
 /** What these hold is the same wherever the calls run. */
 const clusterWide: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock'];
 
@@ -42,6 +43,8 @@ export class Examination {
   #touchesMemory = false;
   #localPauses = true;
   #keepsMemory = false;
+  /** The most harmful failure of an interleaving so far, and how it is reported. */
+  #worst: (Failed & { readonly reported: RaceFailure }) | undefined;
   readonly #explored: NodeCount[] = [];
   readonly #accepted = new Set<FailureKind>();
   readonly #notes = new Set<string>();
@@ -84,10 +87,11 @@ export class Examination {
     const agree = !compares || (await this.#compareNodes());
     if (agree) await this.#explore(main);
     // On the database alone, a race shows on one node as it does on two.
-    const isFound = agree && this.failures.length > 0;
+    const isFound = agree && this.#isHarmFound();
     if (compares && !isFound && this.#touchesMemory && this.#localPauses) await this.#explore(1);
 
-    if (this.failures.length > 0) return;
+    if (this.failures.some(({ severity }) => severity !== 'info')) return;
+    this.stage.checkCompared();
     if (this.#unfollowed > this.#schedules) this.doubt ??= 'most schedules could not be followed: the calls take different steps each time';
     if (!sharesState(this.#history.runs))
       throw new NothingShared(
@@ -136,7 +140,7 @@ export class Examination {
     const second = await this.#serial(nodes);
     this.#keepsMemory = shapeOf(first) === shapeOf(second) && !first.some(isRefusedFirst);
     if (this.#keepsMemory) return second;
-    [this.#history, this.#schedules] = [this.stage.history, 0];
+    [this.#history, this.#schedules] = [withoutRuns(this.#history), 0];
     return this.#serial(nodes);
   }
 
@@ -169,7 +173,7 @@ export class Examination {
     for (const nodes of [1, 2] as const) for (const round of rounds) round.push(...(await this.#inOrders(nodes, orders, true)));
     this.#keepsMemory = keptMemory;
     const quick = this.#history.runs;
-    this.#history = withRuns(this.stage.history, rounds.flat());
+    this.#history = withRuns(withoutRuns(this.#history), rounds.flat());
     const verdict = nodesAgree(this.#history);
     if (verdict.status === 'unknown') this.doubt = verdict.reason;
     const outcomes = outcomesOf(this.#history);
@@ -196,10 +200,9 @@ export class Examination {
     const isSymmetric = JSON.stringify(a) === JSON.stringify(b) && areNodesAlike;
     this.#explored.push(nodes);
     let level = firstSchedules(isSymmetric ? serial.slice(0, 1) : serial);
-    let worst: Failed | undefined;
     let switches = 0;
     const most = asked ?? (optional ? 1 : 2);
-    while (switches < most && !worst && (asked !== undefined || switches === 0 || level.length <= mostOptionalSchedules)) {
+    while (switches < most && !this.#isHarmFound() && (asked !== undefined || switches === 0 || level.length <= mostOptionalSchedules)) {
       const next: Schedule[] = [];
       for (const [index, schedule] of level.entries()) {
         if (this.#schedules >= this.limits.schedules)
@@ -211,23 +214,46 @@ export class Examination {
         if (run.followed) this.#schedules++;
         else this.#unfollowed++;
         if (run.followed && switches + 1 < most) next.push(...successors(schedule, run.steps));
-        const verdict = await this.#judge(run);
-        if (verdict.status === 'pass' && verdict.because === 'details')
-          this.#notes.add('In some schedules the answers differ in their details.');
-        if (verdict.status === 'pass' || (verdict.status === 'fail' && this.#isAccepted(verdict))) continue;
-        // After a wrong answer the search goes on, since another schedule may also damage the state.
-        if (verdict.status === 'fail' && worst && severest.indexOf(verdict.kind) >= severest.indexOf(worst.kind)) continue;
-        const confirmed = await this.#confirm(run);
-        if (!confirmed) continue;
-        if (worst) this.failures.pop();
-        worst = confirmed;
-        this.failures.push(describeFailure('schedule', worst, this.scenario, this.stage.names));
-        if (worst.kind === 'state' || worst.kind === 'hangs') return;
+        await this.#consider(run);
+        // Without rows there is no telling one wrong state from another, and each hang takes long.
+        if (this.#worst?.kind === 'hangs' || (this.#worst?.kind === 'state' && !this.stage.hasDatabase)) return;
       }
       switches++;
       level = next;
     }
     this.#switches.push(switches);
+  }
+
+  #isHarmFound(): boolean {
+    return this.#worst !== undefined && !isHarmless(this.#worst.harm);
+  }
+
+  /** Keeps the failure of a run if it is the worst so far, so that a harmless one hides no other. */
+  async #consider(run: Run): Promise<void> {
+    let verdict = await this.#judge(run);
+    if (verdict.status === 'fail' && verdict.kind === 'state' && this.#ignoreTies(verdict)) verdict = await this.#judge(run);
+    if (verdict.status === 'pass' && verdict.because === 'details')
+      this.#notes.add('In some schedules the answers differ in their details.');
+    const isWorse = ({ harm }: Failed) => harm > (this.#worst?.harm ?? 0);
+    if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
+    const confirmed = await this.#confirm(run);
+    if (!confirmed || !isWorse(confirmed)) return;
+    if (this.#worst) this.failures.splice(this.failures.indexOf(this.#worst.reported), 1);
+    this.#worst = { ...confirmed, reported: describeFailure('schedule', confirmed, this.scenario, this.stage.names) };
+    this.failures.push(this.#worst.reported);
+    this.failures.sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
+  }
+
+  /** Returns whether there was a tie. */
+  #ignoreTies(failed: Failed): boolean {
+    const ties = tiesOf(this.#history, failed.run);
+    for (const tie of ties) {
+      const name = `${tie.table}.${tie.column}`;
+      this.failures.push(describeTie(tie, failed, this.scenario, this.stage.names));
+      this.#notes.add(`Not compared after two rows had one value in it: ${name}.`);
+      this.#history = { ...this.#history, ignore: [...this.#history.ignore, name] };
+    }
+    return ties.length > 0;
   }
 
   async #judge(run: Run, careful = false): Promise<Verdict> {
@@ -245,14 +271,18 @@ export class Examination {
     const { nodes } = suspect;
     const earlier = await this.#inOrders(nodes, orders, true);
     this.#history = withRuns(this.#history, earlier);
-    if ((await this.#judge(suspect)).status === 'pass') return undefined;
+    const suspicion = await this.#judge(suspect);
+    if (suspicion.status === 'pass' || (suspicion.status === 'fail' && suspicion.harm <= (this.#worst?.harm ?? 0))) return undefined;
 
     const prefix = suspect.steps.map(({ actor }) => actor);
     const isHang = sides.some((side) => 'timeout' in (suspect.answers[side] ?? {}));
     const again: Run[] = [];
     while (again.length < (isHang ? 1 : replays)) again.push(await this.#run({ nodes, prefix }, true));
     const kept = this.#history.runs.filter((run) => run.nodes !== nodes);
-    this.#history = withRuns(this.stage.history, [...kept, ...earlier, ...(await this.#inOrders(nodes, orders, true))]);
+    this.#history = withRuns(withoutRuns(this.#history), [...kept, ...earlier, ...(await this.#inOrders(nodes, orders, true))]);
+    // What each call does alone shows whether an update is lost.
+    if (suspicion.status === 'fail' && suspicion.kind === 'state')
+      this.#history = withRuns(this.#history, await this.#inOrders(nodes, ['', 'a', 'b'], true));
     const verdicts: Verdict[] = [];
     for (const run of again) verdicts.push(await this.#judge(run, true));
 
@@ -270,6 +300,7 @@ export class Examination {
 }
 
 const withRuns = (history: History, runs: readonly Run[]): History => ({ ...history, runs: [...history.runs, ...runs] });
+const withoutRuns = (history: History): History => ({ ...history, runs: [] });
 
 /** Throws if a call or `observe` raises in every serial order. */
 function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded: boolean): void {
@@ -282,7 +313,9 @@ function checkRunnable(serial: readonly Run[], names: Stage['names'], isRecorded
     const [first] = answers;
     if (!first || answers.some((answer) => 'value' in answer)) continue;
     throw new ScenarioError(
-      'raised' in first ? `${name} raises in every serial order. ${advice}\n\n    ${first.message}` : `${name} does not return.`,
+      'raised' in first
+        ? `${name} raises in every serial order. ${advice}\n\n    ${createHider(serial)(first.message)}`
+        : `${name} does not return.`,
     );
   }
 }

@@ -1,100 +1,144 @@
-/** A confirmed failure as it is reported: its rule, its message, the line of the write and its steps. */
+/** A confirmed failure as it is reported: its rule, its message, the place of its cause and its steps. */
 
 import type { Place } from '../history/place';
-import type { Frame, Run, Side, Step, Store } from '../history/race';
+import type { Frame, Run, Side, Step } from '../history/race';
+import type { Tie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
+import { createHider, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
 import { acceptedKinds } from './accepted';
+import { type Cause, causeOf, localWritesFirst, type StaleRead, staleReadOf, writesFirst } from './culprit';
 import { raceFileOf } from './race-file';
-import type { RaceFailure, ShownStep } from './result';
+import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
 
 type Names = Readonly<Record<Side, string>>;
-
-const nodeLocal: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
+type Oracle = 'nodes' | 'schedule';
 
 /** `oracle` is `nodes` for a serial order that differs on two nodes, and `schedule` for an interleaving. */
-export function describeFailure(oracle: 'nodes' | 'schedule', failed: Failed, scenario: Scenario, names: Names): RaceFailure {
-  const { run, kind } = failed;
-  const steps = run.steps.filter(isOperation);
-  // On two nodes a recorded scenario is judged by rows, so a broadcast or a restart that follows the write is not the culprit.
-  const statements = scenario.a.kind === 'recorded' && run.nodes === 2 ? steps.filter(({ store }) => store === 'sql') : [];
-  const ranked =
-    oracle === 'nodes' ? localWritesFirst(steps) : [...staleWritesFirst(statements).filter(isWrite), ...staleWritesFirst(steps)];
-  const frames = ranked.flatMap(({ stack }) => stack);
-  const frame = frames.find(({ own }) => own) ?? frames[0];
-  const place = frame ? placeOf(frame) : (scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 });
-  const raceFile = raceFileOf({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, names);
+export function describeFailure(
+  oracle: Oracle,
+  failed: Failed,
+  scenario: Scenario & { readonly revealsRaceFile?: boolean },
+  names: Names,
+): RaceFailure {
+  const { run, kind, harm } = failed;
+  const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
+  const { message, ...problem } = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, evidence.calls);
+  const raceFile = raceFileOf({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls);
   return {
-    ...(oracle === 'nodes' ? nodesProblem(names) : scheduleProblem(failed, names)),
-    kind,
-    place,
-    nodes: run.nodes,
-    calls: names,
-    steps: steps.map(shownStep),
+    ...problem,
+    message: message + cause,
+    rank: -harm,
+    ...evidence,
     differences: [...failed.differences, ...exceptions(run)],
     ...(raceFile && { raceFile }),
+    ...(raceFile && !scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }),
   };
 }
 
-type Problem = Pick<RaceFailure, 'rule' | 'severity' | 'message' | 'rank'>;
+/** It has no race file, since that would pass. */
+export function describeTie({ table, column, value }: Tie, failed: Failed, scenario: Scenario, names: Names): RaceFailure {
+  const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
+  return {
+    rule: 'race-ordering-tie',
+    severity: 'info',
+    message: `${racing(evidence.calls)}: two \`${table}\` rows get \`${column}\` ${value}, so their order is undefined.${cause}`,
+    rank: 0,
+    ...evidence,
+    differences: failed.differences.filter((line) => line.startsWith(`${table}.${column}`)),
+  };
+}
+
+function evidenceOf(oracle: Oracle, { run, kind, written }: Failed, scenario: Scenario, names: Names) {
+  const steps = run.steps.filter(isOperation);
+  const isRecorded = scenario.a.kind === 'recorded';
+  const frames = (oracle === 'nodes' ? localWritesFirst(steps) : writesFirst(steps, isRecorded && run.nodes === 2)).flatMap(
+    ({ stack }) => stack,
+  );
+  const frame = frames.find(({ own }) => own) ?? frames[0];
+  const write = frame ? placeOf(frame) : (scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 });
+  const stale = oracle === 'schedule' && kind !== 'hangs' ? staleReadOf(steps) : undefined;
+  const cause = stale && causeOf(stale, written);
+  const place = cause ? placeOf(cause.frame) : write;
+  return {
+    kind,
+    place,
+    ...((place.path !== write.path || place.line !== write.line) && { write }),
+    cause: stale && cause ? ` ${causeText(stale, cause, isRecorded)}` : '',
+    nodes: run.nodes,
+    calls: { a: maskSource(names.a), b: maskSource(names.b) },
+    steps: steps.map(shownStep),
+  };
+}
+
+function causeText({ read, write }: StaleRead, { argument }: Cause, isRecorded: boolean): string {
+  const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
+  if (!argument && read.effect !== 'read')
+    return `The other call runs between \`${read.label}\` here and ${write ? `\`${write.label}\`` : 'the next step'}.`;
+  if (!argument) return `What is read here is stale ${when}.`;
+  const loader = isRecorded ? 'Netsplit loads it before the call, as a caller would' : 'it is loaded before the call';
+  return `This line uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
+}
+
+type Problem = Pick<RaceFailure, 'rule' | 'severity' | 'message'>;
+
+const racing = ({ a, b }: Names): string => `${a} races with ${a === b ? 'itself' : b}`;
 
 function nodesProblem({ a, b }: Names): Problem {
   const subject = a === b ? `${a} behaves` : `${a} and ${b} behave`;
   return {
     rule: 'race-nodes-differ',
     severity: 'error',
-    rank: 1,
     message: `${subject} differently on two nodes than on one, even without an overlap.`,
   };
 }
 
-function scheduleProblem({ kind, bothSucceed, run }: Failed, { a, b }: Names): Problem {
-  const problem = (rule: string, severity: Problem['severity'], rank: number, effect: string): Problem => ({
+function scheduleProblem({ kind, bothSucceed, effect, run }: Failed, names: Names): Problem {
+  const problem = (rule: string, severity: Problem['severity'], what: string): Problem => ({
     rule,
     severity,
-    rank,
-    message: `${a} races with ${a === b ? 'itself' : b}: ${effect}.`,
+    message: `${racing(names)}: ${what}.`,
   });
-  if (bothSucceed) return problem('race-not-serializable', 'error', 0, 'both calls succeed, but in any serial order one is refused');
-  if (kind === 'state') return problem('race-not-serializable', 'error', 1, 'no serial order leaves this state');
-  if (kind === 'hangs') return problem('race-call-fails', 'error', 2, 'a call never returns, but in any serial order both do');
-  if (kind === 'answers') return problem('race-not-serializable', 'warning', 4, 'no serial order gives these answers');
+  if (bothSucceed)
+    return problem(
+      'race-not-serializable',
+      'error',
+      `both calls succeed, but in any serial order one is refused${effect ? `; ${effect}` : ''}`,
+    );
+  if (effect) return problem('race-not-serializable', 'error', effect);
+  if (kind === 'hangs') return problem('race-call-fails', 'error', 'a call never returns, but in any serial order both do');
+  if (kind === 'answers') return problem('race-not-serializable', 'warning', 'no serial order gives these answers');
   const [name] = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [answer.raised] : []));
   const how = name === 'exit' || name === 'throw' ? `${name}s` : `raises ${name}`;
-  return problem('race-call-fails', 'warning', 3, `a call ${how}, which it does in no serial order`);
-}
-
-const isWrite = ({ effect }: Step): boolean => effect === 'write';
-const mayWrite = ({ effect, label }: Step): boolean => effect === 'message' && !/^(?:COMMIT|ROLLBACK)$/.test(label);
-
-/** The likeliest culprits first: a write of the interrupted call after the other has run, then the last write before. */
-function staleWritesFirst(steps: readonly Step[]): readonly Step[] {
-  const interruption = steps.findIndex(({ side }) => side !== steps[0]?.side);
-  const [before, after] = interruption < 0 ? [[], steps] : [steps.slice(0, interruption).reverse(), steps.slice(interruption)];
-  const resumed = after.filter(({ side }) => side === steps[0]?.side);
-  const all = [...resumed, ...before, ...after];
-  return [...resumed.filter(isWrite), ...resumed.filter(mayWrite), ...all.filter(isWrite), ...all.filter(mayWrite), ...all];
-}
-
-function localWritesFirst(steps: readonly Step[]): readonly Step[] {
-  const latest = [...steps].reverse();
-  const writes = latest.filter(isWrite);
-  return [...writes.filter(({ store }) => nodeLocal.includes(store)), ...latest.filter(mayWrite), ...writes, ...latest];
+  return problem('race-call-fails', 'warning', `a call ${how}, which it does in no serial order`);
 }
 
 const placeOf = ({ path, line }: Frame): Place => ({ path, line });
 
-function shownStep({ side, node, process, label, stack: [frame] }: Step): ShownStep {
-  return { side, node: sides[node] ?? 'a', ...(process !== null && { process }), label, ...(frame && { place: placeOf(frame) }) };
+function shownStep({ side, node, process, label, uses, stack: [frame] }: Step): ShownStep {
+  return {
+    side,
+    node: sides[node] ?? 'a',
+    ...(process !== null && { process }),
+    label: uses ? `${label} (loads an argument)` : label,
+    ...(frame && { place: placeOf(frame) }),
+  };
 }
 
-function exceptions({ answers }: Run): readonly string[] {
+function exceptions(run: Run): readonly string[] {
+  const hide = createHider([run]);
   return sides.flatMap((side) => {
-    const answer = answers[side];
+    const answer = run.answers[side];
     if (!answer || !('raised' in answer)) return [];
     const [frame] = answer.stack;
-    return [`call ${side}${frame ? ` at ${frame.path}:${frame.line}` : ''}: ${answer.message.replace(/\s+/g, ' ').slice(0, 200)}`];
+    return [`call ${side}${frame ? ` at ${frame.path}:${frame.line}` : ''}: ${hide(answer.message.replace(/\s+/g, ' ')).slice(0, 200)}`];
   });
+}
+
+/** A recorded setup has all rows of its test. */
+function holdsSecrets(text: string, { setup }: Scenario, run: Run): boolean {
+  if (maskSource(text) !== text || secretsOf([run]).some((secret) => text.includes(secret))) return true;
+  return setup?.kind === 'recorded' && secretsOf([{ ...run, rows: {} }]).length > 0;
 }

@@ -19,8 +19,10 @@ export interface RaceFailure {
   readonly severity: Severity;
   readonly kind: FailureKind;
   readonly message: string;
-  /** The write. */
+  /** The read or the check that went stale; without one, the write. */
   readonly place: Place;
+  /** The write that acts on the stale read, if it is at another place. */
+  readonly write?: Place;
   readonly nodes: NodeCount;
   readonly calls: Readonly<Record<Side, string>>;
   readonly steps: readonly ShownStep[];
@@ -29,4 +31,6 @@ export interface RaceFailure {
   readonly rank: number;
   /** Absent if the arguments of a recorded call cannot be written down. */
   readonly raceFile?: { readonly name: string; readonly text: string };
+  /** The race file holds secrets, so it may be saved but not put into a report. */
+  readonly raceFileWithheld?: true;
 }

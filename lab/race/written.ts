@@ -1,5 +1,6 @@
 /** Scenarios that the user wrote: on the command line, or in race files. */
 import { request } from '../nodes/protocol';
+import { maskSource } from '../oracles/race/secrets';
 import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
 import type { Planner } from './race';
 import type { FailureKind, Scenario, Source } from './scenario';
@@ -23,7 +24,14 @@ interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'observe', Text>> {
 
 const parse = request<{ text: string }, Parsed<Race>>('Netsplit.Race.RaceFile', 'parse');
 
-const oneLine = ({ text }: Source): string => text.trim().replace(/\s+/g, ' ');
+const oneLine = ({ text }: Source): string => maskSource(text.trim().replace(/\s+/g, ' '));
+
+/** Calls that differ only in a secret have one name. */
+function withDistinctIds(scenarios: readonly Scenario[]): readonly Scenario[] {
+  return scenarios.map((scenario, index) =>
+    scenarios.findIndex(({ id }) => id === scenario.id) === index ? scenario : { ...scenario, id: `${scenario.id} (${index + 1})` },
+  );
+}
 
 /** Every pair of the calls, and each call with itself. */
 function allPairs(calls: readonly Source[]): readonly (readonly [Source, Source])[] {
@@ -41,7 +49,7 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
     const parts = { ...(setup !== undefined && { setup: source(setup) }), ...(observe !== undefined && { observe: source(observe) }) };
     return { id: name, name, a: first, b: second, ...parts, isOfList: pairs.length > 1 };
   });
-  return async () => ({ scenarios });
+  return async () => ({ scenarios: withDistinctIds(scenarios) });
 }
 
 export const findRaceFiles = (root: string) => findFiles('race', root);
@@ -54,7 +62,8 @@ export function planFiles(files: readonly FileArgument[]): Planner {
       const { shown, prelude, blocks } = await readWritten('race', lab.project.root, file, async (text) =>
         (await node()).call(parse, { text }),
       );
-      for (const scenario of blocks.flatMap((race) => scenariosOf(race, prelude, shown))) scenarios.set(scenario.id, scenario);
+      for (const scenario of blocks.flatMap((race) => withDistinctIds(scenariosOf(race, prelude, shown))))
+        scenarios.set(scenario.id, scenario);
     }
     return { scenarios: [...scenarios.values()] };
   };

@@ -40,7 +40,7 @@ test('a race is answered briefly with its steps, after progress', async (t) => {
     { onprogress: ({ message = '' }) => messages.push(message) },
   );
   assert.ok(!failed, text);
-  assert.match(text, /^lib\/polls\/tally\.ex:24: error\[race-not-serializable\] Polls\.vote\/2 races with itself/);
+  assert.match(text, /^lib\/polls\/tally\.ex:23: error\[race-not-serializable\] Polls\.vote\/2 races with itself/);
   assert.deepEqual(text.match(/[ab]: :ets\.\w+/g), ['a: :ets.lookup', 'b: :ets.lookup', 'b: :ets.insert', 'a: :ets.insert']);
   assert.match(text, /observe: 1; in a serial order: 2\n1 finding\. Scenarios: 1 failed\./);
   assert.ok(text.split(/\s+/).length <= 150, text);
@@ -49,7 +49,7 @@ test('a race is answered briefly with its steps, after progress', async (t) => {
 
 test('race files run', async (t) => {
   const { race } = await connect(t);
-  assert.match((await race({ files: ['test/netsplit/polls.race.exs:3'] })).text, /^lib\/polls\/tally\.ex:24: error/);
+  assert.match((await race({ files: ['test/netsplit/polls.race.exs:3'] })).text, /^lib\/polls\/tally\.ex:23: error/);
 });
 
 test('a run that cannot tell is an error with the cause', async (t) => {

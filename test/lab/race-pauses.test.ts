@@ -1,4 +1,4 @@
-/** Each kind of pause shows its bug, at the line of the write, and passes the fix. Correct code that looks odd passes too. */
+/** Each kind of pause shows its bug, at the line of the stale read, and passes the fix. Correct code that looks odd passes too. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -39,7 +39,7 @@ test('state in memory and in Redis', async (t) => {
   const { status, stdout, stderr } = await netsplit(root, ['race', '--format', 'json'], { env: { REDIS_PORT: `${redis.port}` } });
   assert.equal(status, 1, stderr);
   const { scenarios } = JSON.parse(stdout);
-  const { actual, expected } = verdicts(scenarios, 'lib/memory.ex', fixture('memory.ex'));
+  const { actual, expected } = verdicts(scenarios, 'lib/memory.ex', fixture('memory.ex'), ['two nodes', 'PubSub']);
   assert.equal(actual.length, 35);
   assert.deepEqual(actual, expected);
 });
@@ -85,7 +85,10 @@ test('SQL', async (t) => {
   assert.equal(actual.length, 10);
   assert.deepEqual(actual, expected);
   const [, lastItem, webhook] = findings;
-  assert.equal(lastItem.message, 'Shop.buy/2 races with itself: both calls succeed, but in any serial order one is refused.');
+  assert.match(
+    lastItem.message,
+    /^Shop\.buy\/2 races with itself: both calls succeed, but in any serial order one is refused; two `orders` rows where/,
+  );
   assert.deepEqual(
     lastItem.race.steps.map(({ side, label }: { side: string; label: string }) => `${side} ${label}`),
     ['a SELECT items', 'b SELECT items', 'b UPDATE items', 'b INSERT orders', 'a UPDATE items', 'a INSERT orders'],

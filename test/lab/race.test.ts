@@ -55,11 +55,11 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   );
   assert.equal(
     shown.stdout,
-    `error[race-not-serializable]: Bank.deposit/3 races with itself: no serial order leaves this state.
-  --> lib/bank.ex:13:5
+    `error[race-not-serializable]: Bank.deposit/3 races with itself: one of two updates is lost (\`observe\` returns 5 instead of 10). What is read here is stale by the time of \`Agent.update\`.
+  --> lib/bank.ex:12:5
    |
-13 |     Agent.update(account, fn _ -> balance + amount end)
-   |     ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+12 |     balance = balance(account)
+   |     ^^^^^^^^^^^^^^^^^^^^^^^^^^
 
      node a                         node b
   1  Agent.get     lib/bank.ex:9
@@ -88,7 +88,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
     );
   });
 
-  await t.test('a comment suppresses it, and `check` accepts the comment and the configuration', async () => {
+  await t.test('a comment at the write suppresses it, and `check` accepts the comment and the configuration', async () => {
     const comment = '# netsplit:disable-for-next-line race-not-serializable -- one teller\n';
     writeProject({ 'lib/bank.ex': bank(comment + lostUpdate), '.netsplit.json': '{ "rules": { "race-call-fails": "hint" } }' }, root);
     const suppressed = await race();
@@ -138,7 +138,7 @@ test('a race in a race file and in a dependency, a deadlock, and the severity fr
     deadlock: 'a Bank.transfer(:x, :y)\nb Bank.transfer(:y, :x)\nnodes 2',
   });
   const { stdout } = await race(file, '--call-timeout', '2s', '--format', 'concise', '--rule', 'race-call-fails=info');
-  assert.match(stdout, /^races\/more\.race\.exs:7:1: error\[race-not-serializable\] /m);
+  assert.match(stdout, /^races\/more\.race\.exs:3:1: error\[race-not-serializable\] /m);
   assert.match(stdout, /^deps\/meter\/lib\/meter\.ex:3:5: error\[race-not-serializable\] Meter\.count\/1 /m);
   assert.match(stdout, /^lib\/bank\.ex:16:3: info\[race-call-fails\] .* a call never returns/m);
 });

@@ -30,8 +30,8 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   );
   const [raced = '', checked = '', , passed = ''] = runs.map(({ stdout }) => stdout);
   assert.equal(raced.slice(0, failure.length), failure);
-  const [, place] = /--> (\S+)/.exec(raced) ?? [];
-  assert.ok(checked.startsWith(`${place}: warning[ets-read-modify-write]`), checked);
+  const [, write] = /:ets\.insert .* (\S+)\n/.exec(raced) ?? [];
+  assert.match(checked, new RegExp(`^${write}:\\d+: warning\\[ets-read-modify-write]`));
   assert.match(readFileSync(path.join(cwd, 'examples/polls/lib/polls/tally.ex'), 'utf8'), /:ets\.update_counter\(/);
   assert.match(pass, /^No findings/);
   assert.equal(passed.slice(0, pass.length), pass);

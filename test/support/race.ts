@@ -31,18 +31,23 @@ interface JsonScenario {
   readonly name: string;
   readonly status: string;
   readonly reason?: string;
-  readonly failures: readonly { readonly path: string; readonly line: number }[];
+  readonly failures: readonly { readonly path: string; readonly line: number; readonly write?: { readonly line: number } }[];
 }
 
-/** What became of each race, and what should have: `bug: NAME` fails at the line that ends in `# NAME`, and all others pass. */
-export function verdicts(scenarios: readonly JsonScenario[], file: string, source: string) {
+/**
+ * What became of each race, and what should have: `bug: NAME` writes at the line that ends in `# NAME`, and all others pass.
+ * It is reported at the read in the line above, unless it is one of `withoutRead`.
+ */
+export function verdicts(scenarios: readonly JsonScenario[], file: string, source: string, withoutRead: readonly string[] = []) {
   const lineOf = (name: string) => source.split('\n').findIndex((line) => line.endsWith(` # ${name}`)) + 1;
+  const linesOf = (name: string) => (withoutRead.includes(name) ? [lineOf(name)] : [lineOf(name) - 1, lineOf(name)]);
   return {
     actual: scenarios.map(
-      ({ name, status, reason, failures: [first] }) => `${name} ${status}${first ? ` at ${first.path}:${first.line}` : (reason ?? '')}`,
+      ({ name, status, reason, failures: [first] }) =>
+        `${name} ${status}${first ? ` at ${first.path}:${[first.line, first.write?.line ?? []].flat()}` : (reason ?? '')}`,
     ),
     expected: scenarios.map(({ name }) =>
-      name.startsWith('bug: ') ? `${name} failed at ${file}:${lineOf(name.slice(5))}` : `${name} passed`,
+      name.startsWith('bug: ') ? `${name} failed at ${file}:${linesOf(name.slice(5))}` : `${name} passed`,
     ),
   };
 }

@@ -75,11 +75,11 @@ test('recorded calls that both get the last item are reported and saved as faili
     assert.ok(verdict.status === 'fail' && verdict.kind === 'answers');
     return verdict;
   };
-  const call = { kind: 'recorded', text: 'Shop.buy(1)' };
+  const call = { kind: 'recorded', function: 'buy', text: 'Shop.buy(1)' };
   const scenario = { id: 'buy', name: 'buy', a: call, b: call } as unknown as Scenario;
   assert.equal(isAccepted(scenario, failure('UPDATE items')), false);
   assert.equal(isAccepted(scenario, failure('UPDATE items', stock(0))), true);
-  assert.equal(isAccepted(scenario, failure('DELETE items')), true);
+  assert.equal(isAccepted(scenario, failure('DELETE items', stock(0))), true);
   assert.equal(isAccepted({ ...scenario, accept: ['answers'] }, failure('UPDATE items')), true);
   const { raceFile } = describeFailure('schedule', failure('UPDATE items'), scenario, { a: 'Shop.buy/1', b: 'Shop.buy/1' });
   assert.deepEqual(raceFile?.text.match(/accept :\w+/g), ['accept :hangs', 'accept :raises']);
@@ -184,7 +184,7 @@ const source = (text: string) => ({ kind: 'source', text }) as const;
 const scenario: Scenario = { id: 'x', name: 'x', a: source('Shop.buy(id)'), b: source('Shop.buy(id)') };
 const names = { a: 'Shop.buy/1', b: 'Shop.buy/1' };
 
-test('a failure points at the write that acts on the stale read', () => {
+test('a failure points at the stale read, and has the write that acts on it', () => {
   const steps = [
     step('a', 'INSERT logs', 'write', 2),
     step('a', 'SELECT items', 'read', 3),
@@ -195,9 +195,18 @@ test('a failure points at the write that acts on the stale read', () => {
   const known = history([run('ab', ok, error('sold_out'), stock(0)), run('ba', error('sold_out'), ok, stock(0))]);
   const verdict = serializable(known, run(undefined, ok, ok, stock(-1), { steps }));
   assert.ok(verdict.status === 'fail');
-  const { place, message, differences } = describeFailure('schedule', verdict, scenario, names);
-  assert.deepEqual(place, { path: 'lib/shop.ex', line: 4 });
-  assert.equal(message, 'Shop.buy/1 races with itself: both calls succeed, but in any serial order one is refused.');
+  const { place, write, message, differences } = describeFailure('schedule', verdict, scenario, names);
+  assert.deepEqual(
+    [place, write],
+    [
+      { path: 'lib/shop.ex', line: 3 },
+      { path: 'lib/shop.ex', line: 4 },
+    ],
+  );
+  assert.equal(
+    message,
+    'Shop.buy/1 races with itself: both calls succeed, but in any serial order one is refused; `items.stock` is -1 where any serial order leaves 0. What is read here is stale by the time of `UPDATE items`.',
+  );
   assert.deepEqual(differences, ['items.stock: -1; in a serial order: 0', 'call b: :ok; in a serial order: {:error, :sold_out}']);
 });
 

@@ -5,7 +5,7 @@ import type { Asked } from '../../../core/lint/configuration';
 import { labRule } from '../../../core/lint/lab-rules';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
-import { parseDirectives } from '../../../core/lint/suppression';
+import { type Directive, parseDirectives } from '../../../core/lint/suppression';
 import type { Range } from '../../../core/text/positions';
 import type { Place } from '../../../lab/history/place';
 import { targetOf } from '../files';
@@ -28,6 +28,8 @@ export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
   readonly source: S;
   /** Its steps that are in the user's code. */
   readonly related: readonly { readonly message: string; readonly place: Place }[];
+  /** Where it used to be reported. Suppression comments and baselines apply there too. */
+  readonly formerPlace?: Place | undefined;
 }
 
 export interface LabFinding<F extends LabFailure, S> extends LintFinding {
@@ -64,8 +66,22 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
   const settingsOf = async (file: string) =>
     (await targetOf({ file: path.resolve(root, file), shown: shown(file), named: true }, workspace, asked, cwd)).settings;
 
+  const directiveAt = async (place: Place, rule: string) => {
+    const settings = await settingsOf(place.path);
+    const facts = workspace.projects.sourceOf(settings.root, settings.path, documentAt(place.path).text).facts();
+    return parseDirectives(facts).find(({ rules, covers }) => covers(rangeOf(place).start) && rules.some(({ id }) => id === rule));
+  };
+  const directives = new Map<Occurrence, Directive | undefined>();
+  for (const occurrence of occurrences) {
+    const { failure, formerPlace } = occurrence;
+    directives.set(
+      occurrence,
+      (await directiveAt(failure.place, failure.rule)) ?? (formerPlace && (await directiveAt(formerPlace, failure.rule))),
+    );
+  }
+
   const files = new Map<string, { path: string; findings: LintFinding[]; suppressed: Suppressed[] }>();
-  for (const group of grouped(occurrences)) {
+  for (const group of grouped(occurrences, (occurrence) => directives.get(occurrence) !== undefined)) {
     const [{ failure, related: steps }] = group;
     const { place, message } = failure;
     const rule = labRule(failure.rule);
@@ -76,9 +92,18 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
     if (!rule || level === 'off' || own.isExcluded) continue;
     const related = steps.map((step) => ({ message: step.message, path: shown(step.place.path), range: rangeOf(step.place) }));
     const range = rangeOf(place);
-    const finding: LabFinding<LabFailure, unknown> = { rule, severity: level, message, range, related, failure, occurrences: group };
-    const facts = workspace.projects.sourceOf(own.root, own.path, documentAt(place.path).text).facts();
-    const directive = parseDirectives(facts).find(({ rules, covers }) => covers(range.start) && rules.some(({ id }) => id === rule.id));
+    const formerPlaces = group.map(({ formerPlace = place }) => ({ path: shown(formerPlace.path), range: rangeOf(formerPlace) }));
+    const finding: LabFinding<LabFailure, unknown> = {
+      rule,
+      severity: level,
+      message,
+      range,
+      related,
+      formerPlaces,
+      failure,
+      occurrences: group,
+    };
+    const directive = directives.get(group[0]);
     const file = files.get(place.path) ?? { path: shown(place.path), findings: [], suppressed: [] };
     files.set(place.path, file);
     if (directive) file.suppressed.push({ ...finding, ...(directive.reason !== undefined && { reason: directive.reason }) });
@@ -88,11 +113,14 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
   return { results: [...files.values()].sort(byPath), documents };
 }
 
-function grouped(occurrences: readonly Occurrence[]): Iterable<readonly [Occurrence, ...Occurrence[]]> {
+function grouped(
+  occurrences: readonly Occurrence[],
+  isSuppressed: (occurrence: Occurrence) => boolean,
+): Iterable<readonly [Occurrence, ...Occurrence[]]> {
   const groups = new Map<string, [Occurrence, ...Occurrence[]]>();
   for (const occurrence of occurrences) {
     const { rule, place } = occurrence.failure;
-    const key = [rule, place.path, place.line].join('\0');
+    const key = [rule, place.path, place.line, isSuppressed(occurrence)].join('\0');
     if (!groups.get(key)?.push(occurrence)) groups.set(key, [occurrence]);
   }
   return groups.values();
@@ -103,8 +131,8 @@ const mostLines = 1_000_000;
 /** A source that is missing or too short is padded with empty lines, so that its places keep their line numbers. */
 function documentsOf({ root, occurrences, isSaved }: Occurrences, disk: RunWorkspace['disk'], shown: Shown): Map<string, Document> {
   const lastLines = new Map<string, number>();
-  for (const { failure, related } of occurrences) {
-    for (const { place } of [failure, ...related]) {
+  for (const { failure, related, formerPlace = failure.place } of occurrences) {
+    for (const { place } of [failure, ...related, { place: formerPlace }]) {
       const file = path.resolve(root, place.path);
       lastLines.set(file, Math.min(Math.max(lastLines.get(file) ?? 1, place.line), mostLines));
     }

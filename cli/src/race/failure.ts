@@ -50,6 +50,12 @@ function columns({ steps, nodes }: Pick<RaceFailure, 'steps' | 'nodes'>, shown: 
   ];
 }
 
-export function jsonFailure({ place, steps, rank: _, ...rest }: RaceFailure, shown: Shown): object {
-  return { ...rest, ...jsonPlace(place, shown), steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })) };
+export function jsonFailure({ place, write, steps, rank: _, raceFile, ...rest }: RaceFailure, shown: Shown): object {
+  return {
+    ...rest,
+    ...(raceFile && !rest.raceFileWithheld && { raceFile }),
+    ...jsonPlace(place, shown),
+    ...(write && { write: jsonPlace(write, shown) }),
+    steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
+  };
 }

@@ -9,14 +9,16 @@ export const raceFindingsOf = labFindingsOf<RaceFailure, ScenarioResult>;
 
 export function occurrencesOf({ results }: RaceReport): readonly Occurrence<RaceFailure, ScenarioResult>[] {
   return results
-    .flatMap((source) => source.failures.map((failure) => ({ failure, source, related: relatedOf(failure) })))
+    .flatMap((source) => source.failures.map((failure) => ({ failure, source, related: relatedOf(failure), formerPlace: failure.write })))
     .sort((a, b) => a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);
 }
 
-function relatedOf({ steps, nodes }: RaceFailure): Occurrence['related'] {
-  return steps.flatMap(({ side, node, label, place }, index) =>
+function relatedOf({ steps, nodes, write }: RaceFailure): Occurrence['related'] {
+  const related = steps.flatMap(({ side, node, label, place }, index) =>
     place ? [{ message: `Step ${index + 1}, call ${side}${nodes === 2 ? ` on node ${node}` : ''}: ${label}`, place }] : [],
   );
+  const isStep = related.some(({ place }) => place.path === write?.path && place.line === write.line);
+  return write && !isStep ? [...related, { message: 'The write', place: write }] : related;
 }
 
 /** A recorded scenario that did not run is only counted. */

@@ -1,53 +1,141 @@
-/** How an outcome differs from an expected one, in words. */
+/** How an outcome differs from an expected one: a line for each difference, without secrets. */
 
 import { counted } from '../../../core/text/words';
+import { type Change, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
 import { type Outcome, sides } from './outcome';
+import { hidden, isSecretColumn, isTelling } from './secrets';
 
-const longestValue = 100;
+export interface Comparison {
+  readonly actual: Outcome;
+  readonly expected: Outcome;
+  readonly changes: readonly Change[];
+  /** Masks the secrets in a value. */
+  hide(text: string): string;
+}
+
+const longestValue = 80;
+const context = 20;
+const mostLines = 20;
 
 /** `where` names the expected outcome: "in a serial order". */
-export function differences(actual: Outcome, expected: Outcome, where: string): readonly string[] {
-  const line = (subject: string, got: string, wanted: string) =>
-    got === wanted ? [] : [`${subject} ${shortened(got, wanted)}; ${where}: ${shortened(wanted, got)}`];
-  const names = [...new Set([...Object.keys(actual.tables), ...Object.keys(expected.tables)])].sort();
-  const tables = names.flatMap((name) => {
-    const [got = [], wanted = []] = [actual.tables[name], expected.tables[name]];
-    if (got.length !== wanted.length) return line(`${name}:`, counted(got.length, 'row'), `${wanted.length}`);
-    const columns = Object.keys(got[0] ?? {}).flatMap((column) => {
-      const [mine, theirs] = [got, wanted].map((rows) => rows.map((row) => row[column] ?? '')) as [string[], string[]];
-      return line(`${name}.${column}:`, surplus(mine, theirs), surplus(theirs, mine));
-    });
-    const [mine, theirs] = [got, wanted].map((rows) => rows.map((row) => Object.values(row).join(' | '))) as [string[], string[]];
-    return columns.length > 0 ? columns : line(`${name}:`, surplus(mine, theirs), surplus(theirs, mine));
+export function differences(comparison: Comparison, where: string): readonly string[] {
+  const { actual, expected, hide } = comparison;
+  const line = (subject: string, got: string, wanted: string) => {
+    const [mine, theirs] = differingParts(got, wanted);
+    return `${subject}: ${mine}; ${where}: ${mine === theirs ? `another value (${hidden})` : theirs}`;
+  };
+  const term = (subject: string, got: string, wanted: string) => (got === wanted ? [] : [line(subject, hide(got), hide(wanted))]);
+  const changes = tellingChanges(comparison.changes);
+  const rows = changes.slice(0, mostLines).flatMap((change) => {
+    if (!isValueChange(change)) return [line(change.table, counted(change.got, 'row'), `${change.wanted}`)];
+    const subject = `${change.table}.${change.column}`;
+    const target = referencedTable(change.got);
+    const which = rowName(change, comparison);
+    if (target && referencedTable(change.wanted)) return [`${subject}${which}: refers to another row of ${target} than ${where}`];
+    return partsOf(change, hide).map(([path, got, wanted]) => line(subject + path + which, got, wanted));
   });
-  // The name of a row follows from its content, so it repeats what another line says.
-  const values = tables.filter((text) => !/: <\S+ [0-9a-f]{8}>/.test(text));
   return [
-    ...(values.length > 0 ? values : tables),
-    ...line('observe:', observedText(actual), observedText(expected)),
+    ...rows.slice(0, mostLines),
+    ...(Math.max(changes.length, rows.length) > mostLines ? ['… and more differences in the rows'] : []),
+    ...term('observe', observedText(actual), observedText(expected)),
     ...sides.flatMap((side) =>
-      actual.kinds[side] === expected.kinds[side] ? [] : line(`call ${side}:`, actual.answers[side], expected.answers[side]),
+      actual.kinds[side] === expected.kinds[side] ? [] : term(`call ${side}`, brief(actual.answers[side]), brief(expected.answers[side])),
     ),
   ];
 }
 
-function observedText({ observed }: Outcome): string {
+/** Answers differ in their tags, so a long one can do without the fields of its struct. */
+const brief = (answer: string): string =>
+  answer.length > longestValue
+    ? answer.replace(/(%[\w.]*)\{.*/s, (rest, name) => `${name}{…}${closers(answer.slice(0, -rest.length))}`)
+    : answer;
+
+const closers = (opening: string): string =>
+  [...opening.replace(/"(?:[^"\\]|\\.)*"|[^[\]{}]/g, '')].reduce(
+    (open, bracket) => ('[{'.includes(bracket) ? (bracket === '[' ? ']' : '}') + open : open.slice(1)),
+    '',
+  );
+
+/** The name of a new row follows from its content, so a changed reference to it repeats what another change says. */
+export function tellingChanges(changes: readonly Change[]): readonly Change[] {
+  const telling = changes.filter((change) => !(isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)));
+  return telling.length > 0 ? telling : changes;
+}
+
+export function observedText({ observed }: Outcome): string {
   return new Set(observed).size > 1 ? observed.map((text, node) => `${text} on node ${sides[node]}`).join(', ') : (observed[0] ?? '');
 }
 
-/** The values of `mine` that `theirs` lacks, counting repeats. */
-function surplus(mine: readonly string[], theirs: readonly string[]): string {
-  const left = new Map<string, number>();
-  for (const value of theirs) left.set(value, (left.get(value) ?? 0) + 1);
-  const extra = mine.filter((value) => (left.set(value, (left.get(value) ?? 0) - 1).get(value) ?? 0) < 0);
-  return extra.sort().join(', ');
+export function shownValue(table: string, column: string, value: string, hide: Comparison['hide']): string {
+  const target = referencedTable(value);
+  if (target) return `a row of ${target}`;
+  return isSecretColumn(table, column) && isTelling(value) ? hidden : hide(value) || '""';
 }
 
-/** The part of a long text in which it first differs from the other. */
-function shortened(text: string, other: string): string {
-  if (text.length <= longestValue) return text;
-  let same = 0;
-  while (same < text.length && text[same] === other[same]) same++;
-  const from = Math.max(0, Math.min(same - 30, text.length - longestValue));
-  return `${from > 0 ? '…' : ''}${text.slice(from, from + longestValue)}${from + longestValue < text.length ? '…' : ''}`;
+/** ` (where name is tea)`, if the table has other rows and a column tells this one from them. */
+function rowName({ table, row }: ValueChange, { actual, changes, hide }: Comparison): string {
+  const others = (actual.tables[table] ?? []).filter((other) => other !== row);
+  const isChanged = (column: string) => changes.some((change) => change.table === table && change.column === column);
+  const columns = Object.entries(row).filter(
+    ([column, value]) =>
+      value.length <= 40 &&
+      !/^<|^NULL$/.test(value) &&
+      !isChanged(column) &&
+      shownValue(table, column, value, hide) === value &&
+      others.every((other) => other[column] !== value),
+  );
+  const [column, value] = columns.find(([name]) => /name|title|label|slug|number/.test(name)) ?? columns[0] ?? [];
+  return others.length > 0 && column !== undefined ? ` (where ${column} is ${value})` : '';
+}
+
+type Part = readonly [path: string, got: string, wanted: string];
+
+/** The two values; of long JSON documents, only the members that differ. */
+function partsOf({ table, column, got, wanted }: ValueChange, hide: Comparison['hide']): readonly Part[] {
+  const isLong = Math.max(got.length, wanted.length) > longestValue && !isSecretColumn(table, column);
+  const parts = isLong ? jsonParts(parsed(got), parsed(wanted), '', hide) : [];
+  return parts.length > 0 ? parts : [['', shownValue(table, column, got, hide), shownValue(table, column, wanted, hide)]];
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison['hide']): readonly Part[] {
+  const textOf = (value: unknown) => JSON.stringify(value) ?? 'absent';
+  if (textOf(got) === textOf(wanted)) return [];
+  if (isSecretColumn('', path.split('.').at(-1) ?? ''))
+    return [[path, got === undefined ? 'absent' : hidden, wanted === undefined ? 'absent' : hidden]];
+  if (isObject(got) && isObject(wanted))
+    return Object.keys({ ...got, ...wanted }).flatMap((key) => jsonParts(got[key], wanted[key], `${path}.${hide(key)}`, hide));
+  if (Array.isArray(got) && Array.isArray(wanted)) {
+    const [extra, missing] = [surplus(got, wanted, textOf), surplus(wanted, got, textOf)];
+    const items = (all: readonly unknown[], own: readonly unknown[]) =>
+      counted(all.length, 'item') + (own.length > 0 ? `, with ${hide(own.map(textOf).join(', '))}` : '');
+    if (extra.length + missing.length > 0) return [[path, items(got, extra), items(wanted, missing)]];
+  }
+  return path === '' ? [] : [[path, hide(textOf(got)), hide(textOf(wanted))]];
+}
+
+/** Two texts; long ones without the beginning and the end that they share. */
+function differingParts(got: string, wanted: string): readonly [string, string] {
+  const shortest = Math.min(got.length, wanted.length);
+  let [head, tail] = [0, 0];
+  if (Math.max(got.length, wanted.length) > longestValue) {
+    while (head < shortest && got[head] === wanted[head]) head++;
+    while (head + tail < shortest && got.at(-1 - tail) === wanted.at(-1 - tail)) tail++;
+  }
+  const part = (text: string) => {
+    const from = Math.max(0, head - context);
+    const to = Math.min(text.length - Math.max(0, tail - context), from + longestValue + context);
+    return `${from > 0 ? '…' : ''}${text.slice(from, to)}${to < text.length ? '…' : ''}`;
+  };
+  return [part(got), part(wanted)];
 }

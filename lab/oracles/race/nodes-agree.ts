@@ -1,7 +1,10 @@
 /** The second oracle of `netsplit race`: in each serial order, two nodes behave as one node does. */
 import type { History } from '../../history/race';
+import { changesOf } from './changes';
 import { differences } from './differences';
+import { weights } from './harm';
 import { outcomesOf, sameKinds, sides } from './outcome';
+import { createHider } from './secrets';
 import type { Failed, Verdict } from './verdict';
 
 export function nodesAgree(history: History): Verdict {
@@ -14,7 +17,9 @@ export function nodesAgree(history: History): Verdict {
     if (actual.state === expected.state && sameKinds(actual, expected)) continue;
     const raises = sides.some((side) => 'raised' in (two.answers[side] ?? {}) && actual.kinds[side] !== expected.kinds[side]);
     const kind = actual.state !== expected.state ? 'state' : raises ? 'raises' : 'answers';
-    failures.push({ status: 'fail', kind, run: two, differences: differences(actual, expected, 'on one node') });
+    const changes = changesOf(actual.tables, expected.tables, history.keys);
+    const lines = differences({ actual, expected, changes, hide: createHider([one, two]) }, 'on one node');
+    failures.push({ status: 'fail', kind, run: two, differences: lines, harm: weights.value, written: [] });
   }
   const worst = failures.find(({ kind }) => kind === 'state') ?? failures[0];
   if (!worst) return { status: 'pass', because: 'equal' };

@@ -4,7 +4,8 @@ import { checksum } from '../../../core/text/checksum';
 import { idRange } from '../../history/ids';
 import type { Answer, History, Rows, Run, Side, Term } from '../../history/race';
 
-type Row = Readonly<Record<string, string>>;
+export type Row = Readonly<Record<string, string>>;
+export type Tables = Readonly<Record<string, readonly Row[]>>;
 
 export interface Outcome {
   readonly answers: Readonly<Record<Side, string>>;
@@ -12,7 +13,9 @@ export interface Outcome {
   readonly kinds: Readonly<Record<Side, string>>;
   /** For each node. */
   readonly observed: readonly string[];
-  readonly tables: Readonly<Record<string, readonly Row[]>>;
+  readonly tables: Tables;
+  /** The rows after the setup. */
+  readonly before: Tables;
   /** The rows and the distinct observations in one string. */
   readonly state: string;
 }
@@ -101,7 +104,9 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
     }
   }
 
-  const tables = Object.fromEntries(Object.entries(rows).map(([table, list]) => [table, list.map((row) => rowOf(table, row))]));
+  const tablesOf = (all: Rows): Tables =>
+    Object.fromEntries(Object.entries(all).map(([table, list]) => [table, list.map((row) => rowOf(table, row))]));
+  const tables = tablesOf(rows);
   const observed = run.observed.map((answer) => answerText(answer, 'observe', scalar));
   const lines = Object.entries(tables).flatMap(([table, list]) => list.map((row) => table + JSON.stringify(Object.entries(row).sort())));
   const bySide = (text: (answer: Answer | undefined, path: string, scalar: Leaf) => string) => ({
@@ -109,12 +114,24 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
     b: text(run.answers.b, 'b', scalar),
   });
   const state = JSON.stringify([lines.sort(), [...new Set(observed)].sort()]);
-  return { answers: bySide(answerText), kinds: bySide(kindOf), observed, tables, state };
+  // Only a failure needs these.
+  let earlier: Tables | undefined;
+  return {
+    answers: bySide(answerText),
+    kinds: bySide(kindOf),
+    observed,
+    tables,
+    state,
+    get before() {
+      earlier ??= tablesOf(before);
+      return earlier;
+    },
+  };
 }
 
 const digest = (row: Row): string => checksum(JSON.stringify(Object.entries(row).sort()));
 
-function withoutIgnored(rows: Rows, { ignore }: History): Rows {
+export function withoutIgnored(rows: Rows, { ignore }: History): Rows {
   if (ignore.length === 0) return rows;
   const kept = Object.entries(rows).filter(([table]) => !ignore.includes(table));
   const columnsOf = (table: string, row: object) => Object.entries(row).filter(([column]) => !ignore.includes(`${table}.${column}`));

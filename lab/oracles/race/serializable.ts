@@ -1,7 +1,11 @@
 /** The first oracle of `netsplit race`: the outcome of an interleaving equals that of some serial order. */
 import type { History, Run, Side } from '../../history/race';
-import { differences } from './differences';
-import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
+import { changesOf, writtenIn } from './changes';
+import { type Comparison, differences, observedText } from './differences';
+import { effectOf } from './effect';
+import { harmOf } from './harm';
+import { outcomesOf, sameKinds, sides } from './outcome';
+import { createHider } from './secrets';
 import type { FailureKind, Verdict } from './verdict';
 
 const other = { a: 'b', b: 'a' } as const;
@@ -21,14 +25,33 @@ export function serializable(history: History, run: Run): Verdict {
     return { status: 'pass', because: isExact ? 'equal' : 'details' };
   }
 
+  const alone = { '': inOrder('')[0], a: inOrder('a')[0], b: inOrder('b')[0] };
+  // A lookup that consumes what it finds returns nil the second time.
+  const isRefused = (kind: string, side: Side) => isRefusal(kind, asFirst[side]) || (kind === 'nil' && kind !== asFirst[side]);
+  const refusals = serial.map(({ kinds, answers }) => sides.flatMap((side) => (isRefused(kinds[side], side) ? [answers[side]] : [])));
+  const succeeds = (side: Side) => actual.kinds[side] === asFirst[side] && !/^(?:\*\* |\{?:error\b)/.test(asFirst[side]);
+  const bothSucceed = sides.every(succeeds) && refusals.every(({ length }) => length > 0);
+
   const fail = (kind: FailureKind): Verdict => {
     if (!outcomes.isStable) return { status: 'unknown', reason: 'the same serial order gave different outcomes' };
-    const [nearest = []] = (sameState.length > 0 ? sameState : serial)
-      .map((outcome) => differences(actual, outcome, 'in a serial order'))
-      .sort((x, y) => x.length - y.length);
-    const succeeds = ({ kinds }: Outcome) => sides.every((side) => kinds[side] === asFirst[side]);
-    const isOneRefused = ({ kinds }: Outcome) => sides.some((side) => isRefusal(kinds[side], asFirst[side]));
-    return { status: 'fail', kind, run, differences: nearest, bothSucceed: succeeds(actual) && serial.every(isOneRefused) };
+    const hide = createHider([run, ...history.runs]);
+    const compared = (sameState.length > 0 ? sameState : serial).map((expected) => {
+      const changes = changesOf(actual.tables, expected.tables, history.keys);
+      const harm = harmOf(kind, changes, observedText(actual) !== observedText(expected), bothSucceed);
+      const size = changes.length + sides.filter((side) => actual.kinds[side] !== expected.kinds[side]).length;
+      return { actual, expected, changes, hide, harm, size };
+    });
+    const [nearest, ...others] = compared.sort((x, y) => x.harm - y.harm || x.size - y.size) as [(typeof compared)[0], ...Comparison[]];
+    return {
+      status: 'fail',
+      kind,
+      run,
+      differences: differences(nearest, 'in a serial order'),
+      harm: nearest.harm,
+      ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
+      written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
+      ...(bothSucceed && { bothSucceed: { refusals: refusals.flat(), isWinnerStored: ab[0]?.state !== ba[0]?.state } }),
+    };
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');
 
@@ -38,7 +61,6 @@ export function serializable(history: History, run: Run): Verdict {
   if (loser === undefined) return fail(sameState.length > 0 ? 'answers' : 'state');
 
   // A call may give up, as with a unique constraint or an optimistic lock, if it leaves no trace.
-  const alone = { '': inOrder('')[0], a: inOrder('a')[0], b: inOrder('b')[0] };
   const needs = (['', 'a', 'b'] as const).filter((order) => !alone[order]);
   if (needs.length > 0) return { status: 'unknown', reason: 'the calls have not run alone', needs };
   const winner = losers.length === 2 ? '' : other[loser];

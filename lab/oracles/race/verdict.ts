@@ -1,7 +1,8 @@
 /** What an oracle says of a history. Types only. */
 import type { Run } from '../../history/race';
+import type { Change } from './changes';
 
-/** What tells an outcome from every expected one, from the most to the least severe. */
+/** What tells an outcome from every expected one. */
 export type FailureKind = 'state' | 'hangs' | 'raises' | 'answers';
 
 export interface Failed {
@@ -10,8 +11,19 @@ export interface Failed {
   readonly run: Run;
   /** One line for each difference from the nearest expected outcome. */
   readonly differences: readonly string[];
+  /** The sum of its `weights`. */
+  readonly harm: number;
+  /** What is wrong with the state, as a clause. */
+  readonly effect?: string;
+  /** What the calls changed in the rows, in this run or in a serial order. */
+  readonly written: readonly Change[];
   /** Both calls answer as if they came first, although any serial order refuses the second. */
-  readonly bothSucceed?: boolean;
+  readonly bothSucceed?: {
+    /** The answers of the refused calls. */
+    readonly refusals: readonly string[];
+    /** Whether the state shows which call came first. */
+    readonly isWinnerStored: boolean;
+  };
 }
 
 export type Verdict =

@@ -22,7 +22,11 @@ defmodule Netsplit.Replay do
 
   def call(module, name, arguments) do
     load_closures(arguments)
-    map_structs(arguments, &load/1)
+    function = {module, name, length(arguments)}
+
+    Enum.with_index(arguments, fn argument, index ->
+      Netsplit.Race.Uses.loading(function, index, fn -> map_structs(argument, &load/1) end)
+    end)
   catch
     {__MODULE__, :not_found} -> {:error, :not_found}
   else

@@ -7,7 +7,7 @@ defmodule Netsplit.Race.Conductor do
   """
 
   alias Netsplit.Control
-  alias Netsplit.Race.{Pause, Probe, Program}
+  alias Netsplit.Race.{Pause, Probe, Program, Statement}
 
   # How long the nodes may fail to settle before another process is released all the same.
   @patience 2_000
@@ -235,6 +235,11 @@ defmodule Netsplit.Race.Conductor do
 
         unless is_map_key(state.roots, pid), do: Process.monitor(pid)
         %{state | paused: Map.put(state.paused, pid, entry)}
+
+      {:changed, pid, side, process, tables} ->
+        {actor, state} = actor(state, pid, side, process)
+        {later, own} = Enum.split_while(state.steps, &(&1.actor != actor))
+        %{state | steps: later ++ List.update_at(own, 0, &Statement.changed(&1, tables))}
 
       {:returned, side, answer} ->
         %{state | answers: Map.put(state.answers, side, answer), moved_at: now()}

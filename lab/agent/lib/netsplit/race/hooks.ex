@@ -1,7 +1,8 @@
 defmodule Netsplit.Race.Hooks do
   @moduledoc "What rewritten code calls in place of its operations on shared state."
 
-  alias Netsplit.Race.{Operations, Pause}
+  alias Netsplit.Changes
+  alias Netsplit.Race.{Operations, Pause, Statement, Uses}
 
   # A longer sleep is a timer rather than a part of the call.
   @longest_sleep 1_000
@@ -172,21 +173,30 @@ defmodule Netsplit.Race.Hooks do
   @doc "Pauses before a statement and before the end of a transaction, in the process that sends it."
   @spec database(module, atom, [term]) :: term
   def database(holder, :handle, [_pool, callback, parameters, _options] = arguments) do
-    if sql = Pause.side() && statement(callback, parameters) do
-      Pause.pause(fn ->
-        Map.put(
-          Operations.describe_sql(sql),
-          :arguments,
-          :erlang.phash2({sql, Enum.drop(parameters, 1)})
-        )
-      end)
-    end
+    sql = Pause.side() && statement(callback, parameters)
+    held? = sql && Pause.pause(fn -> describe(sql, parameters) end)
+    reply = Pause.under_way(:statements, fn -> apply(holder, :handle, arguments) end)
 
-    Pause.under_way(:statements, fn -> apply(holder, :handle, arguments) end)
+    case Changes.sql(callback, parameters) do
+      nil ->
+        reply
+
+      text ->
+        {tables, reply} = Changes.take(reply, text)
+        if held? && tables && callback == :handle_execute, do: Pause.changed(tables)
+        reply
+    end
   end
 
   def database(holder, function, arguments),
     do: Pause.under_way(:waits, fn -> apply(holder, function, arguments) end)
+
+  defp describe(sql, parameters) do
+    sql
+    |> Statement.describe()
+    |> Uses.add()
+    |> Map.put(:arguments, :erlang.phash2({sql, Enum.drop(parameters, 1)}))
+  end
 
   defp statement(:handle_commit, _parameters), do: "COMMIT"
   defp statement(:handle_rollback, _parameters), do: "ROLLBACK"

@@ -59,8 +59,14 @@ defmodule Netsplit.Race.Instrument do
   defp put_source(module, beam, own?) do
     with {:ok, {_, [compile_info: info]}} <- :beam_lib.chunks(beam, [:compile_info]),
          source when is_list(source) <- info[:source] do
-      Pause.put({:source, module}, {List.to_string(source), own?})
+      file = List.to_string(source)
+      Pause.put({:source, module}, {file, own? and not vendored?(file)})
     end
+  end
+
+  defp vendored?(file) do
+    Path.relative_to(file, Netsplit.Node.project().root) =~
+      ~r{^(apps/[^/]+/)?(vendor\w*|third[_-]party)/}
   end
 
   defp load_db_connection do

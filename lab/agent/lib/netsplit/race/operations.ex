@@ -3,7 +3,13 @@ defmodule Netsplit.Race.Operations do
 
   @typedoc "`:message` is a request to a process, or a transaction, which may read or write."
   @type effect :: :read | :write | :message | :lock
-  @type description :: %{store: atom, effect: effect, label: String.t(), target: String.t() | nil}
+  @type description :: %{
+          optional(:tables) => [String.t()],
+          store: atom,
+          effect: effect,
+          label: String.t(),
+          target: String.t() | nil
+        }
 
   # Module => {store, reads, writes, messages}
   @operations %{
@@ -128,34 +134,4 @@ defmodule Netsplit.Race.Operations do
     do: [String.upcase(to_string(verb))]
 
   defp redis_verbs(_other), do: []
-
-  @doc "Describes a statement by its verb and its first table. The values in it are left out."
-  @spec describe_sql(String.t()) :: description
-  def describe_sql(sql) do
-    writing =
-      Regex.run(~r/\b(INSERT INTO|DELETE FROM|UPDATE(?= \S+ (?:AS \S+ )?SET)) (\S+)/i, sql)
-
-    {effect, words} =
-      cond do
-        writing -> {:write, [verb(Enum.at(writing, 1)), table(Enum.at(writing, 2))]}
-        sql =~ ~r/advisory/i -> {:lock, [verb(sql), "advisory lock"]}
-        sql =~ ~r/\bFOR (NO KEY )?UPDATE\b/i -> {:lock, [verb(sql), source(sql), "FOR UPDATE"]}
-        verb(sql) in ~w(SELECT WITH SHOW) -> {:read, [verb(sql), source(sql)]}
-        true -> {:message, [verb(sql)]}
-      end
-
-    label = words |> Enum.reject(&is_nil/1) |> Enum.join(" ")
-    %{store: :sql, effect: effect, label: label, target: nil}
-  end
-
-  defp verb(sql),
-    do: ~r/[a-z]+/i |> Regex.run(sql) |> Kernel.||(["SQL"]) |> hd() |> String.upcase()
-
-  defp source(sql) do
-    with [_, name] <- Regex.run(~r/\bFROM ([^\s(]\S*)/i, sql), do: table(name)
-  end
-
-  defp table(name) do
-    name |> String.split(["(", ")", ";", ","]) |> hd() |> String.replace(["\"", "public\"."], "")
-  end
 end

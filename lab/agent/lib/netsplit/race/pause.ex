@@ -8,7 +8,7 @@ defmodule Netsplit.Race.Pause do
   """
 
   @table __MODULE__
-  @frames 6
+  @frames 12
 
   @type side :: :a | :b | :setup | :observe
 
@@ -100,6 +100,18 @@ defmodule Netsplit.Race.Pause do
     side()
   end
 
+  @doc "Tells the conductor that the last step of this process has changed rows of these tables."
+  @spec changed([String.t()]) :: side | nil
+  def changed(tables) do
+    side = side()
+    :seq_trace.set_token([])
+
+    if conductor = get_in_run(:conductor),
+      do: send(conductor, {:changed, self(), side, name(), tables})
+
+    side()
+  end
+
   defp name do
     case {Process.get(:netsplit_root), Process.get(:"$initial_call")} do
       {{_, _}, _} -> nil
@@ -127,8 +139,14 @@ defmodule Netsplit.Race.Pause do
   @doc "The innermost frames in the project's code, or in a dependency that is rewritten."
   @spec stack() :: [map]
   def stack do
-    {:current_stacktrace, frames} = Process.info(self(), :current_stacktrace)
-    places(frames)
+    # A library's Task, such as a parallel preload, stands where its caller waits for it.
+    Enum.find_value([self() | Process.get(:"$callers", [])], [], fn pid ->
+      with true <- is_pid(pid) and node(pid) == node(),
+           {:current_stacktrace, frames} <- Process.info(pid, :current_stacktrace),
+           [_ | _] = places <- places(frames),
+           do: places,
+           else: (_ -> nil)
+    end)
   end
 
   @spec places(Exception.stacktrace()) :: [map]

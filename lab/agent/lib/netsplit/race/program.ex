@@ -3,7 +3,7 @@ defmodule Netsplit.Race.Program do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Pause, Rewrite, Term}
+  alias Netsplit.Race.{Pause, Rewrite, Term, Uses}
   alias Netsplit.Source
 
   @module Netsplit.Race.Scenario
@@ -41,11 +41,12 @@ defmodule Netsplit.Race.Program do
   @spec compile(map) :: map
   def compile(%{prelude: prelude, setup: setup, parts: parts, file: file}) do
     quoted = Map.new(parts, fn {name, source} -> {name, Source.quoted(source, file)} end)
-    closures = for {name, code} <- quoted, do: {name, quote(do: fn -> unquote(code) end)}
+    closures = for {name, code} <- quoted, do: {name, closure(code)}
 
     module =
       quote do
         defmodule unquote(@module) do
+          require Uses
           unquote(Source.quoted(prelude, file))
 
           def __scenario__ do
@@ -66,6 +67,8 @@ defmodule Netsplit.Race.Program do
       %{code: Base.encode64(code), names: Map.new(quoted, fn {k, code} -> {k, name(code)} end)}
     end
   end
+
+  defp closure(code), do: quote(do: fn -> Uses.marked(unquote(code)) end)
 
   defp name({{:., _, [module, function]}, _, arguments})
        when is_atom(module) or elem(module, 0) == :__aliases__,

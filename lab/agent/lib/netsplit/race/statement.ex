@@ -1,0 +1,107 @@
+defmodule Netsplit.Race.Statement do
+  @moduledoc """
+  Describes an SQL statement by its verb and its tables. The values in it are left out.
+
+  The text tells what a statement means to do. What a function or a trigger then changes, only the
+  server knows: see `changed/2`.
+  """
+
+  alias Netsplit.Race.Operations
+
+  # Comments, strings, dollar-quoted strings, names with their schema, and punctuation.
+  @token ~S"""
+  --[^\n]*+
+  | (?<comment>/\*(?:[^*/]++|\*(?!/)|/(?!\*)|(?&comment))*+\*/)
+  | [eE]'(?:[^'\\]++|\\.|'')*+'
+  | '[^']*+'
+  | (?<quote>\$(?:[a-zA-Z_]\w*+)?\$).*?\k<quote>
+  | (?<name>(?:"[^"]*+")++|[a-zA-Z_\x80-\xff][\w$\x80-\xff]*+)(?:\.(?&name))*+
+  | [(),;]
+  """
+
+  # In `EXTRACT(day FROM at)`, `at` is no table.
+  @functions_with_from ~w(extract substring trim overlay)
+
+  @spec describe(String.t()) :: Operations.description()
+  def describe(sql) do
+    tokens = tokens(sql)
+    verb = tokens |> Enum.find("SQL", &(&1 != "(")) |> String.upcase()
+    {writes, reads} = Enum.split_with(tables(tokens), &(elem(&1, 0) != :read))
+    source = for {_, table} <- Enum.take(reads, 1), do: table
+
+    {effect, words} =
+      cond do
+        writes != [] -> {:write, Tuple.to_list(hd(writes))}
+        Enum.any?(tokens, &advisory?/1) -> {:lock, [verb, "advisory lock"]}
+        locks_rows?(tokens) -> {:lock, [verb] ++ source ++ ["FOR UPDATE"]}
+        verb in ~w(SELECT WITH SHOW VALUES TABLE) -> {:read, [verb | source]}
+        true -> {:message, [verb]}
+      end
+
+    tables = for {_, table} <- writes ++ reads, uniq: true, do: table
+    %{store: :sql, effect: effect, label: Enum.join(words, " "), target: nil, tables: tables}
+  end
+
+  @doc "The description of a statement that has changed rows of these tables, or of unknown ones."
+  @spec changed(description, [String.t()]) :: description when description: map
+  def changed(%{effect: :write} = step, tables),
+    do: %{step | tables: Enum.uniq(step.tables ++ tables)}
+
+  def changed(step, tables) do
+    what = if tables == [], do: "", else: " " <> Enum.join(tables, ", ")
+    changed(%{step | effect: :write, label: "#{step.label} (writes#{what})"}, tables)
+  end
+
+  # Unquoted names are in lower case, so a quoted one is never taken for a keyword.
+  defp tokens(sql) do
+    for [token] <- Regex.scan(pattern(), sql, capture: :first),
+        not String.starts_with?(token, ["--", "/*", "'", "e'", "E'", "$"]),
+        do: if(token =~ "\"", do: token, else: String.downcase(token, :ascii))
+  end
+
+  defp pattern do
+    with nil <- :persistent_term.get(__MODULE__, nil),
+         do: tap(Regex.compile!(@token, "xs"), &:persistent_term.put(__MODULE__, &1))
+  end
+
+  defp tables(tokens) do
+    named = for [name, "as", next] <- triples(tokens), next in ~w[( materialized not], do: name
+    for {verb, table} <- uses(tokens), table not in named, do: {verb, unquoted(table)}
+  end
+
+  defp triples(tokens), do: Enum.chunk_every(tokens, 3, 1, :discard)
+
+  defp uses([keyword, "only" | rest]), do: uses([keyword | rest])
+  defp uses(["delete", "from", "only" | rest]), do: uses(["delete", "from" | rest])
+  defp uses(["insert", "into", table | rest]), do: [{"INSERT", table} | uses(rest)]
+  defp uses(["merge", "into", table | rest]), do: [{"MERGE", table} | uses(rest)]
+  defp uses(["delete", "from", table | rest]), do: [{"DELETE", table} | uses(rest)]
+  defp uses(["truncate", "table" | rest]), do: uses(["truncate" | rest])
+  defp uses(["truncate", table | rest]), do: [{"TRUNCATE", table} | uses(rest)]
+  defp uses([word, "update" | rest]) when word in ~w(for key do then), do: uses(rest)
+  defp uses(["distinct", "from" | rest]), do: uses(rest)
+
+  defp uses(["update", table | rest]) do
+    if "set" in Enum.take(rest, 3), do: [{"UPDATE", table} | uses(rest)], else: uses(rest)
+  end
+
+  defp uses([function, "(" | rest]) when function in @functions_with_from,
+    do: uses(Enum.drop_while(rest, &(&1 != ")")))
+
+  defp uses([word, table | rest]) when word in ~w(from join) and table not in ~w[( lateral] do
+    if match?(["(" | _], rest), do: uses(rest), else: [{:read, table} | uses(rest)]
+  end
+
+  defp uses([_ | rest]), do: uses(rest)
+  defp uses([]), do: []
+
+  defp unquoted(name),
+    do: name |> String.replace("\"", "") |> String.replace_prefix("public.", "")
+
+  defp advisory?(token), do: token =~ ~r/^(pg_catalog\.)?pg_(try_)?advisory_/
+
+  defp locks_rows?(["for", "update" | _]), do: true
+  defp locks_rows?(["for", "no", "key", "update" | _]), do: true
+  defp locks_rows?([_ | rest]), do: locks_rows?(rest)
+  defp locks_rows?([]), do: false
+end

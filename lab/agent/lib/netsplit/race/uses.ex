@@ -1,0 +1,222 @@
+defmodule Netsplit.Race.Uses do
+  @moduledoc """
+  Finds where a function uses an argument. A step that loads the argument runs before the function,
+  so a failure that it causes has no other line in the user's code.
+
+  It reads debug info, and follows the argument through variables and into the project's functions.
+  """
+
+  alias Netsplit.Race.Pause
+
+  @depth 4
+  @getters ~w(get fetch fetch! get_field fetch_field fetch_field! map_get)a
+
+  @typedoc "The first use of a field, or with `nil` of the whole argument."
+  @type use :: %{field: atom, stack: [map]}
+
+  @doc "Runs `load`, which computes the argument of `function` at `index`."
+  @spec loading(mfa, non_neg_integer, (() -> result)) :: result when result: term
+  def loading(function, index, load) do
+    Process.put(__MODULE__, {function, index})
+    load.()
+  after
+    Process.delete(__MODULE__)
+  end
+
+  @doc "Puts `loading/3` around the arguments of the call with which `code` ends."
+  defmacro marked(code), do: mark(code, __CALLER__)
+
+  defp mark({:__block__, meta, [_ | _] = forms}, env),
+    do: {:__block__, meta, List.update_at(forms, -1, &mark(&1, env))}
+
+  defp mark({:with, meta, [{:<-, at, [pattern, check]}, [do: write]]}, env),
+    do: {:with, meta, [{:<-, at, [pattern, mark(check, env)]}, [do: mark(write, env)]]}
+
+  defp mark({{:., _, [name, function]} = callee, meta, arguments} = call, env) do
+    module = Macro.expand(name, env)
+    arity = length(arguments)
+
+    if own?(module) and Code.ensure_loaded?(module) and
+         function_exported?(module, function, arity) do
+      mfa = Macro.escape({module, function, arity})
+
+      {callee, meta,
+       Enum.with_index(arguments, fn code, index ->
+         quote do:
+                 Netsplit.Race.Uses.loading(unquote(mfa), unquote(index), fn -> unquote(code) end)
+       end)}
+    else
+      call
+    end
+  end
+
+  defp mark(code, _env), do: code
+
+  defp own?(module), do: is_atom(module) and match?({_, true}, Pause.get({:source, module}))
+
+  @doc "Adds `:uses` to a step that the calling process takes to load an argument."
+  @spec add(map) :: map
+  def add(step) do
+    with {function, index} <- Process.get(__MODULE__),
+         :read <- step.effect,
+         [_ | _] = uses <- remembered({function, index}, fn -> of(function, index) end) do
+      Map.put(step, :uses, uses)
+    else
+      _ -> step
+    end
+  end
+
+  defp remembered(key, compute) do
+    with nil <- Pause.get({__MODULE__, key}),
+         do: tap(compute.(), &Pause.put({__MODULE__, key}, &1))
+  end
+
+  # In the order of the source. The head of the function stands in for a use that is out of sight.
+  @spec of(mfa, non_neg_integer) :: [use]
+  defp of(function, index) do
+    head =
+      for {meta, _, _, _} <- Enum.take(clauses(function), 1),
+          do: %{field: nil, stack: [frame(function, meta[:line])]}
+
+    Enum.uniq_by(inside(function, [index], @depth) ++ head, & &1.field)
+  end
+
+  defp clauses({module, name, arity}),
+    do: Map.get(remembered(module, fn -> definitions(module) end), {name, arity}, [])
+
+  defp definitions(module) do
+    with true <- own?(module),
+         {_, beam, _} <- :code.get_object_code(module),
+         {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} <-
+           :beam_lib.chunks(beam, [:debug_info]) do
+      Map.new(all, fn {function, _kind, _meta, clauses} -> {function, clauses} end)
+    else
+      _ -> %{}
+    end
+  end
+
+  defp frame({module, name, arity}, line) do
+    {file, _} = Pause.get({:source, module})
+    path = Path.relative_to(file, Netsplit.Node.project().root)
+    %{path: path, line: line || 1, function: Exception.format_mfa(module, name, arity), own: true}
+  end
+
+  defp inside(_function, _indexes, 0), do: []
+
+  defp inside(function, indexes, depth) do
+    remembered({function, indexes, depth}, fn ->
+      function
+      |> clauses()
+      |> Enum.flat_map(fn {meta, patterns, guards, body} ->
+        state = %{function: function, depth: depth, line: meta[:line], variables: [], uses: []}
+        state = Enum.reduce(indexes, state, &bind(Enum.at(patterns, &1), &2))
+        uses = Enum.reverse(walk([guards, body], state).uses)
+        if delegates?(body), do: Enum.map(uses, &without_caller/1), else: uses
+      end)
+      |> Enum.uniq_by(& &1.field)
+    end)
+  end
+
+  defp delegates?({_callee, _, arguments}) when is_list(arguments),
+    do: Enum.all?(arguments, &(variable(&1) != nil or Macro.quoted_literal?(&1)))
+
+  defp delegates?(_body), do: false
+
+  defp without_caller(%{stack: [_]} = use), do: use
+  defp without_caller(use), do: %{use | stack: Enum.drop(use.stack, -1)}
+
+  # A pattern that is matched with the argument uses its keys, and its variables hold parts of it.
+  defp bind(pattern, state) do
+    pattern
+    |> Macro.prewalker()
+    |> Enum.reduce(state, fn
+      {:%{}, meta, pairs}, state ->
+        for {key, _} when is_atom(key) <- pairs, reduce: state, do: (acc -> used(acc, key, meta))
+
+      form, state ->
+        %{state | variables: List.wrap(variable(form)) ++ state.variables}
+    end)
+  end
+
+  defp variable({name, meta, context}) when is_atom(name) and is_atom(context),
+    do: {name, meta[:version], meta[:counter], context}
+
+  defp variable(_form), do: nil
+
+  # What is looked up by the argument's id is read anew.
+  defp derived?({{:., _, [value, field]}, _, []}, state),
+    do: not (Atom.to_string(field) =~ ~r/(^|_)id$/) and derived?(value, state)
+
+  defp derived?({_, _, parts}, state) when is_list(parts), do: derived?(parts, state)
+  defp derived?({left, right}, state), do: derived?([left, right], state)
+  defp derived?(forms, state) when is_list(forms), do: Enum.any?(forms, &derived?(&1, state))
+  defp derived?(form, state), do: variable(form) in state.variables
+
+  defp walk({operator, _, [pattern, value]}, state) when operator in [:=, :<-] do
+    state = walk(value, state)
+    if derived?(value, state), do: bind(pattern, state), else: state
+  end
+
+  defp walk({:case, _, [value, [do: clauses]]}, state) do
+    Enum.reduce(clauses, walk(value, state), fn {:->, _, [head, body]}, state ->
+      walk([head, body], if(derived?(value, state), do: bind(head, state), else: state))
+    end)
+  end
+
+  defp walk({{:., _, [value, field]}, meta, []}, state) when not is_atom(value) do
+    state = walk(value, state)
+    if derived?(value, state), do: used(state, field, meta), else: state
+  end
+
+  defp walk({{:., _, [module, name]}, meta, arguments}, state) when is_atom(module),
+    do: call(module, name, meta, arguments, walk(arguments, state))
+
+  defp walk({:super, meta, arguments}, state) when is_list(arguments) do
+    name = with {_kind, name} <- meta[:super], do: name
+    walk({name, meta, arguments}, state)
+  end
+
+  defp walk({name, meta, arguments}, %{function: {module, _, _}} = state)
+       when is_atom(name) and is_list(arguments) do
+    state = walk(arguments, state)
+    local? = clauses({module, name, length(arguments)}) != []
+    if local?, do: call(module, name, meta, arguments, state), else: state
+  end
+
+  defp walk({callee, _, arguments}, state) when is_list(arguments),
+    do: walk([callee | arguments], state)
+
+  defp walk({left, right}, state), do: walk([left, right], state)
+  defp walk(forms, state) when is_list(forms), do: Enum.reduce(forms, state, &walk/2)
+  defp walk(_leaf, state), do: state
+
+  defp call(module, name, meta, arguments, state) do
+    function = {module, name, length(arguments)}
+    indexes = for {form, index} <- Enum.with_index(arguments), derived?(form, state), do: index
+
+    cond do
+      indexes == [] ->
+        state
+
+      clauses(function) != [] ->
+        for use <- inside(function, indexes, state.depth - 1), reduce: state do
+          state -> used(state, use.field, meta, use.stack)
+        end
+
+      name in @getters and Enum.any?(arguments, &is_atom/1) ->
+        used(state, Enum.find(arguments, &is_atom/1), meta)
+
+      module == :erlang or name == :preload ->
+        state
+
+      true ->
+        used(state, nil, meta)
+    end
+  end
+
+  defp used(state, field, meta, inner \\ []) do
+    line = if meta[:line] in [nil, 0], do: state.line, else: meta[:line]
+    use = %{field: field, stack: inner ++ [frame(state.function, line)]}
+    %{state | uses: [use | state.uses]}
+  end
+end

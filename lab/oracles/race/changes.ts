@@ -1,0 +1,89 @@
+/** How the rows of one outcome differ from those of another, as data. */
+import type { History, Rows, Run } from '../../history/race';
+import { type Row, type Tables, withoutIgnored } from './outcome';
+
+/** The table has another number of rows. */
+export interface CountChange {
+  readonly table: string;
+  readonly column?: undefined;
+  readonly got: number;
+  readonly wanted: number;
+  readonly columns: readonly string[];
+}
+
+/** A row has another value in a column. */
+export interface ValueChange {
+  readonly table: string;
+  readonly column: string;
+  readonly got: string;
+  readonly wanted: string;
+  /** The row that has `got`. */
+  readonly row: Row;
+}
+
+export type Change = CountChange | ValueChange;
+
+/** Beyond this, rows without a common key are paired in their order. */
+const mostCompared = 200;
+
+/** `keys` has the primary key of each table where it is one column. */
+export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Record<string, string>>): readonly Change[] {
+  return [...new Set([...Object.keys(actual), ...Object.keys(expected)])].sort().flatMap((table): Change[] => {
+    const [got = [], wanted = []] = [actual[table], expected[table]];
+    const key = keys[table] ?? '';
+    const values = paired(surplus(got, wanted, textOf), surplus(wanted, got, textOf), key).flatMap(([row, other]) =>
+      Object.entries(row).flatMap(([column, value]) =>
+        value === other[column] ? [] : [{ table, column, got: value, wanted: other[column] ?? 'NULL', row }],
+      ),
+    );
+    return got.length === wanted.length
+      ? values
+      : [{ table, got: got.length, wanted: wanted.length, columns: Object.keys(got[0] ?? wanted[0] ?? {}) }, ...values];
+  });
+}
+
+/** What a run changed, with the values as they are: `wanted` is the value before. */
+export function writtenIn({ rows, before }: Run, history: History): readonly Change[] {
+  const withNulls = (row: Rows[string][number]) =>
+    Object.fromEntries(Object.entries(row).map(([column, value]) => [column, value ?? 'NULL']));
+  const tablesOf = (all: Rows) =>
+    Object.fromEntries(Object.entries(withoutIgnored(all, history)).map(([table, list]) => [table, list.map(withNulls)]));
+  return changesOf(tablesOf(rows), tablesOf(before), history.keys);
+}
+
+export const isValueChange = (change: Change): change is ValueChange => change.column !== undefined;
+
+/** The table that a value refers to, if it is the name of a row. */
+export const referencedTable = (value: string): string | undefined => /^<(\S+) [0-9a-f]{8}>$/.exec(value)?.[1];
+
+export const isNumber = (value: string): boolean => /^-?\d+(?:\.\d+)?$/.test(value);
+
+/** The items of `mine` that `theirs` lacks, counting repeats. */
+export function surplus<T>(mine: readonly T[], theirs: readonly T[], nameOf: (item: T) => string): readonly T[] {
+  const left = new Map<string, number>();
+  for (const name of theirs.map(nameOf)) left.set(name, (left.get(name) ?? 0) + 1);
+  return mine.filter((item) => {
+    const name = nameOf(item);
+    return (left.set(name, (left.get(name) ?? 0) - 1).get(name) ?? 0) < 0;
+  });
+}
+
+const textOf = (row: Row): string => JSON.stringify(Object.entries(row).sort());
+
+/** Rows with one key belong together. The rest are paired by likeness, unless one side has more of them. */
+function paired(mine: readonly Row[], theirs: readonly Row[], key: string): readonly (readonly [Row, Row])[] {
+  const byKey = new Map<string | undefined, Row[]>();
+  for (const row of theirs) if (!byKey.get(row[key])?.push(row)) byKey.set(row[key], [row]);
+  const pairs: (readonly [Row, Row])[] = [];
+  const unpaired = mine.filter((row) => {
+    const other = row[key] === undefined ? undefined : byKey.get(row[key])?.shift();
+    return !(other && pairs.push([row, other]));
+  });
+  const left = [...byKey.values()].flat();
+  if (left.length !== unpaired.length) return pairs;
+  for (const row of unpaired) {
+    const likeness = left.length > mostCompared ? [0] : left.map((other) => Object.keys(row).filter((c) => row[c] === other[c]).length);
+    for (const other of left.splice(likeness.indexOf(Math.max(...likeness)), 1)) pairs.push([row, other]);
+  }
+  return pairs;
+}

@@ -1,0 +1,83 @@
+/** The worst difference of a state from those of the serial orders, in words. */
+import { type Change, type CountChange, isValueChange, referencedTable, type ValueChange } from './changes';
+import { type Comparison, observedText, shownValue, tellingChanges } from './differences';
+import { weightOf, weights } from './harm';
+import type { Outcome, Row, Tables } from './outcome';
+import { hidden } from './secrets';
+
+export interface Evidence {
+  /** With each serial order, the nearest first. */
+  readonly comparisons: readonly [Comparison, ...Comparison[]];
+  /** After no call and after each call alone, if those have run. */
+  readonly alone: Readonly<Record<'' | 'a' | 'b', Outcome | undefined>>;
+  readonly keys: Readonly<Record<string, string>>;
+}
+
+const longestValue = 30;
+
+/** A clause, such as "two `orders` rows where any serial order creates one". */
+export function effectOf(evidence: Evidence): string {
+  const [{ actual, expected, changes }] = evidence.comparisons;
+  const [worst] = [...tellingChanges(changes)].sort((x, y) => weightOf(y) - weightOf(x));
+  const observesOther = observedText(actual) !== observedText(expected);
+  if (!worst || (observesOther && weightOf(worst) < weights.value)) return observedEffect(evidence);
+  const isSame = (other: Change) => other.table === worst.table && other.column === worst.column && other.wanted === worst.wanted;
+  const serial = evidence.comparisons.every((comparison) => comparison.changes.some(isSame)) ? 'any serial order' : 'a serial order';
+  return isValueChange(worst) ? valueEffect(worst, evidence, serial) : countEffect(worst, actual.before, serial);
+}
+
+const numerals = ['none', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
+const numeral = (count: number): string => numerals[count] ?? `${count}`;
+const rowsOf = (count: number, table: string): string => `${count === 0 ? 'no' : numeral(count)} \`${table}\` row${count > 1 ? 's' : ''}`;
+const isReadable = (text: string): boolean => text.length <= longestValue && !text.includes(hidden) && !/[\n<`]/.test(text);
+
+function countEffect({ table, got, wanted }: CountChange, before: Tables, serial: string): string {
+  const earlier = before[table]?.length ?? 0;
+  if (Math.min(got, wanted) < earlier)
+    return `${rowsOf(got, table)} ${got > 1 ? 'are' : 'is'} left where ${serial} leaves ${numeral(wanted)}`;
+  return `${rowsOf(got - earlier, table)} where ${serial} creates ${numeral(wanted - earlier)}`;
+}
+
+/** Both calls change a value when they run alone, and it ends as if one had. */
+function isLost(got: string, [none, a, b]: readonly (string | undefined)[]): boolean {
+  return none !== undefined && a !== none && b !== none && (got === a || got === b);
+}
+
+function valueEffect(change: ValueChange, { comparisons: [{ actual, expected, hide }], alone, keys }: Evidence, serial: string): string {
+  const { table, column, row } = change;
+  const key = keys[table] ?? '';
+  const valueIn = (tables: Tables | undefined, of: Row) => {
+    const list = tables?.[table] ?? [];
+    return (of[key] === undefined && list.length === 1 ? list[0] : list.find((other) => of[key] !== undefined && other[key] === of[key]))?.[
+      column
+    ];
+  };
+  const shown = (value: string) => shownValue(table, column, value, hide);
+  const [got, wanted] = [shown(change.got), shown(change.wanted)];
+  const areReadable = isReadable(got) && isReadable(wanted) && !referencedTable(change.got) && !referencedTable(change.wanted);
+  const name = `\`${table}.${column}\``;
+  const earlier = valueIn(actual.before, row);
+
+  const givenIt = ({ tables, before }: Outcome) =>
+    (tables[table] ?? []).filter((other) => other[column] === change.got && valueIn(before, other) !== change.got).length;
+  const [holders, usual] = [givenIt(actual), givenIt(expected)];
+  if (holders > 1 && holders > usual && usual > 0 && change.got !== 'NULL')
+    return `${rowsOf(holders, table)} get ${areReadable ? `\`${column}\` ${got}` : `the same \`${column}\``} where ${serial} gives it to ${numeral(usual)}`;
+  if (isLost(change.got, [earlier, valueIn(alone.a?.tables, row), valueIn(alone.b?.tables, row)]))
+    return `one of two updates of ${name} is lost${areReadable ? ` (${got} instead of ${wanted})` : ''}`;
+  if (!areReadable) return `${name} has another value than in ${serial}`;
+  const from = earlier === undefined || earlier === change.got ? undefined : shown(earlier);
+  return `${name} ${from !== undefined && isReadable(from) ? `goes from ${from} to` : 'is'} ${got} where ${serial} leaves ${wanted}`;
+}
+
+function observedEffect({ comparisons, alone }: Evidence): string {
+  const [{ actual, expected, hide }] = comparisons;
+  const [got, wanted] = [hide(observedText(actual)), hide(observedText(expected))];
+  const areReadable = isReadable(got) && isReadable(wanted);
+  const singly = [alone[''], alone.a, alone.b].map((outcome) => outcome && observedText(outcome));
+  if (isLost(observedText(actual), singly))
+    return `one of two updates is lost${areReadable ? ` (\`observe\` returns ${got} instead of ${wanted})` : ''}`;
+  if (!areReadable) return 'no serial order leaves what `observe` returns';
+  const isAny = comparisons.every((other) => observedText(other.expected) === observedText(expected));
+  return `\`observe\` returns ${got} where ${isAny ? 'any' : 'a'} serial order leaves ${wanted}`;
+}

@@ -1,0 +1,60 @@
+/** How much a failure matters. */
+import type { History, Run } from '../../history/race';
+import { type Change, isNumber, isValueChange } from './changes';
+import type { FailureKind } from './verdict';
+
+/** A failure weighs the sum of what it shows. Each outweighs all below it. */
+export const weights = { answers: 1, raises: 2, cosmetic: 4, hangs: 8, value: 16, bothSucceed: 32, number: 64, rows: 128 } as const;
+
+/** The search goes on to longer schedules after such a failure. */
+export const isHarmless = (harm: number): boolean => harm < weights.hangs;
+
+export function harmOf(kind: FailureKind, changes: readonly Change[], observesOther: boolean, bothSucceed: boolean): number {
+  const shown = kind === 'state' ? [...changes.map(weightOf), ...(observesOther ? [weights.value] : [])] : [weights[kind]];
+  return shown.reduce((sum, weight) => sum | weight, bothSucceed ? weights.bothSucceed : 0);
+}
+
+export function weightOf(change: Change): number {
+  if (/(?:^|[._])(?:logs?|audits?|versions|activities)$/.test(change.table)) return weights.cosmetic;
+  if (!isValueChange(change)) return weights.rows;
+  const { table, column, got, wanted } = change;
+  if (isOrdering(table, column) || [got, wanted].every((value) => value === 'true' || value === 'false')) return weights.cosmetic;
+  return isNumber(got) && isNumber(wanted) ? weights.number : weights.value;
+}
+
+const orderingColumn =
+  /^(?:(?:\w+_)?(?:position|ordering|sort_order)|pos|order|rank|ordinal|index|sort(?:_(?:index|key|rank))?|order_index|(?:display|list|row|menu)_(?:order|index))$/;
+/** Here a position is something that one row alone may hold. */
+const allotted = /seat|slot|queue|wait|ledger|journal|stream|booking|reservation/;
+
+/** Whether a column only says in which order rows are listed. */
+export function isOrdering(table: string, column: string): boolean {
+  return orderingColumn.test(column) && !allotted.test(`${table} ${column}`) && !/(?:invoice|receipt|event)s?$/.test(table);
+}
+
+export interface Tie {
+  readonly table: string;
+  readonly column: string;
+  readonly value: string;
+}
+
+/** The integer ordering columns in which more rows share a value than in any serial order. */
+export function tiesOf({ runs, ignore }: History, run: Run): readonly Tie[] {
+  const serial = runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === 2);
+  return Object.entries(run.rows).flatMap(([table, list]) => {
+    // A row too many repeats its position as it does everything else.
+    if (ignore.includes(table) || !serial.some(({ rows }) => rows[table]?.length === list.length)) return [];
+    return Object.keys(list[0] ?? {}).flatMap((column) => {
+      if (!isOrdering(table, column) || ignore.includes(`${table}.${column}`)) return [];
+      if (!list.every((row) => /^-?\d*$/.test(row[column] ?? ''))) return [];
+      const amountsIn = ({ rows }: Run) => {
+        const amounts = new Map<string, number>();
+        for (const { [column]: value } of rows[table] ?? []) if (value) amounts.set(value, (amounts.get(value) ?? 0) + 1);
+        return amounts;
+      };
+      const expected = serial.map(amountsIn);
+      const tie = [...amountsIn(run)].find(([value, amount]) => amount > 1 && expected.every((other) => amount > (other.get(value) ?? 0)));
+      return tie ? [{ table, column, value: tie[0] }] : [];
+    });
+  });
+}

@@ -1,0 +1,104 @@
+/** Which steps of a failing run are to blame, and where they are in the user's code. */
+import type { Frame, Step, Store } from '../history/race';
+import type { Change } from '../oracles/race/changes';
+
+const nodeLocal: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
+
+const endsTransaction = ({ label }: Step): boolean => /^(?:COMMIT|ROLLBACK)$/.test(label);
+const isWrite = ({ effect }: Step): boolean => effect === 'write';
+const mayWrite = (step: Step): boolean => step.effect === 'message' && !endsTransaction(step);
+
+/** The steps, the likeliest write that acts on stale data first. `byRows`: a broadcast or a restart that follows a statement is not it. */
+export function writesFirst(steps: readonly Step[], byRows: boolean): readonly Step[] {
+  const statements = byRows ? steps.filter(({ store }) => store === 'sql') : [];
+  return [...staleWritesFirst(statements).filter(isWrite), ...staleWritesFirst(steps)];
+}
+
+/** A write of the interrupted call after the other has run, then the last write before. */
+function staleWritesFirst(steps: readonly Step[]): readonly Step[] {
+  const interruption = steps.findIndex(({ side }) => side !== steps[0]?.side);
+  const [before, after] = interruption < 0 ? [[], steps] : [steps.slice(0, interruption).reverse(), steps.slice(interruption)];
+  const resumed = after.filter(({ side }) => side === steps[0]?.side);
+  const all = [...resumed, ...before, ...after];
+  return [...resumed.filter(isWrite), ...resumed.filter(mayWrite), ...all.filter(isWrite), ...all.filter(mayWrite), ...all];
+}
+
+export function localWritesFirst(steps: readonly Step[]): readonly Step[] {
+  const latest = [...steps].reverse();
+  const writes = latest.filter(isWrite);
+  return [...writes.filter(({ store }) => nodeLocal.includes(store)), ...latest.filter(mayWrite), ...writes, ...latest];
+}
+
+export interface StaleRead {
+  readonly read: Step;
+  /** The next write of the same call, if it makes one. */
+  readonly write: Step | undefined;
+  /** That write, or else the last step of the call: the read may have decided against a write. */
+  readonly sequel: Step;
+}
+
+/**
+ * The search tries the earliest switch first, and the schedule that switches one step sooner did not fail like this. So if the last step before a
+ * switch is a read, it is the stale one. Otherwise it is a read of something that the other call then writes or commits.
+ */
+export function staleReadOf(steps: readonly Step[]): StaleRead | undefined {
+  const later = (step: Step) => steps.slice(steps.indexOf(step) + 1);
+  const ownLater = (step: Step) => later(step).filter(({ side }) => side === step.side);
+  const writeAfter = (step: Step) => ownLater(step).find(isWrite) ?? ownLater(step).find(mayWrite);
+  const isInTransaction = (step: Step) => ownLater(step).some(endsTransaction);
+  // Outside a transaction, a row lock ends with its statement.
+  const isRead = (step: Step) => step.effect === 'read' || (step.effect === 'lock' && !!step.tables?.length && !isInTransaction(step));
+  const isOvertaken = (read: Step) =>
+    steps.some((other) => {
+      if (other.side === read.side || !isWrite(other) || !overlap(read, other)) return false;
+      const commit = other.store === 'sql' ? ownLater(other).find(endsTransaction) : undefined;
+      return later(read).includes(commit ?? other);
+    });
+  // Messages to a server and Mnesia transactions do not show whether they read; a broadcast does not.
+  const mayRead = (step: Step) => mayWrite(step) && step.store !== 'pubsub' && step.store !== 'sql' && writeAfter(step) !== undefined;
+  // Clearing rows and then inserting assumes that they are still gone.
+  const clears = (step: Step) => {
+    const next = writeAfter(step);
+    return step.label.startsWith('DELETE') && next?.label.startsWith('INSERT') === true && overlap(step, next);
+  };
+
+  const interrupted = steps.filter((step, index) => steps[index + 1]?.side !== step.side && ownLater(step).length > 0);
+  const read =
+    interrupted.find((step) => isRead(step) || mayRead(step) || clears(step)) ??
+    [...steps].reverse().find((step) => isRead(step) && writeAfter(step) !== undefined && isOvertaken(step));
+  return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };
+}
+
+function overlap(x: Step, y: Step): boolean {
+  if (x.store !== y.store) return false;
+  if (x.tables && y.tables) return x.tables.some((table) => y.tables?.includes(table));
+  return x.target === null || y.target === null || x.target === y.target;
+}
+
+export interface Cause {
+  readonly frame: Frame;
+  /** The read loads an argument, and `frame` uses it. `field` is what it uses, if that is known and has changed. */
+  readonly argument?: { readonly field: string | undefined };
+}
+
+/** `written` is what the calls changed in the rows. */
+export function causeOf({ read, sequel }: StaleRead, written: readonly Change[]): Cause | undefined {
+  const isChanged = (field: string | null) =>
+    written.some(
+      ({ table, column }) => column === field && read.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1)),
+    );
+  const use = read.uses?.find(({ field }) => isChanged(field)) ?? read.uses?.find(({ field }) => field === null);
+  const frame = decidingFrame(use?.stack ?? read.stack, sequel.stack);
+  return frame && { frame, ...(use && { argument: { field: use.field ?? undefined } }) };
+}
+
+/**
+ * A getter is correct by itself. The fault is in the function that takes its result and goes on to the write: the first that is on both stacks at
+ * different lines, or, since a tail call leaves no frame, the outermost that is not on both.
+ */
+function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame | undefined {
+  const own = read.filter((frame) => frame.own);
+  const linesInWrite = (frame: Frame) => write.filter((other) => other.function === frame.function).map(({ line }) => line);
+  const parting = own.find((frame) => linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
+  return parting ?? own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1) ?? own.at(-1) ?? read[0];
+}

@@ -1,0 +1,259 @@
+/** How a failure of `netsplit race` is judged, ranked, placed and worded, on histories. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Answer, Frame, History, Rows, Run, Side, Step } from '../../lab/history/race';
+import { tiesOf } from '../../lab/oracles/race/harm';
+import { maskSource } from '../../lab/oracles/race/secrets';
+import { serializable } from '../../lab/oracles/race/serializable';
+import type { Failed } from '../../lab/oracles/race/verdict';
+import { isAccepted } from '../../lab/race/accepted';
+import { causeOf, staleReadOf } from '../../lab/race/culprit';
+import { describeFailure } from '../../lab/race/failure';
+import type { Scenario } from '../../lab/race/scenario';
+import { planCalls } from '../../lab/race/written';
+
+type Values = Readonly<Record<string, string | null>>;
+
+const ok: Answer = { value: { atom: ':ok' } };
+const error = (reason: string): Answer => ({ value: { tuple: [{ atom: ':error' }, { atom: `:${reason}` }] } });
+const table = (name: string, ...rows: Values[]): Rows => ({ [name]: rows.map((row, index) => ({ id: `${700_000_001 + index}`, ...row })) });
+
+interface Story {
+  readonly before?: Rows;
+  /** After either call alone. */
+  readonly alone?: Rows;
+  readonly serial: Rows;
+  /** After `ba`, if that differs. */
+  readonly reversed?: Rows;
+  readonly actual: Rows;
+  /** The answer of the second call in a serial order, and of `b` in the interleaving. */
+  readonly second?: Answer;
+  readonly b?: Answer;
+}
+
+function historyOf({ before = {}, alone, serial, reversed = serial, actual, second = ok, b = ok }: Story): readonly [History, Run] {
+  const run = (rows: Rows, answers: Run['answers']): Run => ({ nodes: 2, steps: [], followed: true, answers, observed: [], before, rows });
+  const singly: Run[] = alone
+    ? [
+        { ...run(before, {}), order: '' },
+        { ...run(alone, { a: ok }), order: 'a' },
+        { ...run(alone, { b: ok }), order: 'b' },
+      ]
+    : [];
+  const runs: Run[] = [
+    { ...run(serial, { a: ok, b: second }), order: 'ab' },
+    { ...run(reversed, { a: second, b: ok }), order: 'ba' },
+    ...singly,
+  ];
+  const keys = Object.fromEntries(Object.keys({ ...before, ...serial }).map((name) => [name, 'id']));
+  return [{ version: 1, startedAt: 0, nodeNames: [], keys, ignore: [], runs }, run(actual, { a: ok, b })];
+}
+
+function failureOf(story: Story): Failed {
+  const verdict = serializable(...historyOf(story));
+  assert.ok(verdict.status === 'fail', JSON.stringify(verdict));
+  return verdict;
+}
+
+const recorded = (name: string, args = '1') => ({ kind: 'recorded', module: 'Shop', function: name, text: `Shop.${name}(${args})` });
+const scenarioOf = (a: object, b = a) => ({ id: 'x', name: 'x', a, b }) as Scenario;
+
+test('two successes of one request matter if something is used up, and not if a status is set twice', () => {
+  const cases: readonly (readonly [
+    isReported: boolean,
+    name: string,
+    table: string,
+    before: Values,
+    after: Values | undefined,
+    reason: string,
+  ])[] = [
+    [true, 'buy', 'items', { stock: '1' }, { stock: '0' }, 'sold_out'],
+    [true, 'apply', 'vouchers', { active: 'true' }, { active: 'false' }, 'invalid'],
+    [true, 'apply', 'gifts', { redeemed_at: null }, { redeemed_at: '2030-01-01T00:00:00' }, 'invalid'],
+    [true, 'enter', 'passes', { state: 'new' }, { state: 'used' }, 'invalid'],
+    [true, 'enter', 'passes', { valid: 'true' }, { valid: 'false' }, 'already_used'],
+    [true, 'claim_next', 'jobs', { state: 'open' }, { state: 'running' }, 'none'],
+    [true, 'log_in', 'users_tokens', { context: 'login' }, undefined, 'not_found'],
+    [true, 'verify', 'links', { token: 'abc' }, undefined, 'not_found'],
+    [true, 'set_password', 'users', { reset_token: 'abc' }, { reset_token: null }, 'not_found'],
+    [false, 'cancel', 'orders', { state: 'open' }, { state: 'cancelled' }, 'closed'],
+    [false, 'ship', 'orders', { status: '1', lock_version: '1' }, { status: '2', lock_version: '2' }, 'shipped'],
+    [false, 'confirm', 'users', { confirmed_at: null, token: 'abc' }, { confirmed_at: '2030-01-01T00:00:00', token: 'abc' }, 'confirmed'],
+    [false, 'revoke', 'api_tokens', { revoked: 'false' }, { revoked: 'true' }, 'revoked'],
+    [false, 'delete_token', 'api_tokens', { name: 'ci' }, undefined, 'not_found'],
+    [false, 'unfollow', 'follows', { name: 'ann' }, undefined, 'not_found'],
+  ];
+  for (const [isReported, name, of, before, after, reason] of cases) {
+    const rows = after ? table(of, after) : {};
+    const failed = failureOf({ before: table(of, before), serial: rows, actual: rows, second: error(reason) });
+    assert.equal(!isAccepted(scenarioOf(recorded(name)), failed), isReported, `${name} ${of}`);
+    assert.ok(isAccepted({ ...scenarioOf(recorded(name)), accept: ['answers'] }, failed));
+  }
+});
+
+test('two successes of different requests matter', () => {
+  const [before, closed] = [table('offers', { state: 'open' }), table('offers', { state: 'closed' })];
+  const story = { before, serial: closed, actual: closed, second: error('closed') };
+  const close = recorded('close', 'Repo.get_by!(Offer, [id: 1])');
+  const preloaded = recorded('close', '%{Repo.get_by!(Offer, [id: 1]) | buyer: nil}');
+  assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf(story)), false);
+  assert.equal(isAccepted(scenarioOf(close, recorded('close', '1, "bob"')), failureOf(story)), false);
+  assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf(story)), true);
+  assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf({ ...story, reversed: table('offers', { state: 'lost' }) })), false);
+});
+
+const votes = (count: number) => table('polls', { votes: `${count}` });
+const lostVote: Story = { before: votes(0), alone: votes(1), serial: votes(2), actual: votes(1) };
+const done = (value: boolean) => table('chores', { done: `${value}` });
+const lostToggle: Story = { before: done(false), alone: done(true), serial: done(false), actual: done(true) };
+const extraRow: Story = { serial: table('chores', { name: 'x' }), actual: table('chores', { name: 'x' }, { name: 'x' }) };
+const overwritten: Story = {
+  before: table('keys', { state: 'new' }),
+  serial: table('keys', { state: 'revoked' }),
+  actual: table('keys', { state: 'rotating' }),
+};
+const numbers = (name: string, column: string, ...values: number[]) => table(name, ...values.map((value) => ({ [column]: `${value}` })));
+
+test('the worst difference is put in words', () => {
+  const stories: readonly (readonly [Story, string])[] = [
+    [lostVote, 'one of two updates of `polls.votes` is lost (1 instead of 2)'],
+    [extraRow, 'two `chores` rows where any serial order creates one'],
+    [overwritten, '`keys.state` goes from new to rotating where any serial order leaves revoked'],
+    [
+      { before: table('admins', { n: 'a' }, { n: 'b' }), serial: table('admins', { n: 'a' }), actual: {} },
+      'no `admins` row is left where any serial order leaves one',
+    ],
+    [
+      { serial: numbers('invoices', 'number', 7, 8), actual: numbers('invoices', 'number', 7, 7) },
+      'two `invoices` rows get `number` 7 where any serial order gives it to one',
+    ],
+    [
+      { serial: { ...done(false), ...votes(2) }, actual: { ...done(true), ...votes(5) } },
+      '`polls.votes` is 5 where any serial order leaves 2',
+    ],
+  ];
+  for (const [story, words] of stories) assert.equal(failureOf(story).effect, words);
+});
+
+test('rows outweigh amounts, amounts other values, and those a flag or a log', () => {
+  const logged: Story = { serial: table('audit_logs', { n: 'x' }), actual: table('audit_logs', { n: 'x' }, { n: 'x' }) };
+  const harms = [extraRow, lostVote, overwritten, lostToggle].map((story) => failureOf(story).harm);
+  assert.deepEqual(
+    harms,
+    [...new Set(harms)].sort((x, y) => y - x),
+  );
+  assert.equal(failureOf(logged).harm, harms.at(-1));
+});
+
+test('only a repeated integer in an ordering column is a tie', () => {
+  const ties = (name: string, column: string, serial = [0, 1], actual = [0, 0]) =>
+    tiesOf(...historyOf({ serial: numbers(name, column, ...serial), actual: numbers(name, column, ...actual) })).length;
+  for (const name of ['items.position', 'invoice_lines.position', 'tabs.sort_order', 'cards.rank', 'images.display_order'])
+    assert.equal(ties(...(name.split('.') as [string, string])), 1, name);
+  for (const name of [
+    'invoices.number',
+    'seats.position',
+    'tickets.seat_position',
+    'waitlist_entries.position',
+    'events.position',
+    'orders.sequence',
+  ])
+    assert.equal(ties(...(name.split('.') as [string, string])), 0, name);
+  // Another list has these positions too.
+  assert.equal(ties('items', 'position', [0, 1, 2, 0, 1], [0, 1, 2, 0, 0]), 1);
+  assert.equal(ties('items', 'position', [0, 1], [1, 0]), 0);
+  assert.equal(ties('items', 'position', [0], [0, 0]), 0);
+});
+
+test('a difference names its column and its row, and a long value shows only what differs', () => {
+  const linesOf = (serial: Rows, actual: Rows) => failureOf({ before: serial, serial, actual }).differences;
+  const items = (tea: string, rum: string) => table('items', { title: 'tea', shelf: tea }, { title: 'rum', shelf: rum });
+  assert.deepEqual(linesOf(items('1', '2'), items('2', '1')), [
+    'items.shelf (where title is tea): 2; in a serial order: 1',
+    'items.shelf (where title is rum): 1; in a serial order: 2',
+  ]);
+  const long = 'lorem ipsum '.repeat(20);
+  const settings = (more: object) => table('users', { settings: JSON.stringify({ about: long, ...more }) });
+  assert.deepEqual(linesOf(settings({ tags: ['a', 'b'], theme: 'dark', api_key: 'one' }), settings({ tags: ['a'], api_key: 'two' })), [
+    'users.settings.tags: 1 item; in a serial order: 2 items, with "b"',
+    'users.settings.api_key: ***; in a serial order: another value (***)',
+    'users.settings.theme: absent; in a serial order: "dark"',
+  ]);
+  assert.deepEqual(linesOf(table('pages', { body: `${long}ann, bob. ${long}` }), table('pages', { body: `${long}ann. ${long}` })), [
+    'pages.body: …psum lorem ipsum ann. lorem ipsum lorem …; in a serial order: …psum lorem ipsum ann, bob. lorem ipsum lorem …',
+  ]);
+});
+
+test('a long answer is shown without the fields of its struct', () => {
+  const order = { struct: 'Shop.Order', map: [[{ atom: ':note' }, 'lorem ipsum '.repeat(20)]] } as const;
+  const b = { value: { tuple: [{ atom: ':ok' }, [order]] } };
+  assert.equal(failureOf({ ...lostVote, b }).differences.at(-1), 'call b: {:ok, [%Shop.Order{…}]}; in a serial order: :ok');
+});
+
+test('secrets are compared, and not shown', async () => {
+  const user = (key: string, url: string) => table('users', { api_key: key, hook: `https://ann:${url}@example.com` });
+  const message = '** (Postgrex.Error) Key (api_key)=(second-key) already exists; options: [password: "hunter2"]';
+  const failed = failureOf({
+    before: user('zeroth-key', 'pw-zero'),
+    alone: user('other-key', 'pw-zero'),
+    serial: user('first-key', 'pw-one'),
+    actual: user('second-key', 'pw-two'),
+    b: { raised: 'Postgrex.Error', message, stack: [] },
+  });
+  const call = { kind: 'source', text: 'log_in(password: "hunter2")' };
+  const { raceFile, ...shown } = describeFailure('schedule', failed, scenarioOf(call), { a: call.text, b: call.text });
+  assert.doesNotMatch(JSON.stringify(shown), /-key|pw-|hunter2/);
+  assert.ok(shown.differences.includes('users.api_key: ***; in a serial order: another value (***)'));
+  assert.ok(shown.raceFileWithheld && raceFile?.text.includes(call.text));
+
+  assert.equal(maskSource('log_in(token: token)'), 'log_in(token: token)');
+  const calls = ['"hunter2"', '"hunter3"', '"hunter4"'].map((password) => `log_in(password: ${password})`);
+  const { scenarios } = await planCalls({ calls })({} as never);
+  assert.doesNotMatch(scenarios.map(({ id, name }) => id + name).join(), /hunter/);
+  assert.equal(new Set(scenarios.map(({ id }) => id)).size, 6);
+});
+
+/** `a SELECT items`, with frames such as `get:3`, innermost first. */
+function step(text: string, ...frames: string[]): Step {
+  const [side, verb = '', ...tables] = text.split(' ') as [Side, ...string[]];
+  const stack = frames.map(
+    (frame): Frame => ({ path: 'lib/shop.ex', line: Number(frame.split(':')[1]), function: frame.split(':')[0] ?? '', own: true }),
+  );
+  const effect = verb === 'SELECT' ? 'read' : verb === 'COMMIT' ? 'message' : 'write';
+  return {
+    actor: side,
+    alternatives: [],
+    side,
+    node: 0,
+    process: null,
+    store: 'sql',
+    effect,
+    label: text.slice(2),
+    target: null,
+    tables,
+    stack,
+  };
+}
+
+test('the stale read is the one before the switch, or one that the other call overtakes', () => {
+  const staleIn = (schedule: string) => {
+    const steps = schedule.split(', ').map((text) => step(text));
+    const stale = staleReadOf(steps);
+    return stale && steps.indexOf(stale.read);
+  };
+  assert.equal(staleIn('a SELECT users, a SELECT items, b UPDATE items, a SELECT bins, a UPDATE bins'), 1);
+  assert.equal(staleIn('a INSERT lines, b SELECT lines, b SELECT users, b INSERT parts, b COMMIT, a COMMIT'), 1);
+  assert.equal(staleIn('a DELETE parts, b DELETE parts, b INSERT parts, a INSERT parts'), 0);
+  assert.equal(staleIn('a SELECT users, a UPDATE items, b UPDATE items, b UPDATE bins, a UPDATE bins'), undefined);
+});
+
+test('a finding stands in the function that acts on the read, not in a getter or a caller', () => {
+  const lineOf = (read: readonly string[], write: readonly string[]) =>
+    causeOf({ read: step('a SELECT items', ...read), write: undefined, sequel: step('a UPDATE items', ...write) }, [])?.frame.line;
+  assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'buy:12', 'web:30']), 10);
+  assert.equal(lineOf(['get:3', 'buy:11', 'buy:10'], ['buy:12', 'buy:10']), 11);
+  assert.equal(lineOf(['sql:2', 'one:3', 'buy:10'], ['sql:2', 'buy:12']), 10);
+  // A tail call has taken `buy` off the stack of the write.
+  assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'web:30']), 10);
+  assert.equal(lineOf(['get:3', 'buy:10'], ['take:5']), 10);
+});
