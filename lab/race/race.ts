@@ -1,15 +1,18 @@
 /** `netsplit race`: plans the scenarios, and examines one after the other. Start here. */
 import path from 'node:path';
+import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { isInShard, type Shard } from '../shard';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import { watchChanges } from './changes';
+import { coverageOf } from './coverage';
 import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NothingShared } from './examine';
+import { functionCalled, functionsIn, readCode } from './own-code';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
-import { Runner, ScenarioError } from './runner';
+import { Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Plan, Scenario } from './scenario';
 
 /** `node` boots the nodes if they are not up yet, and returns the first. The application is not started. */
@@ -17,7 +20,7 @@ export type Planner = (context: { readonly lab: Lab; node(): Promise<LabNode>; p
 
 export interface RaceOptions extends LabOptions {
   /** These hold for every scenario, in place of its own. */
-  readonly overrides?: Pick<Scenario, 'nodes' | 'switches' | 'accept' | 'limits'>;
+  readonly overrides?: Pick<Scenario, 'nodes' | 'switches' | 'accept' | 'limits' | 'revealsRaceFile'>;
   /** These are added to every scenario's own. */
   readonly ignore?: readonly string[];
   readonly pauseIn?: readonly string[];
@@ -41,19 +44,42 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const { root } = lab.project;
     const known = { root, ...(plan.unexercised && { unexercised: plan.unexercised }) };
     options.onEvent?.({ type: 'planned', root, scenarios });
-    if (scenarios.length === 0) return { ...known, results: [], notes: plan.notes ?? [] };
+    const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
+    const functionsOf = (id: string) => [...(ran.get(id) ?? [])];
+    if (scenarios.length === 0) {
+      const checked = coverageOf(plan, plan.code?.writers ?? [], { results: [], functionsOf });
+      return { ...known, results: [], notes: [...(plan.notes ?? []), ...lab.notices], checked };
+    }
 
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
     options.progress?.('Starting two nodes');
     const runner = await boot();
     await watchChanges(runner.nodes[0], lab);
+    const code = plan.code ?? (await readCode(runner.nodes[0]));
     const unpaused = await runner.instrument(dependencies);
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
-    return { ...known, notes, ...(await runScenarios(runner, scenarios, options)) };
+    const modules = new Set(code.modules);
+    const stage = async (scenario: Scenario, limits: Limits) =>
+      notingFunctions(await runner.stage(scenario, limits), scenario, modules, ran.get(scenario.id) ?? new Set());
+    const examined = await runScenarios(stage, scenarios, options);
+    notes.push(...lab.notices);
+    return { ...known, notes, ...examined, checked: coverageOf(plan, code.writers, { ...examined, functionsOf }) };
   } finally {
     await lab.close();
   }
+}
+
+/** Adds to `ran` the functions of `modules` that the scenario runs. */
+function notingFunctions(stage: Stage, scenario: Scenario, modules: ReadonlySet<string>, ran: Set<string>): Stage {
+  for (const name of Object.values(stage.names).flatMap((call) => functionCalled(call, scenario, modules))) ran.add(name);
+  const run: Stage['run'] = async (request) => {
+    const done = await stage.run(request);
+    for (const name of functionsIn(done, modules)) ran.add(name);
+    return done;
+  };
+  // The stage may have getters.
+  return Object.assign(Object.create(stage), { run });
 }
 
 function withOptions(scenario: Scenario, { overrides, ignore = [], pauseIn = [] }: RaceOptions): Scenario {
@@ -80,7 +106,7 @@ function dependenciesToPause({ project }: Lab, names: ReadonlySet<string>): read
 }
 
 async function runScenarios(
-  runner: Runner,
+  stage: Runner['stage'],
   scenarios: readonly Scenario[],
   { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent }: RaceOptions,
 ): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
@@ -95,7 +121,8 @@ async function runScenarios(
     let runs = 0;
     const result = (status: Status, reason?: string): ScenarioResult => {
       const summary = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
-      const outcome = summary.failures.length > 0 ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason }) };
+      const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
+      const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
       return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };
     };
     const beforeRun = (): void => {
@@ -114,7 +141,7 @@ async function runScenarios(
     onEvent?.({ type: 'started', scenario });
     const undecided = scenario.optional ? 'skipped' : 'inconclusive';
     try {
-      examination = new Examination(scenario, await runner.stage(scenario, limits), limits, beforeRun);
+      examination = new Examination(scenario, await stage(scenario, limits), limits, beforeRun);
       await examination.run();
       const { doubt } = examination;
       return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');

@@ -1,7 +1,7 @@
 /** What `netsplit race` found: plain data for the reports and the editor. Types only. */
 import type { NodeCount } from '../history/race';
 import type { RaceFailure } from './reported';
-import type { FailureKind, Plan, Scenario } from './scenario';
+import type { FailureKind, Plan, Scenario, WriteGroup } from './scenario';
 
 export type { RaceFailure, ShownStep } from './reported';
 
@@ -39,11 +39,30 @@ export type RaceEvent =
     }
   | { readonly type: 'finished'; readonly result: ScenarioResult };
 
+/** The statements that changed rows while the tests ran. `total` is the sum of the others. */
+export interface Writes {
+  readonly total: number;
+  readonly raced: number;
+  readonly leftOut: readonly WriteGroup[];
+  readonly fixtures: readonly WriteGroup[];
+}
+
+export interface Coverage {
+  /** The application's own functions that ran in the scenarios that were judged. */
+  readonly functions: readonly string[];
+  /** Its public functions that write. */
+  readonly writers: { readonly raced: number; readonly total: number };
+  readonly writes?: Writes;
+  /** Why a run without a failure is not a pass, and what to do. */
+  readonly unchecked?: string;
+}
+
 export interface RaceReport extends Pick<Plan, 'unexercised'> {
   /** The root of the Mix project, to which all places are relative. */
   readonly root: string;
   readonly results: readonly ScenarioResult[];
   readonly notes: readonly string[];
+  readonly checked: Coverage;
   /** Why the run ended before all scenarios had run. */
   readonly stopped?: 'interrupted' | 'time-budget' | 'error';
 }

@@ -91,11 +91,54 @@ export interface Scenario {
   readonly isOfList?: boolean;
   /** Skip the scenario if `b`, run alone, changes no row. */
   readonly requiresWrite?: boolean;
+  /** Whether reports may carry a race file that holds secrets. */
+  readonly revealsRaceFile?: boolean;
+  /** Of recorded calls: the public functions that were running when a row changed. */
+  readonly functions?: readonly string[];
+}
+
+/** The application's own code, without its tests and Repos. */
+export interface Code {
+  readonly modules?: readonly string[];
+  /** The public functions that write: to the database, or in a project without one to shared memory. */
+  readonly writers: readonly (Place & { readonly name: string })[];
+}
+
+/** Why a recorded call cannot be replayed. */
+export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
+
+/** Why a write is in no raced call. docs/lab.md explains each. */
+export type LeftOutReason =
+  | ('fixture' | 'library' | 'web' | 'process' | 'startup' | 'unrecorded' | 'raised' | 'refused')
+  | SkipReason
+  | ('skipped' | 'not-run' | 'other-shard');
+
+/** Statements that changed rows while the tests ran. Each such statement is in one group. */
+export interface WriteGroup {
+  readonly statements: number;
+  /** The scenarios that race these calls. Until one of them is judged, the writes are left out. */
+  readonly scenarios?: readonly string[];
+  readonly reason: LeftOutReason;
+  /** The application that writes for the user's code: `ash`. */
+  readonly library?: string;
+  /** Whether the library wrote to a table of one of the application's schemas, rather than to its own. */
+  readonly isOwnTable?: boolean;
+  /** The library that made the calls. */
+  readonly caller?: string;
+  /** Why the scenario was skipped. */
+  readonly detail?: string;
+  /** The application's function: `Shop.buy/2`. */
+  readonly name?: string;
+  readonly place?: Place;
+  readonly tables: readonly string[];
 }
 
 /** Where `netsplit race` gets its scenarios: the command line, race files or a recording of the tests. */
 export interface Plan {
   readonly scenarios: readonly Scenario[];
+  /** Both from a recording. */
+  readonly code?: Code;
+  readonly writes?: readonly WriteGroup[];
   /** Functions that write but that no scenario calls, for the summary. */
   readonly unexercised?: readonly (Place & { readonly name: string })[];
   /** More sentences for the summary, on what was and was not covered. */

@@ -117,10 +117,13 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
       ['race-nodes-differ', 'apps/shop/lib/shop.ex'],
     ].sort(),
   );
-  assert.deepEqual(unexercised, [{ name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 }]);
+  assert.deepEqual(unexercised, [
+    { name: 'Shop.restock/2', path: 'apps/shop/lib/shop.ex', line: 18 },
+    { name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 },
+  ]);
   assert.match(
     coverage.join('\n'),
-    /10 writing calls in 6 tests, of which 1 failed\.\nNot raced \(1\), because an argument holds a pid.*Shop\.restock\/2/,
+    /Left out \(1\), because an argument holds a pid.*Shop\.restock\/2.*10 writing calls in 6 tests, of which 1 failed\./s,
   );
 
   assert.deepEqual(readdirSync(path.join(root, 'test/netsplit')), ['shop_order_once.race.exs', 'shop_sell.race.exs']);
@@ -245,7 +248,7 @@ for (const [name, PATH, skip] of [
       'Carts.import/1 with itself: passed',
       'Carts.open/1 after Carts.fetch/1 with itself: failed',
     ]);
-    assert.match(coverage.join('\n'), /Not raced \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1\./);
+    assert.match(coverage.join('\n'), /Left out \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1 /);
     if (name !== '') return;
 
     assert.deepEqual((await run()).verdicts, ['Carts.create/1 with itself: failed', 'Carts.open/1 with itself: failed']);

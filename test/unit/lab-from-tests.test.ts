@@ -1,10 +1,15 @@
 /** From the log of a recording to scenarios, and from recorded rows to the setup of a race file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { coverageOf } from '../../lab/race/coverage';
 import { selectPairs } from '../../lab/race/from-tests/pairs';
-import type { CallEvent, PublicFunction, RecordedEvent } from '../../lab/race/from-tests/recording';
-import { planOf } from '../../lab/race/from-tests/scenarios';
-import { setupSource } from '../../lab/race/from-tests/setup-source';
+import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recording';
+import { type Context, planOf } from '../../lab/race/from-tests/scenarios';
+import { isStoredAsText, setupSource } from '../../lab/race/from-tests/setup-source';
+import { relativeTimes } from '../../lab/race/from-tests/times';
+import type { PublicFunction } from '../../lab/race/own-code';
+import type { ScenarioResult, Status } from '../../lab/race/result';
+import type { Plan } from '../../lab/race/scenario';
 
 const statements = {
   readItem: 'SELECT i0."id" FROM "items" AS i0 WHERE (i0."id" = $1)',
@@ -26,6 +31,9 @@ function call(name: string, ran: readonly Statement[], { rows = '', ...more }: P
     arity: 1,
     statements: ran.map((statement) => ({ id: names.indexOf(statement), wrote: /^(?:insert|update)/.test(statement) })),
     statementCount: ran.length,
+    writes: ran.filter((statement) => /^(?:insert|update)/.test(statement)).length,
+    tables: ['items'],
+    time: Date.parse('2026-03-10T12:10:20.400Z'),
     writers: more.refusal ? [] : [`Shop.${name}`],
     arguments: 'arguments',
     argumentsText: '1',
@@ -92,9 +100,19 @@ test('the ids and the order do not depend on the order of the tests or the numbe
   assert.equal(new Set(first).size, 3);
 });
 
+const context: Context = {
+  functions: [],
+  writes: [],
+  tables: [],
+  unrecorded: [],
+  stateOf: () => ({ kind: 'recorded' }),
+  isText: () => false,
+  fileOf: String,
+};
+
 test('the plan counts what it skips, and lists the writing functions that no scenario runs', async () => {
   const selection = await select(
-    buy({ writers: ['Shop.buy', 'Shop.take'], place: { path: '/app/test/shop_test.exs', line: 7 } }),
+    buy({ writers: ['Shop.buy', 'Shop.take'], place: { path: 'test/shop_test.exs', line: 7 } }),
     buy({ test: 'b', skipped: 'process-argument' }),
     call('notify', ['insertUser'], { test: 'c', skipped: 'process-argument' }),
     call('import', ['insertUser'], { test: 'd', statementCount: 101 }),
@@ -106,12 +124,12 @@ test('the plan counts what it skips, and lists the writing functions that no sce
     (name, index): PublicFunction => ({
       name: `Shop.${name}`,
       arity: 1,
-      path: '/app/lib/shop.ex',
+      path: 'lib/shop.ex',
       line: index + 1,
       writes: name !== 'price',
     }),
   );
-  const plan = planOf(selection, { root: '/app', functions, unrecorded: [], stateOf: () => ({ kind: 'recorded' }), fileOf: String });
+  const plan = planOf(selection, { ...context, functions });
   assert.deepEqual(
     plan.scenarios.map(({ name, place, a }) => [name, place, a.text, a.place]),
     [
@@ -120,15 +138,77 @@ test('the plan counts what it skips, and lists the writing functions that no sce
     ],
   );
   assert.deepEqual(plan.unexercised, [{ name: 'Shop.import/1', path: 'lib/shop.ex', line: 3 }]);
-  assert.deepEqual(plan.notes, [
-    'Recorded 5 writing calls in 6 tests, of which 1 failed.',
-    'Not raced (1), because an argument holds a pid, a port or a reference: Shop.notify/1.',
-    'Not raced (1), because the call runs more than 100 statements: Shop.import/1.',
-  ]);
+  assert.deepEqual(plan.notes, ['Recorded 5 writing calls in 6 tests, of which 1 failed.']);
+  const { writes, writers } = covered(plan, 'passed', 'passed');
+  assert.deepEqual(writers, { raced: 2, total: 3 });
+  assert.deepEqual(
+    writes?.leftOut.map(({ reason, name, place }) => [reason, name, place?.line]),
+    [
+      ['process-argument', 'Shop.notify/1', undefined],
+      ['too-many-statements', 'Shop.import/1', 3],
+    ],
+  );
+});
+
+/** A scenario without a status is in another shard. */
+function covered(plan: Plan, ...statuses: readonly (Status | undefined)[]) {
+  const results = plan.scenarios.flatMap((scenario, index) =>
+    statuses[index] ? [{ scenario, status: statuses[index], reason: 'it does not replay.' } as ScenarioResult] : [],
+  );
+  const functionsOf = (id: string) => plan.scenarios.find((scenario) => scenario.id === id)?.functions ?? [];
+  return coverageOf(plan, plan.code?.writers ?? [], { results, functionsOf });
+}
+
+test('the writes add up, whatever becomes of the scenarios', async () => {
+  const selection = await select(
+    call('add', ['insertItem', 'insertUser']),
+    buy(),
+    call('attempt', ['updateItem'], { refusal: ':wrong' }),
+    buy({ test: 'b' }),
+    call('login', ['insertUser'], { test: 'c', refusal: ':wrong' }),
+  );
+  const outside = (['fixture', 'web', 'web'] as const).map((reason) => ({ reason, statements: 10, tables: [] }));
+  const plan = planOf(selection, { ...context, writes: outside });
+  const choices = ['passed', 'failed', 'skipped', 'not-run', undefined] as const;
+  assert.equal(plan.scenarios.length, 4);
+  for (let number = 0; number < choices.length ** 4; number++) {
+    const statuses = [...number.toString(choices.length).padStart(4, '0')].map((digit) => choices[Number(digit)]);
+    const { total, raced, leftOut = [], fixtures = [] } = covered(plan, ...statuses).writes ?? {};
+    assert.deepEqual([total, [...leftOut, ...fixtures].reduce((sum, { statements }) => sum + statements, raced ?? 0)], [36, 36]);
+  }
+  const reasons = (status?: Status) =>
+    covered(plan, status, status, status, status).writes?.leftOut.map(({ reason, statements }) => `${reason} ${statements}`);
+  assert.deepEqual(reasons('passed'), ['web 20', 'refused 1']);
+  assert.deepEqual(reasons('skipped'), ['web 20', 'skipped 2', 'skipped 2', 'refused 1', 'skipped 1']);
+  assert.deepEqual(reasons(), ['web 20', 'other-shard 2', 'other-shard 2', 'other-shard 1', 'refused 1']);
+});
+
+test("a run that has raced nothing of the application's, or only the rest beside a library, is not a pass", async () => {
+  const through = (library: string, table: string) => ({ reason: 'library', library, statements: 2, tables: [table] }) as const;
+  const planned = async (writes: Context['writes'], ...calls: CallEvent[]) =>
+    planOf(await select(...calls), { ...context, writes, tables: ['items'] });
+  const plain = await planned([through('oban', 'oban_jobs')], buy());
+  assert.equal(covered(plain, 'passed').unchecked, undefined);
+  assert.equal(covered(plain).unchecked, undefined, 'an empty shard');
+  assert.match(covered(plain, 'skipped').unchecked ?? '', /no scenario could be judged: it does not replay/);
+  assert.match(covered(await planned([through('oban', 'oban_jobs')])).unchecked ?? '', /nothing to race/);
+
+  const ash = [through('ash', 'tenant.items')];
+  assert.match(covered(await planned(ash, buy()), 'passed').unchecked ?? '', /mostly through ash/);
+  assert.equal(covered(await planned(ash, buy()), 'failed').unchecked, undefined);
+  assert.equal(covered(await planned(ash, buy({ writes: 3 })), 'passed').unchecked, undefined);
+  assert.match(covered(await planned(ash, buy({ writes: 3, caller: 'ash' })), 'passed').unchecked ?? '', /mostly through ash/);
 });
 
 const snapshot = (tables: object, sequences = {}) => ({ Repo: JSON.stringify({ tables, sequences }) });
-const columns = { Repo: { 'public.items': ['id', 'name', null, 'note'], 'public.roles': ['id'] } };
+const typed = (type: string, ...list: (string | null)[]) => list.map((name) => (name === null ? null : { name, type }));
+const columns = {
+  Repo: {
+    'public.items': typed('text', 'id', 'name', null, 'note'),
+    'public.roles': typed('integer', 'id'),
+    'public.stays': [...typed('text', 'note'), ...typed('daterange', 'nights'), ...typed('timestamp with time zone', 'ends', 'never')],
+  },
+};
 
 test('a setup names its columns, leaves out generated ones, and escapes what would end a heredoc', () => {
   const rows = ['(700000001,"it\'s, ""x""",2,)', '(700000002,"",2,"a\n""""""\\\\")'];
@@ -163,4 +243,39 @@ test('rows of the migrations are left to them, unless a test changed them or the
   assert.match(source('(1)', ['(2)']), /DELETE FROM roles\n.*\('2'\)/s);
   const uuid = '(0198c5f2-7a11-7c3e-9d41-5b2f8e6a0c17)';
   assert.match(source(uuid, [uuid]), /DELETE FROM roles\n.*\('0198c5f2/s);
+});
+
+const recordedAt = Date.parse('2026-03-10T12:10:20.400Z');
+
+test('the times in the rows are relative to the recording, and text stays text', () => {
+  const rows = snapshot({ 'public.stays': ['("2026-03-10 #{a}\\\\","[2026-03-10,2026-03-12)","2026-03-17 14:10:19.5+02",infinity)'] });
+  assert.equal(
+    relativeTimes(setupSource(rows, snapshot({}), columns, ''), recordedAt, () => false).split('\n')[7],
+    "  (E'2026-03-10 \\#{a}\\\\\\\\', '[#{DateTime.to_date(now)},#{Date.add(DateTime.to_date(now), 2)})', " +
+      "'#{%{DateTime.add(now, 7 * 86_400 - 2) | microsecond: {500000, 1}}}', 'infinity')",
+  );
+  const stored = snapshot({ 'public.stays': ['(2026-03-01,,2026-03-02,)'] });
+  assert.deepEqual(
+    ['2026-03-01', '2026-03-02'].map((text) => isStoredAsText(text, stored, columns)),
+    [true, false],
+  );
+});
+
+test('a time in an argument keeps its type and precision', () => {
+  const expected = {
+    'utc 2026-03-10 12:25:20Z': 'DateTime.add(now, 899)',
+    'naive 2026-03-09 12:10:21.120000': 'DateTime.to_naive(%{DateTime.add(now, -1 * 86_400) | microsecond: {120000, 6}})',
+    'utc 2026-03-11 00:00:00.000Z': 'DateTime.new!(Date.add(DateTime.to_date(now), 1), ~T[00:00:00.000])',
+    'zone:Europe/Berlin 2026-03-10 12:10:20Z': 'DateTime.shift_zone!(DateTime.add(now, -1), "Europe/Berlin")',
+    'date 2026-03-09': 'Date.add(DateTime.to_date(now), -1)',
+    'date 9999-12-31': '~D[9999-12-31]',
+    'naive 1970-01-01 00:00:00': 'DateTime.to_naive(~U[1970-01-01 00:00:00Z])',
+    'text 2026-03-10T12:11': 'Calendar.strftime(DateTime.add(now, 39), "%Y-%m-%dT%H:%M")',
+    'text 2023-10-16': '"2023-10-16"',
+  };
+  for (const [time, source] of Object.entries(expected))
+    assert.equal(
+      relativeTimes(`\0${time}\0`, recordedAt, (text) => text === '2023-10-16'),
+      source,
+    );
 });

@@ -9,9 +9,14 @@ import { openStatusLine } from '../../cli/src/status-line';
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
 const summaryOf = (...scenarios: string[][]) =>
   coverage(
-    { root: '/', notes: [], results: scenarios.map((notes) => ({ status: 'failed', accepted: [], notes }) as never) },
+    {
+      root: '/',
+      notes: [],
+      checked: { functions: [], writers: { raced: 0, total: 0 } },
+      results: scenarios.map((notes) => ({ status: 'failed', accepted: [], notes }) as never),
+    },
     (file) => file,
-  );
+  ).slice(1);
 
 test('values that are not compared are named once, the most frequent first', () => {
   const details = 'In some schedules the answers differ in their details.';

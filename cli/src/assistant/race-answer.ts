@@ -3,27 +3,47 @@
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
 import { withoutMiddle } from '../lab/text';
-import { printableLines } from '../terminal';
+import { oneLine, printableLines } from '../terminal';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;
 
 type JsonFailure = Pick<RaceFailure, 'message' | 'nodes' | 'differences'> & Place & { readonly steps: readonly JsonStep[] };
 
+interface JsonWrites extends Partial<Place> {
+  readonly statements: number;
+  readonly because: string;
+  readonly detail?: string;
+  readonly name?: string;
+  readonly tables: readonly string[];
+}
+
 interface JsonRace extends JsonLab<{ readonly race: JsonFailure }> {
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
+  readonly unchecked?: string;
+  readonly writes?: { readonly leftOut: readonly JsonWrites[] };
 }
 
 export function raceAnswer(report: JsonRace, notes: string): string {
   const names = report.unexercised.map(({ name }) => name);
+  const leftOut = report.writes?.leftOut ?? [];
+  // The whole list follows.
+  const coverage = report.coverage.filter((line) => !line.startsWith('Left out ('));
   return printableLines(
     [
+      ...(report.unchecked === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: detailsOf(race) })),
-      ...capped(report.coverage, most.lines),
-      ...(names.length > 0 ? [`Never exercised: ${capped(names, most.lines).join(', ')}`] : []),
+      ...capped(coverage, most.lines + 2),
+      ...leftOut.map(leftOutLine),
+      ...(names.length > 0 ? [`Never exercised: ${names.join(', ')}`] : []),
     ].join('\n'),
   );
+}
+
+function leftOutLine({ statements, because, detail, name, path, line, tables }: JsonWrites): string {
+  const where = [name, path && `${path}:${line}`, tables.length > 0 && `on ${tables.join(', ')}`].filter(Boolean).join(' ');
+  return oneLine(`Left out (${statements}): ${where}, because ${because}${detail ? `: ${detail}` : '.'}`);
 }
 
 function detailsOf({ steps, nodes, differences }: JsonFailure): readonly string[] {

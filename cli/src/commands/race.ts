@@ -52,10 +52,11 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const result = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
     lab.race(planner, { ...asked, ...options }),
   );
+  const { unchecked } = result.checked;
   const { report, status } = await labRun.report({
     root: result.root,
     occurrences: occurrencesOf(result),
-    problems: problemsOf(result, parsed.has('shard')),
+    problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
     hasStopped: result.stopped !== undefined,
     ran: describeRun(result),
     coverage: (shown) => coverage(result, shown),
@@ -68,7 +69,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
 
 /** One line can be at fault with several other calls, and a fix for one of them need not fix the others. */
 function pairsOf({ occurrences }: RaceFinding): readonly RaceFailure[] {
-  const all = occurrences.map(({ failure }) => failure);
+  const all = occurrences.map(({ failure }) => failure).filter(({ severity }) => severity !== 'info');
   const pairOf = ({ calls }: RaceFailure) => [calls.a, calls.b].sort().join();
   return all.filter((one, index) => all.findIndex((other) => pairOf(other) === pairOf(one)) === index);
 }

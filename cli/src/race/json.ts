@@ -6,6 +6,7 @@ import { jsonPlace } from '../lab/findings';
 import { amountsOf } from '../lab/text';
 import type { Shown } from '../paths';
 import type { Report } from '../report';
+import { jsonChecked } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
 import { coverage, statuses } from './text';
@@ -20,6 +21,7 @@ export function jsonRace(report: Report, race: RaceReport, shown: Shown): object
     findings: findings.map((finding, index) => ({ ...finding, ...details[index] })),
     scenarios: race.results.map((result) => jsonResult(result, shown)),
     unexercised: (race.unexercised ?? []).map(({ name, ...place }) => ({ name, ...jsonPlace(place, shown) })),
+    ...jsonChecked(race.checked, shown),
     coverage: coverage({ ...race, unexercised: [] }, shown),
     ...(race.stopped && { stopped: race.stopped }),
     summary: { ...summary, scenarios: amountsOf(statuses, race.results) },

@@ -6,6 +6,7 @@ import { amountsOf, describeAmounts } from '../lab/text';
 import type { Shown } from '../paths';
 import type { Report } from '../report';
 import { type Colours, oneLine } from '../terminal';
+import { checkedLines, describeLeftOut } from './checked';
 import { findingText } from './failure';
 import { raceFindingsOf } from './findings';
 
@@ -21,15 +22,18 @@ export function formatRace(report: Report, race: RaceReport, shown: Shown, colou
 export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
 /** `3 scenarios, 40 schedules: 1 failed, 2 passed.` */
-export function describeRun({ results }: RaceReport): string {
-  if (results.length === 0) return 'No scenario ran.';
+export function describeRun({ results, checked: { unchecked, writes } }: RaceReport): string {
   const schedules = results.reduce((sum, result) => sum + result.schedules, 0);
-  return `${counted(results.length, 'scenario')}, ${counted(schedules, 'schedule')}: ${describeAmounts(amountsOf(statuses, results))}.`;
+  const size = `${counted(results.length, 'scenario')}, ${counted(schedules, 'schedule')}`;
+  const amounts = describeAmounts(amountsOf(statuses, results));
+  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${unchecked ? amounts.replace('passed', 'without a failure') : amounts}`;
+  const leftOut = describeLeftOut(writes);
+  return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
 /** What the run covered and what it did not, a sentence a line. */
-export function coverage({ results, notes, unexercised = [] }: RaceReport, shown: Shown): readonly string[] {
-  const passed = results.filter(({ status }) => status === 'passed');
+export function coverage({ results, notes, checked, unexercised = [] }: RaceReport, shown: Shown): readonly string[] {
+  const passed = checked.unchecked ? [] : results.filter(({ status }) => status === 'passed');
   const accepted = results.filter(({ accepted: kinds, status }) => kinds.length > 0 && status !== 'failed');
   const kinds = [...new Set(accepted.flatMap((result) => result.accepted))].sort();
   const undone = (status: Status, title: string) =>
@@ -37,6 +41,7 @@ export function coverage({ results, notes, unexercised = [] }: RaceReport, shown
       ([reason, amount]) => `${title} (${amount}): ${reason}`,
     );
   return [
+    ...(results.length > 0 || checked.writes ? checkedLines(checked, shown) : []),
     ...(passed.length > 0
       ? [
           covered(passed),

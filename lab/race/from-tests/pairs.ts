@@ -1,5 +1,6 @@
 /** Chooses the pairs of recorded calls that are worth racing. Memory grows with the distinct pairs, not with the calls. */
-import type { CallEvent, RecordedEvent, SkipReason } from './recording';
+import type { WriteGroup } from '../scenario';
+import type { CallEvent, RecordedEvent } from './recording';
 
 /**
  * - `self`: a writing call, twice.
@@ -22,11 +23,13 @@ export interface Selection {
   readonly tests: number;
   readonly failedTests: number;
   readonly writingCalls: number;
-  /** The functions with calls that cannot be raced. */
-  readonly skipped: ReadonlyMap<SkipReason, readonly string[]>;
+  /** The writes of all logged calls. Calls that did the same are one group. */
+  readonly writes: readonly WriteGroup[];
+  /** The public functions that were running when a row changed: `Shop.buy`. */
+  readonly writers: ReadonlySet<string>;
 }
 
-export const maxStatements = 100;
+const maxStatements = 100;
 
 /** A scenario's time grows with the square of its statements, so those with more than these run last. */
 const manyStatements = 15;
@@ -59,10 +62,15 @@ export async function selectPairs(
   const statements = new Map<number, Access>();
   const lastWrites = new Map<string, CallEvent>();
   const best = new Map<string, Pair>();
-  const skipped = new Map<string, { readonly reason: SkipReason; readonly name: string }>();
+  const groups = new Map<string, WriteGroup>();
+  const writers = new Set<string>();
   const counts = { tests: 0, failedTests: 0, writingCalls: 0 };
 
-  const accesses = (call: CallEvent) => call.statements.map(({ id, wrote }) => ({ verb: '', tables: [], ...statements.get(id), wrote }));
+  const accesses = (call: CallEvent) =>
+    call.statements.map(({ id, wrote, tables: changed }) => {
+      const { verb = '', tables = [] } = statements.get(id) ?? {};
+      return { verb, tables: [...tables, ...(changed ?? []).map((name) => name.toLowerCase())], wrote };
+    });
   // A loop over three rows is no other scenario than a loop over two.
   const shapeOf = (call: CallEvent) => [...new Set(accesses(call).map(({ verb, tables }) => `${verb} ${tables[0] ?? ''}`))].join(',');
   const rowsOf = (call: CallEvent) => Object.values(call.snapshot).map(read).join();
@@ -81,11 +89,25 @@ export async function selectPairs(
 
   const isSmallest = (key: string, a: CallEvent) => a.size < (best.get(key)?.a.size ?? Number.POSITIVE_INFINITY);
 
+  const keyOf = (call: CallEvent) => `${isRefused(call) ? `refused ${call.refusal}` : 'self'} ${titleOf(call)} ${shapeOf(call)}`;
+
+  const addWrites = (call: CallEvent) => {
+    const key = keyOf(call);
+    const { statements: count = 0, tables = [] } = groups.get(key) ?? {};
+    const reason = skipReason(call) ?? 'refused';
+    groups.set(key, {
+      ...(call.caller && { caller: call.caller }),
+      reason,
+      name: nameOf(call),
+      statements: count + call.writes,
+      tables: [...new Set([...tables, ...call.tables])],
+    });
+    for (const name of call.writers) writers.add(name);
+  };
+
   const addSelf = (call: CallEvent) => {
-    const key = `self ${titleOf(call)} ${shapeOf(call)}`;
-    const reason = skipReason(call);
-    if (reason) skipped.set(key, { reason, name: nameOf(call) });
-    else if (isSmallest(key, call)) best.set(key, { key, kind: 'self', a: call, b: call });
+    const key = keyOf(call);
+    if (!skipReason(call) && isSmallest(key, call)) best.set(key, { key, kind: 'self', a: call, b: call });
   };
 
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
@@ -101,6 +123,7 @@ export async function selectPairs(
       counts.tests += event.total - event.excluded - event.skipped;
       counts.failedTests += event.failures;
     } else {
+      if (event.writes > 0) addWrites(event);
       const previous = lastWrites.get(event.test);
       if (previous) addSuccessive(previous, event);
       if (isRefused(event)) continue;
@@ -118,12 +141,12 @@ export async function selectPairs(
   const ranked = [...best.values()].map((pair) => ({ pair, rank: rank(pair) }));
   ranked.sort((x, y) => x.rank - y.rank || (x.pair.key < y.pair.key ? -1 : 1));
 
-  const byReason = new Map<SkipReason, string[]>();
-  for (const [key, { reason, name }] of skipped) {
-    const names = byReason.get(reason) ?? [];
-    if (!best.has(key) && !names.includes(name)) byReason.set(reason, [...names, name].sort());
-  }
-  return { pairs: ranked.map(({ pair }) => pair), ...counts, skipped: byReason };
+  const pairs = ranked.map(({ pair }) => pair);
+  const scenarios = new Map<string, readonly string[]>();
+  for (const { key, a, b } of pairs)
+    for (const group of new Set([a, b].map(keyOf))) scenarios.set(group, [...(scenarios.get(group) ?? []), key]);
+  const writes = [...groups].map(([key, group]) => ({ ...group, scenarios: scenarios.get(key) ?? [] }));
+  return { pairs, ...counts, writes, writers };
 }
 
 /** Far more than ExUnit runs at once. */

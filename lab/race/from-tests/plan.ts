@@ -9,16 +9,16 @@ import { watchChanges } from '../changes';
 import type { Planner } from '../race';
 import type { RecordedState } from '../scenario';
 import { selectPairs } from './pairs';
-import { type CallEvent, type PublicFunction, Recording } from './recording';
-import { planOf } from './scenarios';
-import { type Columns, columnsQuery, setupSource } from './setup-source';
+import { type CallEvent, Recording } from './recording';
+import { type Finished, planOf } from './scenarios';
+import { type Columns, columnsQuery, isStoredAsText, setupSource } from './setup-source';
 
 const start = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
   'Netsplit.Record',
   'start',
 );
 const query = request<{ repo: string; sql: string }, string>('Netsplit.Record', 'query');
-const listFunctions = request<NoArgument, readonly PublicFunction[]>('Netsplit.Record', 'functions');
+const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
 
 /** The rows are read before each writing call, and restored before each schedule. */
 const maxSnapshotBytes = 2_000_000;
@@ -39,13 +39,13 @@ export function planFromTests(testFiles: readonly string[], cwd: string): Planne
     progress(
       `Recorded ${selection.tests} ${selection.tests === 1 ? 'test' : 'tests'} in ${((performance.now() - began) / 1000).toFixed(1)} s`,
     );
-    if (selection.writingCalls === 0)
+    if (selection.writingCalls === 0 && selection.failedTests > 0 && found.writes.every(({ reason }) => reason === 'fixture'))
       throw new LabError(
-        'no test calls a function of the application that changes rows in its own process, so there is nothing to race. ' +
-          `Choose other tests, or name the calls with --call.${selection.failedTests > 0 ? excerpt(output) : ''}`,
+        `no test calls a function of the application that changes rows, and ${selection.failedTests} failed. Fix them, or choose other tests.${excerpt(output)}`,
       );
     const stateOf = (call: CallEvent) => recordedState(call, recording, database.initial, columns);
-    return planOf(selection, { ...found, root, stateOf, fileOf: (name) => recording.file(name) });
+    const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
+    return planOf(selection, { ...found, stateOf, isText, fileOf: (name) => recording.file(name) });
   };
 }
 
@@ -75,7 +75,7 @@ function recordableDatabase({ database, project }: Lab): Database {
 async function record(lab: Lab, { scratches }: Database, { directory }: Recording, files: readonly string[]) {
   const columns: Record<string, Columns> = {};
   let unrecorded: readonly string[] = [];
-  let functions: readonly PublicFunction[] | undefined;
+  let finished: Finished | undefined;
   const { output } = await lab.mixTest({
     // A fixed order, so that each shard of a CI matrix finds the same scenarios.
     args: ['--seed', '0', ...files],
@@ -85,13 +85,16 @@ async function record(lab: Lab, { scratches }: Database, { directory }: Recordin
       unrecorded = await vm.call(start, { directory, scratches, maxSnapshotBytes });
     },
     afterTests: async (vm) => {
-      functions = await vm.call(listFunctions, {});
+      finished = await vm.call(finish, {});
     },
   });
-  if (!functions)
+  if (!finished)
     throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
-  return { output, columns, unrecorded, functions };
+  return { output, columns, unrecorded, ...finished };
 }
+
+const snapshotOf = (call: CallEvent, recording: Recording): Snapshot =>
+  Object.fromEntries(Object.entries(call.snapshot).map(([id, name]) => [id, recording.read(name)]));
 
 /** The rows stay in files until a scenario runs or is saved. */
 function recordedState(
@@ -101,8 +104,7 @@ function recordedState(
   columns: Readonly<Record<string, Columns>>,
 ): RecordedState {
   const snapshotFile = recording.file(`${Object.values(call.snapshot).join('-')}.json`);
-  const parts = Object.entries(call.snapshot).map(([id, name]) => [id, recording.read(name)]);
-  writeFileSync(snapshotFile, JSON.stringify(Object.fromEntries(parts)));
+  writeFileSync(snapshotFile, JSON.stringify(snapshotOf(call, recording)));
   const { environmentText } = call;
   return {
     kind: 'recorded',

@@ -3,24 +3,28 @@ import { createReadStream, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Place } from '../../history/place';
-
-export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
+import type { SkipReason } from '../scenario';
 
 /** An outermost call of the application that changed rows or returned an error. */
 export interface CallEvent {
   readonly type: 'call';
   /** The same for all calls of one test. */
   readonly test: string;
-  /** The line of the test, with an absolute path. */
+  /** The line of the test. */
   readonly place?: Place | null;
   readonly module: string;
   readonly function: string;
   readonly arity: number;
+  /** The library that made the call, as Ash calls a change. */
+  readonly caller?: string | null;
   /** The reason of an `{:error, reason}` result. */
   readonly refusal?: string | null;
-  /** The first statements that it ran, and whether each changed a row. */
-  readonly statements: readonly { readonly id: number; readonly wrote: boolean }[];
+  /** The first statements that it ran, whether each changed a row, and in which tables. */
+  readonly statements: readonly { readonly id: number; readonly wrote: boolean; readonly tables?: readonly string[] | null }[];
   readonly statementCount: number;
+  /** How many of all its statements changed rows, and in which tables. */
+  readonly writes: number;
+  readonly tables: readonly string[];
   /** The public functions that were running when a row changed: `Shop.buy`. */
   readonly writers: readonly string[];
   /** If it is set, some of the following fields are missing. */
@@ -39,6 +43,8 @@ export interface CallEvent {
   /** The rows before the call: a file for each scratch database. */
   readonly snapshot: Readonly<Record<string, string>>;
   readonly size: number;
+  /** When the rows were read, in milliseconds since the epoch. */
+  readonly time: number;
   readonly environment: string;
   readonly environmentText?: string | null;
 }
@@ -47,15 +53,6 @@ export type RecordedEvent =
   | CallEvent
   | { readonly type: 'statement'; readonly id: number; readonly sql: string }
   | { readonly type: 'suite'; readonly total: number; readonly failures: number; readonly excluded: number; readonly skipped: number };
-
-/** A public function of the application. */
-export interface PublicFunction extends Place {
-  /** `Shop.buy` */
-  readonly name: string;
-  readonly arity: number;
-  /** Whether it calls a writing function of a Repo, itself or through private functions. */
-  readonly writes: boolean;
-}
 
 export class Recording {
   constructor(readonly directory: string) {}

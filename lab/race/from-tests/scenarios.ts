@@ -1,37 +1,54 @@
 /** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
-import path from 'node:path';
 import { counted } from '../../../core/text/words';
 import type { Place } from '../../history/place';
-import type { Plan, RecordedCall, RecordedState, Scenario } from '../scenario';
-import { maxStatements, nameOf, type Pair, type Selection, titleOf } from './pairs';
-import type { CallEvent, PublicFunction, SkipReason } from './recording';
+import { listed, type PublicFunction } from '../own-code';
+import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
+import { nameOf, type Pair, type Selection, titleOf } from './pairs';
+import type { CallEvent } from './recording';
+import { clock, hasTimes, relativeTimes } from './times';
 
-export interface Context {
-  readonly root: string;
-  /** With absolute paths. */
+/** What the agent knows after the last test. */
+export interface Finished {
   readonly functions: readonly PublicFunction[];
+  /** Those that are in no logged call. */
+  readonly writes: readonly (Omit<WriteGroup, 'place'> & { readonly place?: Place | null })[];
+  /** Of the application's schemas. */
+  readonly tables: readonly string[];
+}
+
+export interface Context extends Finished {
   /** The modules that could not be wrapped. */
   readonly unrecorded: readonly string[];
+  /** The times in its source are still marked. */
   stateOf(call: CallEvent): RecordedState;
+  /** Whether the rows before the call have this string in a column that holds no times. */
+  isText(call: CallEvent, text: string): boolean;
   fileOf(name: string): string;
 }
 
 /** One large call, such as an import, must not hold up the others. */
 const limits = { steps: 300, schedules: 200, scenarioMs: 60_000 };
 
-const skipReasons: Readonly<Record<SkipReason, string>> = {
-  'process-argument': 'an argument holds a pid, a port or a reference',
-  'closure-argument': 'an argument is an anonymous function from a module that is itself recorded',
-  'too-many-rows': 'the test has too many rows',
-  'too-many-statements': `the call runs more than ${maxStatements} statements`,
-  'unreadable-state': 'the rows could not be read before the first write',
-};
+export function planOf(selection: Selection, { functions, writes: outside, tables, unrecorded, stateOf, isText, fileOf }: Context): Plan {
+  const places = new Map(functions.map(({ name, arity, path, line }): [string, Place] => [`${name}/${arity}`, { path, line }]));
+  const seen = new Set([...selection.writers, ...outside.flatMap(({ name }) => name?.replace(/\/\d+$/, '') ?? [])]);
+  const writers = listed(functions.filter(({ name, writes }) => writes || seen.has(name)));
+  const arities = new Map(writers.map(({ name }) => [name.replace(/\/\d+$/, ''), name]));
 
-export function planOf(selection: Selection, { root, functions, unrecorded, stateOf, fileOf }: Context): Plan {
-  const relative = ({ path: file, line }: Place): Place => ({ path: path.relative(root, file), line });
-  const places = new Map(functions.map((found) => [`${found.name}/${found.arity}`, relative(found)]));
+  /** Both calls start from the rows of the first, so its time counts for both. */
+  const relative = (source: string, first: CallEvent) => relativeTimes(source, first.time, (text) => isText(first, text));
 
-  const callOf = (call: CallEvent): RecordedCall => {
+  const setupOf = (a: CallEvent, b: CallEvent): RecordedState => {
+    const { source: marked, ...state } = stateOf(a);
+    if (!marked) return state;
+    const source = () => {
+      const rows = marked();
+      return [rows, sourceOf(a), sourceOf(b)].some(hasTimes) ? `${clock}\n\n${relative(rows, a)}` : rows;
+    };
+    return { ...state, source };
+  };
+
+  const callOf = (call: CallEvent, first: CallEvent): RecordedCall => {
     const { module, function: name, arity } = call;
     const text = sourceOf(call);
     const place = places.get(nameOf(call));
@@ -41,7 +58,7 @@ export function planOf(selection: Selection, { root, functions, unrecorded, stat
       function: name,
       arity,
       argumentsFile: fileOf(call.arguments),
-      ...(text !== undefined && { text }),
+      ...(text !== undefined && { text: relative(text, first) }),
       ...(place && { place }),
     };
   };
@@ -49,22 +66,27 @@ export function planOf(selection: Selection, { root, functions, unrecorded, stat
   const scenarioOf = ({ key, kind, a, b }: Pair): Scenario => ({
     id: key,
     name: `${titleOf(a)} with ${kind === 'self' ? 'itself' : titleOf(b)}`,
-    ...(b.place && { place: relative(b.place) }),
-    setup: stateOf(a),
-    a: callOf(a),
-    b: callOf(b),
+    ...(b.place && { place: b.place }),
+    setup: setupOf(a, b),
+    a: callOf(a, a),
+    b: callOf(b, a),
     limits,
     optional: true,
     requiresWrite: kind !== 'self',
+    functions: [...new Set([...a.writers, ...b.writers])].map((name) => arities.get(name) ?? name),
   });
 
   const exercised = new Set(selection.pairs.flatMap(({ a, b }) => [...a.writers, ...b.writers]));
-  const unexercised = functions
-    .filter(({ name, writes }) => writes && !exercised.has(name))
-    .map((found) => ({ ...relative(found), name: `${found.name}/${found.arity}` }))
-    .sort((x, y) => (x.path === y.path ? x.line - y.line : x.path < y.path ? -1 : 1));
+  const unexercised = listed(functions.filter(({ name, writes }) => writes && !exercised.has(name)));
 
-  return { scenarios: selection.pairs.map(scenarioOf), unexercised, notes: notesOf(selection, unrecorded) };
+  // The name of a tenant's table starts with its schema.
+  const isOwn = (table: string) => tables.includes(table.slice(table.indexOf('.') + 1));
+  const writes = [...selection.writes, ...outside].map(({ place: seenAt, ...group }): WriteGroup => {
+    const place = seenAt ?? places.get(group.name ?? '');
+    return { ...group, ...(place && { place }), ...(group.reason === 'library' && { isOwnTable: group.tables.some(isOwn) }) };
+  });
+
+  return { scenarios: selection.pairs.map(scenarioOf), code: { writers }, writes, unexercised, notes: notesOf(selection, unrecorded) };
 }
 
 function sourceOf({ module, function: name, argumentsText, check }: CallEvent): string | undefined {
@@ -76,11 +98,10 @@ function sourceOf({ module, function: name, argumentsText, check }: CallEvent): 
     : undefined;
 }
 
-function notesOf({ tests, failedTests, writingCalls, skipped }: Selection, unrecorded: readonly string[]): readonly string[] {
-  const listed = (names: readonly string[]) => `${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}`;
+function notesOf({ tests, failedTests, writingCalls }: Selection, unrecorded: readonly string[]): readonly string[] {
+  const some = (names: readonly string[]) => `${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}`;
   return [
     `Recorded ${counted(writingCalls, 'writing call')} in ${counted(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
-    ...[...skipped].map(([reason, names]) => `Not raced (${names.length}), because ${skipReasons[reason]}: ${listed(names)}.`),
-    ...(unrecorded.length > 0 ? [`Not recorded, because they cannot be compiled again from their debug info: ${listed(unrecorded)}.`] : []),
+    ...(unrecorded.length > 0 ? [`Not recorded, because they cannot be compiled again from their debug info: ${some(unrecorded)}.`] : []),
   ];
 }

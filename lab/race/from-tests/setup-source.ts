@@ -1,20 +1,33 @@
 /** Writes recorded rows as the setup of a race file. It names the columns, so that it still works after a fix adds one. */
+import { createStatement } from '../../database/additions';
 import type { Snapshot } from '../../database/database';
 import type { Contents } from '../../database/sql';
 import { idRange } from '../../history/ids';
+import { heredoc, markTimes } from './times';
 
 /** The columns of each table, in order; `null` stands for a generated one. */
-export type Columns = Readonly<Record<string, readonly (string | null)[]>>;
+export type Columns = Readonly<Record<string, readonly (Column | null)[]>>;
+
+interface Column {
+  readonly name: string;
+  /** Of a domain, its base type. */
+  readonly type: string;
+}
+
+/** Also arrays and ranges of them. */
+const isTime = (column: Column | null | undefined) => /^(?:date|timestamp|ts(?:tz)?(?:multi)?range)/.test(column?.type ?? '');
 
 /** Returns `Columns` as JSON. */
 export const columnsQuery = `
   SELECT coalesce(json_object_agg(format('%I.%I', nspname, relname), (
-    SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN quote_ident(attname) END ORDER BY attnum), '[]') FROM pg_attribute
+    SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN json_build_object('name', quote_ident(attname),
+      'type', format_type(CASE typtype WHEN 'd' THEN typbasetype ELSE atttypid END, NULL)) END ORDER BY attnum), '[]')
+    FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped)), '{}')::text
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind = 'r' AND nspname !~ '^pg_' AND nspname <> 'information_schema'`;
 
-/** `environment` is the items of a keyword list, as Elixir source. */
+/** `environment` is the items of a keyword list, as Elixir source. The times in the result are marked for `relativeTimes`. */
 export function setupSource(
   snapshot: Snapshot,
   initial: Snapshot,
@@ -22,12 +35,31 @@ export function setupSource(
   environment: string,
 ): string {
   const queries = Object.entries(snapshot).flatMap(([repo, text]) =>
-    statementsOf(JSON.parse(text), JSON.parse(initial[repo] ?? '{}'), columns[repo] ?? {}).map(
-      (sql) => `${repo}.query!(~S"""\n${sql}\n""")`,
-    ),
+    statementsOf(JSON.parse(text), JSON.parse(initial[repo] ?? '{}'), columns[repo] ?? {}).map((sql) => `${repo}.query!(${heredoc(sql)})`),
   );
   const settings = environment === '' ? [] : [`:erpc.multicall([node() | Node.list()], Application, :put_all_env, [[${environment}]])`];
   return [...queries, ...settings].join('\n\n') || ':ok';
+}
+
+/** Whether `text` occurs in a column that holds no times, and so is not moved. */
+export function isStoredAsText(text: string, snapshot: Snapshot, columns: Readonly<Record<string, Columns>>): boolean {
+  return Object.entries(snapshot).some(([repo, json]) => {
+    const contents: Contents = JSON.parse(json);
+    return Object.entries(contents.tables ?? {}).some(([table, rows]) => {
+      const types = columnsOf(table, contents, columns[repo] ?? {});
+      return rows.some((row) => row.includes(text) && fieldsOf(row).some((field, index) => field === text && !isTime(types[index])));
+    });
+  });
+}
+
+/** A table that a test has created has its types in the statement that creates it. */
+function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
+  const names = recorded.columns?.[table];
+  if (!names) return migrated[table] ?? [];
+  const create = recorded.additions?.flatMap(({ create }) => create ?? []).find((sql) => sql?.startsWith(`CREATE TABLE ${table} (`)) ?? '';
+  const definitions = create.slice(`CREATE TABLE ${table} (`.length).split(', ');
+  const typeOf = (name: string) => definitions.find((text) => text.startsWith(`${name} `))?.slice(name.length + 1) ?? '';
+  return names.map((name) => (name === null ? null : { name, type: typeOf(name) }));
 }
 
 function statementsOf(recorded: Contents, initial: Contents, columns: Columns): readonly string[] {
@@ -40,7 +72,7 @@ function statementsOf(recorded: Contents, initial: Contents, columns: Columns): 
   const inserts = Object.entries(recorded.tables ?? {}).flatMap(([table, all]) => {
     const kept = new Set(keepsSeeds ? initial.tables?.[table] : []);
     const rows = all.filter((row) => !kept.has(row)).map(fieldsOf);
-    return rows.length > 0 ? [insertOf(table, columns[table] ?? [], rows)] : [];
+    return rows.length > 0 ? [insertOf(table, columnsOf(table, recorded, columns), rows)] : [];
   });
   // Other tests have advanced the sequences too. Only those matter whose range has a value in these rows.
   const rangeOf = (id: number) => Math.floor((id - idRange.first) / idRange.size);
@@ -52,6 +84,7 @@ function statementsOf(recorded: Contents, initial: Contents, columns: Columns): 
   // The recorded rows include those that the application writes when it starts.
   const replaced = Object.keys({ ...initial.tables, ...recorded.tables }).filter((table) => !(keepsSeeds && initial.tables?.[table]));
   return [
+    ...(recorded.additions ? [createStatement(recorded, literal)] : []),
     ...together(replaced.map((table) => `DELETE FROM ${unqualified(table)}`)),
     ...together(inserts),
     ...(setvals.length > 0 ? [`SELECT ${setvals.join(',\n  ')}`] : []),
@@ -66,9 +99,10 @@ function together(statements: readonly string[]): readonly string[] {
 }
 
 function insertOf(table: string, columns: Columns[string], rows: readonly (readonly (string | null)[])[]): string {
-  const written = (_: unknown, index: number) => typeof columns[index] === 'string';
-  const values = rows.map((row) => `  (${row.filter(written).map(literal).join(', ')})`);
-  return `INSERT INTO ${unqualified(table)} (${columns.filter(written).join(', ')})\nOVERRIDING SYSTEM VALUE VALUES\n${values.join(',\n')}\nON CONFLICT DO NOTHING`;
+  const written = columns.flatMap((column, index) => (column ? [{ ...column, index }] : []));
+  const sqlOf = (field: string | null, column: Column) => (isTime(column) ? markTimes(literal(field)) : literal(field));
+  const values = rows.map((row) => `  (${written.map((column) => sqlOf(row[column.index] ?? null, column)).join(', ')})`);
+  return `INSERT INTO ${unqualified(table)} (${written.map(({ name }) => name).join(', ')})\nOVERRIDING SYSTEM VALUE VALUES\n${values.join(',\n')}\nON CONFLICT DO NOTHING`;
 }
 
 const unqualified = (name: string) => name.replace(/^public\./, '');

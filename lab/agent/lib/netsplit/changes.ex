@@ -56,15 +56,42 @@ defmodule Netsplit.Changes do
   END $watch$
   """
 
+  # Only a volatile function can write.
+  @routines """
+  SELECT lower(proname::text) FROM pg_proc p JOIN pg_namespace n ON n.oid = pronamespace
+  WHERE provolatile = 'v' AND nspname !~ '^pg_' AND nspname <> 'information_schema'
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype = 'e')
+  """
+
   @doc """
   Adds the triggers to a Repo's scratch database, before the application starts. Tables that are
   created later get them only if the user is a superuser.
   """
   @spec watch(%{repo: String.t()}) :: nil
   def watch(%{repo: repo}) do
-    watch = & &1.query!(@watch, [], log: false, timeout: :infinity)
-    Netsplit.Database.with_repo(Module.concat([repo]), watch)
+    %{rows: rows} =
+      Netsplit.Database.with_repo(Module.concat([repo]), fn repo ->
+        repo.query!(@watch, [], log: false, timeout: :infinity)
+        repo.query!(@routines, [], log: false)
+      end)
+
+    :persistent_term.put(__MODULE__, Enum.sort(Enum.uniq(routines() ++ Enum.concat(rows))))
     nil
+  end
+
+  @doc "The names of the application's SQL functions and procedures that can write."
+  @spec routines() :: [String.t()]
+  def routines, do: :persistent_term.get(__MODULE__, [])
+
+  @doc "A guess for SQL that has not run, or a part of it."
+  @spec may_write?(String.t()) :: boolean
+  def may_write?(sql) do
+    words = sql |> String.downcase() |> String.split(~r/[^a-z0-9_$\x80-\xff]+/)
+    pairs = Enum.zip(words, tl(words))
+
+    Enum.any?(words, &(&1 == "truncate" or &1 in routines())) or
+      Enum.any?(pairs, &(&1 in [{"insert", "into"}, {"merge", "into"}, {"delete", "from"}])) or
+      ("update" in words and "set" in words)
   end
 
   @doc """

@@ -2,7 +2,7 @@ defmodule Netsplit.Record do
   @moduledoc "Records the calls that a project's tests make, in the VM of `mix test`."
 
   alias Netsplit.Patch
-  alias Netsplit.Record.{Calls, Check, Log, Modules, State}
+  alias Netsplit.Record.{Calls, Check, Log, Modules, State, Writes}
 
   @doc "Runs before the application starts. Returns the modules that cannot be recorded."
   @spec start(%{directory: Path.t(), scratches: [map], maxSnapshotBytes: pos_integer}) :: [
@@ -16,12 +16,16 @@ defmodule Netsplit.Record do
     ExUnit.after_suite(&Log.event("suite", &1))
 
     repos = for %{repos: names} <- scratches, name <- names, do: Module.concat([name])
-    others = Enum.reject(Modules.own(), &(&1.module in repos))
-    reaching = Modules.reaching(others, [Ecto.Adapters.SQL, Oban | repos])
-    :persistent_term.put(__MODULE__, {repos, reaching})
+    {others, vendored} = modules(repos)
+    reaching = Modules.reaching(others ++ vendored, [Ecto.Adapters.SQL, Oban | repos]) -- vendored
+    :persistent_term.put(__MODULE__, {repos, others})
+    Writes.init(others, vendored, repos)
     Check.init(Enum.map(reaching, & &1.module))
 
     Patch.wrap(DBConnection.Holder, [handle: 4], {Calls, :statement})
+
+    if Patch.exists?(Ecto.Adapters.SQL),
+      do: Patch.wrap(Ecto.Adapters.SQL, [query: 4, query_many: 4], {Calls, :adapter})
 
     for repo <- repos do
       functions = Enum.filter(repo.__info__(:functions), &Modules.query?(elem(&1, 0)))
@@ -34,6 +38,12 @@ defmodule Netsplit.Record do
     |> Enum.flat_map(fn {:ok, failed} -> failed end)
   end
 
+  defp modules(repos),
+    do:
+      Modules.own()
+      |> Enum.reject(&(&1.module in repos))
+      |> Enum.split_with(&(not Modules.vendored?(&1)))
+
   defp wrap(%{module: module, exports: exports}) do
     functions = Enum.filter(exports, &Modules.plain?(elem(&1, 0)))
     if functions != [], do: Patch.wrap(module, functions, {Calls, :application})
@@ -42,13 +52,43 @@ defmodule Netsplit.Record do
     _ -> [inspect(module)]
   end
 
-  @doc "Runs after the last test. Returns the public functions of the modules that matter."
-  @spec functions(map) :: [map]
-  def functions(_) do
-    {repos, reaching} = :persistent_term.get(__MODULE__)
+  @doc """
+  Runs after the last test. Returns the public functions of the modules that matter, the writes
+  that are in no logged call, and the tables of the application's schemas.
+  """
+  @spec finish(map) :: %{functions: [map], writes: [map], tables: [String.t()]}
+  def finish(_) do
+    {repos, own} = :persistent_term.get(__MODULE__)
+    matter = Enum.filter(own, &(Modules.writes?(&1, repos) or Log.called?(&1.module)))
+    writes = Writes.all()
 
-    reaching
-    |> Enum.filter(&(Modules.writes?(&1, repos) or Log.called?(&1.module)))
+    tables =
+      for %{module: module, exports: exports} <- own,
+          {:__schema__, 1} in exports and Enum.any?(writes, &(&1.reason == :library)),
+          table <- source(module),
+          do: table
+
+    %{functions: functions(matter, repos), writes: writes, tables: tables}
+  end
+
+  defp source(schema) do
+    List.wrap(schema.__schema__(:source))
+  rescue
+    # The function is not Ecto's.
+    _ -> []
+  end
+
+  @doc "On a node, for calls that the user wrote: the application's modules, and the functions of those that write."
+  @spec code(map) :: %{modules: [String.t()], functions: [map]}
+  def code(_) do
+    repos = Netsplit.Database.Guard.repos()
+    {own, _vendored} = modules(repos)
+    writing = Enum.filter(own, &Modules.writes?(&1, repos))
+    %{modules: Enum.map(own, &inspect(&1.module)), functions: functions(writing, repos)}
+  end
+
+  defp functions(modules, repos) do
+    modules
     |> Task.async_stream(&Modules.functions(&1, repos), timeout: :infinity)
     |> Enum.flat_map(fn {:ok, functions} -> functions end)
   end

@@ -5,6 +5,7 @@ defmodule Netsplit.Record.Arguments do
   alias Netsplit.Replay.Row
 
   @uuid ~r/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/
+  @time ~r/\A\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d{1,6})?)?Z?)?\z/
   @inspect [limit: :infinity, printable_limit: :infinity]
   @max_source_bytes 20_000
 
@@ -68,10 +69,13 @@ defmodule Netsplit.Record.Arguments do
   defp leaves(f, acc) when is_function(f), do: leaves(elem(Function.info(f, :env), 1), [f | acc])
   defp leaves(leaf, acc), do: [leaf | acc]
 
-  @doc "The items of a list as Elixir source, or nil if one of them cannot be written down."
+  @doc """
+  The items of a list as Elixir source, or nil if one of them cannot be written down. A time is
+  `\\0KIND TEXT\\0`, which the CLI writes relative to the recording.
+  """
   @spec source(list) :: String.t() | nil
   def source(list) do
-    text = items(list)
+    text = String.replace(items(list), Netsplit.Files.layout().mirror <> "/", "/")
     if byte_size(text) <= @max_source_bytes, do: text
   catch
     _, _ -> nil
@@ -83,10 +87,20 @@ defmodule Netsplit.Record.Arguments do
     if row.kept == [], do: load, else: "%{#{load} | #{pairs(row.kept)}}"
   end
 
-  defp code(%struct{} = value) when struct in [Date, Time, NaiveDateTime, Regex, Range],
-    do: inspect(value)
+  defp code(%struct{calendar: Calendar.ISO, year: year} = value)
+       when struct in [Date, NaiveDateTime, DateTime] and year in 0..9999 do
+    case value do
+      %Date{} -> "\0date #{value}\0"
+      %NaiveDateTime{} -> "\0naive #{value}\0"
+      %{time_zone: "Etc/UTC"} -> "\0utc #{value}\0"
+      %{time_zone: zone} -> "\0zone:#{zone} #{DateTime.shift_zone!(value, "Etc/UTC")}\0"
+    end
+  end
 
-  defp code(%DateTime{time_zone: "Etc/UTC"} = time), do: inspect(time)
+  defp code(%Date.Range{first: first, last: last, step: step}),
+    do: "Date.range(#{items([first, last, step])})"
+
+  defp code(%struct{} = value) when struct in [Time, Regex, Range], do: inspect(value)
   defp code(%MapSet{} = set), do: "MapSet.new(#{code(MapSet.to_list(set))})"
 
   defp code(%struct{} = value) do
@@ -104,6 +118,12 @@ defmodule Netsplit.Record.Arguments do
 
   defp code(fun) when is_function(fun) do
     if Function.info(fun, :type) == {:type, :external}, do: inspect(fun), else: throw(:no_source)
+  end
+
+  # The parameters of a form or a request.
+  defp code(<<date::binary-10, _::binary>> = text) when byte_size(text) < 28 do
+    valid? = text =~ @time and match?({:ok, _}, Date.from_iso8601(date))
+    if valid?, do: "\0text #{text}\0", else: inspect(text, @inspect)
   end
 
   defp code(term) when is_atom(term) or is_number(term) or is_bitstring(term),

@@ -7,7 +7,8 @@ defmodule Netsplit.Record.Calls do
   of its calls could not happen.
   """
 
-  alias Netsplit.Record.{Arguments, Check, Log, Modules, State}
+  alias Netsplit.Changes
+  alias Netsplit.Record.{Arguments, Check, Log, Modules, State, Writes}
   alias Netsplit.Replay.Checked
 
   @key :netsplit_recorded_call
@@ -21,8 +22,12 @@ defmodule Netsplit.Record.Calls do
 
     case Process.get(@key) do
       nil ->
-        test = if not Enum.any?(args, &connection?/1), do: test_process()
-        if test, do: outermost(test, {module, name}, args, body), else: apply(body, args)
+        web? = Enum.any?(args, &connection?/1)
+        test = if not web?, do: test_process()
+
+        if test,
+          do: outermost(test, {module, name}, args, body),
+          else: Writes.within({module, name, length(args)}, web?, fn -> apply(body, args) end)
 
       %{} = call ->
         Process.put(@key, %{call | stack: [{module, name} | call.stack]})
@@ -70,7 +75,10 @@ defmodule Netsplit.Record.Calls do
       check: nil
     }
 
-    Process.put(@key, Map.merge(call, %{repo: nil, statements: [], count: 0, writers: []}))
+    Process.put(
+      @key,
+      Map.merge(call, %{repo: nil, statements: [], count: 0, writers: [], writes: []})
+    )
 
     try do
       apply(body, args)
@@ -95,8 +103,34 @@ defmodule Netsplit.Record.Calls do
   def repo(name, args, body) do
     with %{state: nil} = call <- Process.get(@key) do
       call = %{call | repo: module_of(body)}
-      Process.put(@key, if(Modules.may_write?(name), do: save(call), else: call))
+
+      Process.put(
+        @key,
+        if(Modules.may_write?(name) or writing_query?(args), do: save(call), else: call)
+      )
     end
+
+    apply(body, args)
+  end
+
+  # A query of `Repo.one/2` and the like can write in a CTE, or in a function that a fragment calls.
+  defp writing_query?([%{__struct__: Ecto.Query} = query | _]), do: writing_part?(query)
+  defp writing_query?(_args), do: false
+
+  defp writing_part?({:raw, sql}) when is_binary(sql), do: Changes.may_write?(sql)
+  defp writing_part?({:operation, name}), do: name in [:update_all, :delete_all]
+  defp writing_part?({:params, _values}), do: false
+  defp writing_part?(%{} = map), do: writing_part?(Map.to_list(map))
+  defp writing_part?(tuple) when is_tuple(tuple), do: writing_part?(Tuple.to_list(tuple))
+  defp writing_part?([head | tail]), do: writing_part?(head) or writing_part?(tail)
+  defp writing_part?(_leaf), do: false
+
+  @doc "Wraps `Ecto.Adapters.SQL.query/4`, which takes the Repo as an argument."
+  @spec adapter(atom, list, function) :: term
+  def adapter(_name, [repo | _] = args, body) do
+    with %{state: nil} = call <- Process.get(@key),
+         true <- is_atom(repo) and function_exported?(repo, :__adapter__, 0),
+         do: Process.put(@key, save(%{call | repo: repo}))
 
     apply(body, args)
   end
@@ -115,11 +149,16 @@ defmodule Netsplit.Record.Calls do
   def statement(_, [_, callback, parameters | _] = args, body) do
     reply = apply(body, args)
 
-    if sql = Netsplit.Changes.sql(callback, parameters) do
-      {tables, reply} = Netsplit.Changes.take(reply, sql)
+    if sql = Changes.sql(callback, parameters) do
+      {tables, reply} = Changes.take(reply, sql)
 
-      if tables || callback == :handle_execute,
-        do: update(&add_statement(&1, Log.statement(sql), tables != nil))
+      case Process.get(@key) do
+        %{} = call when tables != nil or callback == :handle_execute ->
+          Process.put(@key, add_statement(call, Log.statement(sql), tables))
+
+        _ ->
+          if tables, do: Writes.outside(process_kind(), tables)
+      end
 
       reply
     else
@@ -127,13 +166,30 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
-  defp add_statement(call, id, wrote?) do
-    writers = if wrote?, do: Enum.uniq(call.stack ++ call.writers), else: call.writers
-    more = if call.count < @max_statements, do: [%{id: id, wrote: wrote?}], else: []
+  defp process_kind do
+    cond do
+      test_process() -> :test
+      starting?() -> :startup
+      true -> :process
+    end
+  end
+
+  defp add_statement(call, id, tables) do
+    more =
+      if call.count < @max_statements,
+        do: [%{id: id, wrote: tables != nil, tables: tables}],
+        else: []
+
+    call = %{call | statements: more ++ call.statements, count: call.count + 1}
+    if tables, do: add_write(call, tables), else: call
+  end
+
+  defp add_write(%{function: {module, name}} = call, tables) do
+    write = Writes.unfinished({module, name, length(call.args)}, tables)
     # A write that went around the Repo came before the state could be saved.
-    state = if wrote?, do: call.state || %{skipped: "unreadable-state"}, else: call.state
-    statements = more ++ call.statements
-    %{call | statements: statements, count: call.count + 1, writers: writers, state: state}
+    state = call.state || %{skipped: "unreadable-state"}
+    writers = Enum.uniq(call.stack ++ call.writers)
+    %{call | writes: [write | call.writes], writers: writers, state: state}
   end
 
   defp update(fun), do: with(%{} = call <- Process.get(@key), do: Process.put(@key, fun.(call)))
@@ -145,31 +201,25 @@ defmodule Netsplit.Record.Calls do
 
     entry = %{
       test: inspect(call.test),
-      place: place_in_test(call.test),
+      place: Writes.place_in_test(call.test),
       module: inspect(module),
       function: Atom.to_string(name),
       arity: length(args),
       refusal: refusal,
+      caller: Writes.calling_library(),
       statements: Enum.reverse(call.statements ++ check.statements),
       statementCount: call.count + check.count,
+      writes: length(call.writes),
+      tables: call.writes |> Enum.flat_map(& &1.tables) |> Enum.uniq(),
       writers: for({m, f} <- call.writers, do: "#{inspect(m)}.#{f}")
     }
 
     Log.call(module, entry |> Map.merge(arguments(args, call.check)) |> Map.merge(call.state))
+    Enum.each(call.writers, &Log.note_called(elem(&1, 0)))
+    Writes.finished(call.writes)
   end
 
   defp finish(_call, _refusal), do: :ok
-
-  defp place_in_test(test) do
-    with {_, stack} <- Process.info(test, :current_stacktrace) do
-      Enum.find_value(stack, fn {_, _, _, at} ->
-        file = to_string(at[:file])
-
-        if String.ends_with?(file, "_test.exs"),
-          do: %{path: Netsplit.Files.real(Path.expand(file)), line: at[:line]}
-      end)
-    end
-  end
 
   defp arguments(args, check) do
     all = [args, check[:args]]

@@ -30,9 +30,20 @@ defmodule Netsplit.Record.Log do
 
   @spec call(module, map) :: :ok
   def call(module, fields) do
-    :ets.insert(__MODULE__, {{:called, module}})
+    note_called(module)
     event("call", fields)
   end
+
+  @spec note_called(module) :: true
+  def note_called(module), do: :ets.insert(__MODULE__, {{:called, module}})
+
+  @spec count(term, integer) :: integer
+  def count(key, n), do: :ets.update_counter(__MODULE__, {:count, key}, n, {{:count, key}, 0})
+
+  @spec counts() :: [{term, pos_integer}]
+  def counts,
+    do:
+      for({{_, key}, n} <- :ets.match_object(__MODULE__, {{:count, :_}, :_}), n > 0, do: {key, n})
 
   @spec called?(module) :: boolean
   def called?(module), do: :ets.member(__MODULE__, {:called, module})

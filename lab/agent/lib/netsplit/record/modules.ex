@@ -6,11 +6,15 @@ defmodule Netsplit.Record.Modules do
   or a LiveView is recorded through the functions that it calls.
   """
 
+  alias Netsplit.Changes
+  alias Netsplit.Race.Operations
+
   @type t :: %{module: module, path: String.t(), imports: [mfa], exports: keyword(arity)}
 
   @writes ~w(insert insert! insert_all insert_or_update insert_or_update! update update! update_all
              delete delete! delete_all)a
-  @may_write @writes ++ ~w(transaction transact checkout query query! query_many query_many!)a
+  @raw ~w(query query! query_many query_many!)a
+  @may_write @writes ++ @raw ++ ~w(transaction transact checkout)a
   @reads ~w(all all_by one one! get get! get_by get_by! exists? aggregate reload reload!)a
   @web [__live__: 0, __components__: 0, __routes__: 0, __sockets__: 0, __intercepts__: 0]
 
@@ -30,6 +34,20 @@ defmodule Netsplit.Record.Modules do
     relative =~ ~r{\A(apps/[^/]+/)?test/}
   end
 
+  @doc "Whether a module is another's code that is compiled with the application."
+  @spec vendored?(t) :: boolean
+  def vendored?(info), do: relative(info.path) =~ ~r{\A(apps/[^/]+/)?(vendor|third[_-]party)/}
+
+  @doc "An absolute path from the project's root, which a path dependency may be outside of."
+  @spec relative(Path.t()) :: Path.t()
+  def relative(path) do
+    [path, root] = Enum.map([path, Netsplit.Node.project().root], &Netsplit.Files.real/1)
+    relative(Path.split(path), Path.split(root))
+  end
+
+  defp relative([same | path], [same | root]), do: relative(path, root)
+  defp relative(path, root), do: Path.join(Enum.map(root, fn _ -> ".." end) ++ path)
+
   @doc "Those that call one of `targets`, directly or through each other."
   @spec reaching([t], [module]) :: [t]
   def reaching(_modules, []), do: []
@@ -44,11 +62,21 @@ defmodule Netsplit.Record.Modules do
   @spec web?(t) :: boolean
   def web?(info), do: {:action, 2} in info.exports or Enum.any?(@web, &(&1 in info.exports))
 
-  @doc "Whether the module itself calls a function that writes."
+  @doc "Whether the module itself calls a function that writes, or that runs raw SQL."
   @spec writes?(t, [module]) :: boolean
-  def writes?(info, repos), do: Enum.any?(info.imports, fn {m, f, _} -> write?(m, f, repos) end)
+  def writes?(info, repos),
+    do: Enum.any?(info.imports, fn {m, f, _} -> write?(m, f, repos) or raw?(m, f, repos) end)
+
+  # Without a database, what counts is shared state in memory.
+  defp write?(module, name, []) do
+    Operations.hook(module, name) == :shared and
+      Operations.describe(module, name, []).effect != :read
+  end
 
   defp write?(module, name, repos), do: name in @writes and module in [Ecto.Multi | repos]
+
+  defp raw?(module, name, repos),
+    do: name in @raw and module in [Ecto.Adapters.SQL, Postgrex | repos]
 
   @doc "Whether a function of a Repo may change rows."
   @spec may_write?(atom) :: boolean
@@ -69,15 +97,31 @@ defmodule Netsplit.Record.Modules do
 
   @doc "The public functions, with their lines and whether they write, also through private ones."
   @spec functions(t, [module]) :: [map]
-  def functions(%{module: module, path: path, exports: public}, repos) do
+  def functions(%{module: module, path: path} = info, repos) do
+    {_, beam, _} = :code.get_object_code(module)
+    key = {:erlang.md5(beam), __MODULE__.module_info(:md5), repos, Changes.routines()}
+    found = Netsplit.Cache.fetch("#{module}.functions", key, fn -> read(info, repos) end)
+    Enum.map(found, &Map.put(&1, :path, relative(path)))
+  end
+
+  defp read(%{module: module, exports: public}, repos) do
     forms = forms(module)
     calls = calls_by_function(forms)
     private = Map.drop(calls, public)
 
     for {:function, anno, f, n, _} <- forms, {f, n} in public, plain?(f) do
+      reached = reached(calls[{f, n}], private)
+
+      calls? = fn target? ->
+        Enum.any?(for {:remote, m, f} <- reached, do: target?.(m, f, repos))
+      end
+
+      sql = Enum.join(for({:text, text} <- reached, do: text), " ")
+      # Raw SQL counts unless the function has the text of a query, and of nothing that writes.
+      reads? = fn -> sql =~ ~r/\b(SELECT|SHOW)\b/i and not Changes.may_write?(sql) end
+      writes? = calls?.(&write?/3) or (calls?.(&raw?/3) and not reads?.())
       line = max(:erl_anno.line(anno), 1)
-      writes? = reaches?(calls[{f, n}], private, &write?(&1, &2, repos))
-      %{name: "#{inspect(module)}.#{f}", arity: n, path: path, line: line, writes: writes?}
+      %{name: "#{inspect(module)}.#{f}", arity: n, line: line, writes: writes?}
     end
   end
 
@@ -97,7 +141,7 @@ defmodule Netsplit.Record.Modules do
         {{f, n}, [{:remote, module, f} | calls]}
       end)
 
-    calls? = fn form, target -> reaches?(calls(form, []), locals, &({&1, &2} == target)) end
+    calls? = fn form, {m, f} -> {:remote, m, f} in reached(calls(form, []), locals) end
 
     Enum.any?(for({:function, _, _, _, clauses} <- forms, c <- clauses, do: parts(c)), fn parts ->
       results = for {:match, _, {:var, _, name}, value} <- parts, calls?.(value, check), do: name
@@ -118,14 +162,23 @@ defmodule Netsplit.Record.Modules do
   defp calls_by_function(forms),
     do: for({:function, _, f, n, body} <- forms, into: %{}, do: {{f, n}, calls(body, [])})
 
-  defp reaches?([], _locals, _target?), do: false
+  defp reached([], _locals), do: []
 
-  defp reaches?([{:remote, m, f} | rest], locals, target?),
-    do: target?.(m, f) or reaches?(rest, locals, target?)
-
-  defp reaches?([{:local, f, n} | rest], locals, target?) do
+  defp reached([{:local, f, n} | rest], locals) do
     {more, locals} = Map.pop(locals, {f, n}, [])
-    reaches?(more ++ rest, locals, target?)
+    reached(more ++ rest, locals)
+  end
+
+  defp reached([other | rest], locals), do: [other | reached(rest, locals)]
+
+  defp calls({:bin, _, parts}, acc) do
+    text =
+      for {:bin_element, _, {:string, _, bytes}, _, _} <- parts,
+          b <- bytes ++ [?\s],
+          into: "",
+          do: <<b>>
+
+    calls(parts, [{:text, text} | acc])
   end
 
   defp calls({:remote, _, {:atom, _, m}, {:atom, _, f}}, acc), do: [{:remote, m, f} | acc]

@@ -26,7 +26,9 @@ defmodule Netsplit.Record.State do
       %{skipped: "too-many-rows"}
     else
       snapshot = for {id, text} <- parts, text, into: %{}, do: {id, Log.store(text)}
-      %{snapshot: snapshot, size: size} |> Map.merge(environment(baseline))
+
+      %{snapshot: snapshot, size: size, time: System.os_time(:millisecond)}
+      |> Map.merge(environment(baseline))
     end
   catch
     _, _ -> %{skipped: "unreadable-state"}

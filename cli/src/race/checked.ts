@@ -1,0 +1,80 @@
+/** How much of the application's own code a run of `netsplit race` has checked, for people and for programs. */
+import { counted, enumerated, shortened } from '../../../core/text/words';
+import type { Coverage, Writes } from '../../../lab/race/result';
+import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
+import { jsonPlace } from '../lab/findings';
+import type { Shown } from '../paths';
+
+const mostPlaces = 3;
+
+const reasons: Readonly<Record<LeftOutReason, string>> = {
+  library: 'they go through a library',
+  web: 'the web layer uses the Repo directly',
+  process: 'they run in a GenServer, a Task or a job',
+  startup: 'they run when the application starts',
+  unrecorded: 'their function is not recorded, as when its Repo is in a variable',
+  raised: 'the call raised or did not return',
+  refused: 'the call returned an error',
+  'process-argument': 'an argument holds a pid, a port or a reference',
+  'closure-argument': 'an argument is an anonymous function from a module that is itself recorded',
+  'too-many-rows': 'the test has too many rows',
+  'too-many-statements': 'the call runs too many statements',
+  'unreadable-state': 'the rows could not be read before the first write',
+  skipped: 'their scenario was skipped',
+  'not-run': 'their scenario did not run',
+  'other-shard': 'their scenario is in another shard',
+  fixture: 'the tests make them themselves',
+};
+
+const because = ({ reason, library }: WriteGroup) => (library === undefined ? reasons[reason] : `they go through ${library}`);
+const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
+
+/** For the headline: `12 of 19 writes were not raced`. Those of fixtures are not counted. */
+export function describeLeftOut(writes: Writes | undefined): string | undefined {
+  const count = sum(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard') ?? []);
+  if (!writes || count === 0) return undefined;
+  return `${count} of ${counted(writes.total - sum(writes.fixtures), 'write')} ${count === 1 ? 'was' : 'were'} not raced`;
+}
+
+export function checkedLines({ functions, writers, writes }: Coverage, shown: Shown): readonly string[] {
+  const libraries = [...new Set(writes?.leftOut.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
+  const uncounted = libraries.length > 0 ? ` What writes through ${enumerated(libraries)} is not in that count.` : '';
+  return [describeFunctions(functions, writers) + uncounted, ...(writes ? writesLines(writes, shown) : [])];
+}
+
+function describeFunctions(functions: readonly string[], { raced, total }: Coverage['writers']): string {
+  const writing = `${counted(total, 'function')} that ${total === 1 ? 'writes' : 'write'}`;
+  if (raced > 0 || (functions.length === 0 && total > 0)) return `Raced ${raced} of the application's ${writing}.`;
+  return `Raced ${counted(functions.length, 'function')} of the application${total > 0 ? `, but 0 of its ${writing}` : ''}.`;
+}
+
+function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: Shown): readonly string[] {
+  const byReason = new Map<string, WriteGroup[]>();
+  for (const group of leftOut) byReason.set(because(group), [...(byReason.get(because(group)) ?? []), group]);
+  const placeOf = ({ name, place, tables }: WriteGroup) => {
+    const at = place && `${shown(place.path)}:${place.line}`;
+    return name !== undefined && at ? `${shortened(name, 80)} (${at})` : (name ?? at ?? (tables.join(' and ') || 'an unknown place'));
+  };
+  return [
+    `${counted(total, 'statement')} changed rows in the tests: ${raced} in raced calls, ${sum(leftOut)} left out, ${sum(fixtures)} in the tests and their fixtures.`,
+    ...[...byReason]
+      .sort(([, x], [, y]) => sum(y) - sum(x))
+      .map(([reason, groups]) => {
+        const places = [...new Set(groups.map(placeOf))];
+        const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
+        return `Left out (${sum(groups)}), because ${reason}: ${places.slice(0, mostPlaces).join(', ')}${more}.`;
+      }),
+  ];
+}
+
+export function jsonChecked({ functions, writers, writes, unchecked }: Coverage, shown: Shown): object {
+  const jsonGroup = (group: WriteGroup) => {
+    const { place, isOwnTable: _, caller: __, ...rest } = group;
+    return { ...rest, because: because(group), ...jsonPlace(place, shown) };
+  };
+  return {
+    checked: { functions, writers },
+    ...(unchecked !== undefined && { unchecked }),
+    ...(writes && { writes: { ...writes, leftOut: writes.leftOut.map(jsonGroup), fixtures: writes.fixtures.map(jsonGroup) } }),
+  };
+}

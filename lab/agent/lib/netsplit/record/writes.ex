@@ -1,0 +1,173 @@
+defmodule Netsplit.Record.Writes do
+  @moduledoc "Counts the statements that change rows but are in no logged call, by their reason and place."
+
+  alias Netsplit.Record.{Log, Modules}
+
+  @type write :: %{
+          :reason => atom,
+          :tables => [String.t()],
+          optional(:name | :library) => String.t(),
+          optional(:place) => map | nil
+        }
+
+  @key :netsplit_unrecorded_call
+  # Every write passes through these.
+  @carriers ~w(ecto ecto_sql db_connection postgrex telemetry elixir ex_unit mix stdlib kernel erts)a
+  # The most that the VM gives. ExUnit sets 20, which ends inside Ecto.
+  @depth 64
+
+  @doc "`own` are the modules of the application, without its Repos and test support."
+  @spec init([Modules.t()], [Modules.t()], [module]) :: :ok
+  def init(own, vendored, repos) do
+    support = for module <- Netsplit.Node.modules() -- repos, into: %{}, do: {module, :test}
+
+    support = for info <- vendored, into: support, do: {info.module, :vendored}
+
+    kinds =
+      for info <- own,
+          into: support,
+          do: {info.module, if(Modules.web?(info), do: :web, else: :own)}
+
+    called = for info <- own, {module, _, _} <- info.imports, into: MapSet.new(), do: module
+
+    :persistent_term.put(__MODULE__, %{
+      kinds: kinds,
+      called: MapSet.difference(called, MapSet.new(repos)),
+      repos: repos
+    })
+  end
+
+  @doc "Runs a function of the application that is not recorded. A tail call would take it off the stack."
+  @spec within(mfa, boolean, (() -> result)) :: result when result: term
+  def within(function, web?, body) do
+    outer = Process.put(@key, {function, if(web?, do: :web, else: :own)})
+
+    try do
+      body.()
+    after
+      if outer, do: Process.put(@key, outer), else: Process.delete(@key)
+    end
+  end
+
+  @doc "Counts a write of a recorded call until `finished/1`, since the call may raise or be killed."
+  @spec unfinished(mfa, [String.t()]) :: write
+  def unfinished({module, name, arity}, tables) do
+    Log.note_called(module)
+    write = %{reason: :raised, name: "#{inspect(module)}.#{name}/#{arity}", tables: tables}
+    tap(write, &Log.count(&1, 1))
+  end
+
+  @spec finished([write]) :: :ok
+  def finished(writes), do: Enum.each(writes, &Log.count(&1, -1))
+
+  @doc "Counts a write that this process made outside a recorded call."
+  @spec outside(:test | :startup | :process, [String.t()]) :: integer
+  def outside(process, tables) do
+    frames = Enum.flat_map(stack(), &classify/1)
+    {inner, rest} = Enum.split_while(frames, &match?({:library, _}, &1))
+    {kind, frame} = List.first(rest, {nil, nil})
+    caller = Enum.find(rest, &(elem(&1, 0) != :own))
+
+    reason =
+      cond do
+        inner != [] -> through(List.last(inner))
+        kind == :test -> %{reason: :fixture}
+        kind == :web -> %{reason: :web}
+        process != :test -> %{reason: process}
+        match?({:library, _}, caller) -> through(caller)
+        true -> %{reason: :unrecorded}
+      end
+
+    Log.count(reason |> Map.merge(where(kind, frame)) |> Map.put(:tables, tables), 1)
+  end
+
+  @doc "The library that called the recorded function, if one did."
+  @spec calling_library() :: atom
+  def calling_library do
+    with {:library, name} <- Enum.find_value(stack(), &List.first(classify(&1))),
+         do: name,
+         else: (_ -> nil)
+  end
+
+  defp through({:library, name}), do: %{reason: :library, library: Atom.to_string(name)}
+
+  defp stack do
+    :erlang.system_flag(:backtrace_depth, @depth)
+    elem(Process.info(self(), :current_stacktrace), 1)
+  end
+
+  defp classify({__MODULE__, :within, _, _}) do
+    {{module, name, arity}, kind} = Process.get(@key)
+    [{kind, {module, name, arity, []}}]
+  end
+
+  defp classify({module, _, _, at} = frame) do
+    %{kinds: kinds, called: called} = :persistent_term.get(__MODULE__)
+
+    cond do
+      kinds[module] == :vendored -> [{:library, :vendor}]
+      kind = kinds[module] -> [{kind, frame}]
+      :lists.suffix(~c".exs", at[:file] || []) -> [{:test, frame}]
+      true -> Log.once({:library, module}, fn -> library(module, called) end)
+    end
+  end
+
+  # One that the application's code does not call, such as ExMachina, works for the tests.
+  defp library(module, called) do
+    with {:ok, name} when name not in @carriers <- :application.get_application(module),
+         false <- module in :persistent_term.get(__MODULE__).repos,
+         true <- Enum.any?(Application.spec(name, :modules), &(&1 in called)) do
+      [{:library, name}]
+    else
+      _ -> []
+    end
+  end
+
+  defp where(nil, nil),
+    do: %{place: place_in_test(List.last(Process.get(:"$callers", []), self()))}
+
+  defp where(:test, frame), do: %{place: place(frame)}
+
+  defp where(_own, {module, function, arity, _} = frame) do
+    Log.note_called(module)
+    name = String.replace(Exception.format_mfa(module, function, arity), ~r/^.* in /, "")
+    %{name: name, place: place(frame)}
+  end
+
+  # Code that a macro generated may name the macro's file.
+  defp place({module, _, _, at}) do
+    source = Log.once({:source, module}, fn -> source(module) end)
+
+    if (at[:line] || 0) > 0 and Path.basename(to_string(at[:file])) == Path.basename(source),
+      do: %{path: Modules.relative(source), line: at[:line]}
+  end
+
+  # A module that is wrapped for recording has lost its source, and a test's has no file.
+  defp source(module) do
+    case :code.get_object_code(module) do
+      {_, beam, _} ->
+        {:ok, {_, [compile_info: info]}} = :beam_lib.chunks(beam, [:compile_info])
+        to_string(info[:source])
+
+      :error ->
+        to_string(module.module_info(:compile)[:source])
+    end
+  end
+
+  @doc "The line at which a test's process is."
+  @spec place_in_test(pid) :: %{path: Path.t(), line: pos_integer} | nil
+  def place_in_test(test) do
+    with {_, stack} <- Process.info(test, :current_stacktrace) do
+      Enum.find_value(stack, fn {_, _, _, at} ->
+        file = to_string(at[:file])
+
+        if String.ends_with?(file, "_test.exs"),
+          do: %{path: Modules.relative(Path.expand(file)), line: at[:line]}
+      end)
+    end
+  end
+
+  @doc "Each kind of write, with the number of its `statements`."
+  @spec all() :: [map]
+  def all, do: for({write, n} <- Log.counts(), do: Map.put(write, :statements, n))
+end

@@ -1,0 +1,88 @@
+/** How much of the application's own code a run has raced, and whether that is enough to call it a pass. */
+import { counted, enumerated } from '../../core/text/words';
+import type { Coverage, ScenarioResult, Writes } from './result';
+import type { Code, Plan, WriteGroup } from './scenario';
+
+export interface Examined {
+  /** Of this shard. */
+  readonly results: readonly ScenarioResult[];
+  readonly stopped?: string;
+  /** The application's own functions that a scenario ran, by its id: `Shop.buy/2`. */
+  functionsOf(id: string): readonly string[];
+}
+
+const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
+const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
+const withoutArity = (name: string) => name.replace(/\/\d+$/, '');
+
+export function coverageOf(plan: Plan, writers: Code['writers'], examined: Examined): Coverage {
+  const functions = [...new Set(examined.results.filter(isJudged).flatMap(({ scenario }) => examined.functionsOf(scenario.id)))].sort();
+  // A call with default arguments runs the function of a higher arity.
+  const raced = new Set(functions.map(withoutArity));
+  const writes = plan.writes && writesOf(plan.writes, examined.results);
+  const unchecked = whyUnchecked(plan, examined, functions, writes);
+  return {
+    functions,
+    writers: { raced: writers.filter(({ name }) => raced.has(withoutArity(name))).length, total: writers.length },
+    ...(writes && { writes }),
+    ...(unchecked !== undefined && { unchecked }),
+  };
+}
+
+function writesOf(groups: readonly WriteGroup[], results: readonly ScenarioResult[]): Writes {
+  const byId = new Map(results.map((result) => [result.scenario.id, result]));
+  const rest = groups.flatMap(({ scenarios = [], ...group }): WriteGroup[] => {
+    if (scenarios.length === 0) return [group];
+    const own = scenarios.flatMap((id) => byId.get(id) ?? []);
+    if (own.some(isJudged)) return [];
+    if (own.some(({ status }) => status === 'not-run')) return [{ ...group, reason: 'not-run' }];
+    if (own.length < scenarios.length) return [{ ...group, reason: 'other-shard' }];
+    return [{ ...group, reason: 'skipped', detail: own[0]?.reason?.split('\n')[0] ?? '' }];
+  });
+  const all = merged(rest);
+  return {
+    total: sum(groups),
+    raced: sum(groups) - sum(all),
+    leftOut: all.filter(({ reason }) => reason !== 'fixture'),
+    fixtures: all.filter(({ reason }) => reason === 'fixture'),
+  };
+}
+
+/** One group for each reason and place, the largest first. */
+function merged(groups: readonly WriteGroup[]): readonly WriteGroup[] {
+  const byKey = new Map<string, WriteGroup>();
+  for (const group of groups) {
+    const key = JSON.stringify([group.reason, group.library, group.detail, group.name, group.place, group.isOwnTable, group.caller]);
+    const { statements = 0, tables = [] } = byKey.get(key) ?? {};
+    byKey.set(key, { ...group, statements: statements + group.statements, tables: [...new Set([...tables, ...group.tables])].sort() });
+  }
+  return [...byKey].sort(([x, a], [y, b]) => b.statements - a.statements || (x < y ? -1 : 1)).map(([, group]) => group);
+}
+
+const nameCalls = 'Name the calls with --call, or in a race file.';
+
+/** A run with a failure, an inconclusive scenario or an early end is no pass anyway, and says why itself. */
+function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: readonly string[], writes?: Writes): string | undefined {
+  const judged = results.filter(isJudged);
+  if (results.some(({ status }) => status === 'failed' || status === 'inconclusive')) return undefined;
+  if (stopped && (stopped !== 'time-budget' || judged.length === 0)) return undefined;
+  const isEmptyShard = results.length === 0 && (plan.scenarios.length > 0 || !writes);
+  if (isEmptyShard) return undefined;
+
+  // As in an Ash application: its logic is in the library's actions, and what was raced is the small rest.
+  const hidden = writes?.leftOut.filter(({ reason, isOwnTable }) => reason === 'library' && isOwnTable) ?? [];
+  const libraries = [...new Set(hidden.flatMap(({ library }) => library ?? []))];
+  // A callback of such a library is only a piece of an action.
+  const planned = sum(plan.writes?.filter(({ scenarios = [], caller = '' }) => scenarios.length > 0 && !libraries.includes(caller)) ?? []);
+  const skipped = sum(writes?.leftOut.filter(({ reason, caller = '' }) => reason === 'skipped' && !libraries.includes(caller)) ?? []);
+  if (hidden.length > 0 && sum(hidden) >= planned - skipped)
+    return (
+      `the application writes mostly through ${enumerated(libraries)}, whose calls are not raced (${counted(sum(hidden), 'write')} to the ` +
+      `application's tables). A race there would go unnoticed. ${nameCalls}`
+    );
+  if (results.length === 0)
+    return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCalls}`;
+  if (judged.length === 0) return `no scenario could be judged: ${results[0]?.reason}`;
+  if (functions.length > 0) return undefined;
+  return "the calls ran none of the application's own code, only that of fixtures, dependencies or the race itself. Race a function of the application, such as the one that a controller calls.";
+}

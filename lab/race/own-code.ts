@@ -1,0 +1,47 @@
+/** Which of the application's functions write, and which of them a written scenario runs. */
+import type { Place } from '../history/place';
+import type { Run } from '../history/race';
+import type { LabNode } from '../nodes/node';
+import { type NoArgument, request } from '../nodes/protocol';
+import type { Code, Scenario } from './scenario';
+
+/** A public function of the application. */
+export interface PublicFunction extends Place {
+  /** `Shop.buy` */
+  readonly name: string;
+  readonly arity: number;
+  /** Whether it calls a writing function of a Repo or runs raw SQL that may write, itself or through private functions. */
+  readonly writes: boolean;
+}
+
+const code = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[] }>('Netsplit.Record', 'code');
+
+export async function readCode(node: LabNode): Promise<Code> {
+  const { modules, functions } = await node.call(code, {});
+  return { modules, writers: listed(functions.filter(({ writes }) => writes)) };
+}
+
+/** In the order of the source. A function with default arguments is listed once. */
+export function listed(functions: readonly PublicFunction[]): Code['writers'] {
+  const byArity = [...functions].sort((x, y) => x.arity - y.arity);
+  return [...new Map(byArity.map((found) => [`${found.name} ${found.line}`, found])).values()]
+    .map(({ name, arity, path, line }) => ({ name: `${name}/${arity}`, path, line }))
+    .sort((x, y) => (x.path === y.path ? x.line - y.line : x.path < y.path ? -1 : 1));
+}
+
+const moduleOf = (name: string) => /^(:?[\w.]+)\.[^.]+$/.exec(name)?.[1] ?? '';
+
+/** The functions on the stacks of the steps. */
+export function functionsIn({ steps }: Run, modules: ReadonlySet<string>): readonly string[] {
+  return steps.flatMap(({ stack }) => stack.map((frame) => frame.function)).filter((name) => modules.has(moduleOf(name)));
+}
+
+/** The function that a call names, which a tail call takes off the stack. `name` is as written, so it may start with an alias. */
+export function functionCalled(name: string, { prelude }: Scenario, modules: ReadonlySet<string>): readonly string[] {
+  const written = moduleOf(name);
+  if (modules.has(written)) return [name];
+  const [alias = ''] = written.split('.');
+  if (alias === '' || !new RegExp(`\\balias\\s[\\w\\s.,{]*?[.{,\\s]${alias}(?![\\w.])`).test(prelude?.text ?? '')) return [];
+  const full = [...modules].find((module) => module.endsWith(`.${written}`) && prelude?.text.includes(module.slice(0, -written.length)));
+  return full === undefined ? [] : [full + name.slice(written.length)];
+}
