@@ -118,6 +118,7 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
     ].sort(),
   );
   assert.deepEqual(unexercised, [
+    { name: 'Shop.retire/1', path: 'apps/shop/lib/shop.ex', line: 12 },
     { name: 'Shop.restock/2', path: 'apps/shop/lib/shop.ex', line: 18 },
     { name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 },
   ]);

@@ -16,7 +16,7 @@ const summaryOf = (...scenarios: string[][]) =>
       results: scenarios.map((notes) => ({ status: 'failed', accepted: [], notes }) as never),
     },
     (file) => file,
-  ).slice(1);
+  );
 
 test('values that are not compared are named once, the most frequent first', () => {
   const details = 'In some schedules the answers differ in their details.';

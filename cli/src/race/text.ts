@@ -41,7 +41,7 @@ export function coverage({ results, notes, checked, unexercised = [] }: RaceRepo
       ([reason, amount]) => `${title} (${amount}): ${reason}`,
     );
   return [
-    ...(results.length > 0 || checked.writes ? checkedLines(checked, shown) : []),
+    ...(passed.length > 0 || checked.unchecked || checked.writes ? checkedLines(checked, shown) : []),
     ...(passed.length > 0
       ? [
           covered(passed),
