@@ -160,10 +160,14 @@ test("a run that has raced none of the application's code is not a pass", async 
 
   const fixture = await race(['--call', 'Fixtures.item()', '--nodes', '2']);
   assert.deepEqual([fixture.status, fixture.report.checked.functions], [2, []]);
-  assert.match(fixture.report.unchecked, /none of the application's own code/);
+  assert.match(fixture.report.checked.nothing, /none of the application's own code/);
   assert.doesNotMatch(fixture.stdout, /passed/);
 
   writeProject({ 'own.race.exs': 'alias Shop.Item\nrace "through a library" do\na Item.sell()\nend' }, root);
   const own = await race(['own.race.exs', '--nodes', '2']);
-  assert.deepEqual([own.status, own.report.checked.functions, own.report.unchecked], [0, ['Shop.Item.sell/0'], undefined], own.stderr);
+  assert.deepEqual(
+    [own.status, own.report.checked.functions, own.report.checked.nothing],
+    [0, ['Shop.Item.sell/0'], undefined],
+    own.stderr,
+  );
 });

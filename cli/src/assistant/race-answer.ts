@@ -21,7 +21,7 @@ interface JsonWrites extends Partial<Place> {
 interface JsonRace extends JsonLab<{ readonly race: JsonFailure }> {
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
-  readonly unchecked?: string;
+  readonly checked: { readonly nothing?: string };
   readonly writes?: { readonly leftOut: readonly JsonWrites[] };
 }
 
@@ -32,7 +32,7 @@ export function raceAnswer(report: JsonRace, notes: string): string {
   const coverage = report.coverage.filter((line) => !line.startsWith('Left out ('));
   return printableLines(
     [
-      ...(report.unchecked === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
+      ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: detailsOf(race) })),
       ...capped(coverage, most.lines + 2),
       ...leftOut.map(leftOutLine),

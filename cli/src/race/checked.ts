@@ -73,8 +73,7 @@ export function jsonChecked({ functions, writers, writes, unchecked }: Coverage,
     return { ...rest, because: because(group), ...jsonPlace(place, shown) };
   };
   return {
-    checked: { functions, writers },
-    ...(unchecked !== undefined && { unchecked }),
+    checked: { functions, writers, ...(unchecked !== undefined && { nothing: unchecked }) },
     ...(writes && { writes: { ...writes, leftOut: writes.leftOut.map(jsonGroup), fixtures: writes.fixtures.map(jsonGroup) } }),
   };
 }
