@@ -1,6 +1,7 @@
 /** Runs a command as this process: its streams are the host, and its result is the exit status. */
 import { Failure } from './failure';
 import type { ExitStatus, Host } from './host';
+import { tooLittleMemory } from './memory-limit';
 import { openStatusLine } from './status-line';
 import { noteText } from './terminal';
 
@@ -38,7 +39,9 @@ export function runAsProcess(run: (args: readonly string[], host: Host) => Promi
     },
     (error: unknown) => {
       host.note(
-        error instanceof Failure ? error.message : `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
+        error instanceof Failure
+          ? error.message
+          : (tooLittleMemory(error) ?? `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`),
       );
       process.exitCode = 2;
     },

@@ -1,10 +1,11 @@
 /** Where the command line starts. `check` has a bundle of its own, which loads faster. */
 import path from 'node:path';
 import { runBundle } from './bytecode';
+import { restartUnderLimit } from './memory-limit';
 
 // A reader that has seen enough, such as `head`, is no failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
 });
 
-runBundle(path.join(__dirname, process.argv[2] === 'check' ? 'check.js' : 'commands.js'));
+if (!restartUnderLimit()) runBundle(path.join(__dirname, process.argv[2] === 'check' ? 'check.js' : 'commands.js'));

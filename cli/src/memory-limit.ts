@@ -1,0 +1,56 @@
+/** V8 reserves 10 GB of addresses for each WebAssembly memory, which `ulimit -v` forbids, unless Node starts with a flag. */
+import { readFileSync } from 'node:fs';
+
+const flag = '--disable-wasm-trap-handler';
+const marker = 'NETSPLIT_RESTARTED';
+
+/** In bytes. Only Linux enforces it. */
+function addressLimit(): number | undefined {
+  try {
+    const limit = process.platform === 'linux' && /^Max address space +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1];
+    return limit ? Number(limit) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Under a limit, runs this command in another process that has the flag, and returns true. The two end together. */
+export function restartUnderLimit(): boolean {
+  if (process.env[marker]) {
+    delete process.env[marker];
+    // The lab listens too, and then stops in order.
+    process.once('disconnect', () => process.listenerCount('disconnect') === 0 && process.kill(process.pid, 'SIGTERM'));
+    process.channel?.unref();
+    return false;
+  }
+  if (addressLimit() === undefined || !process.allowedNodeEnvironmentFlags.has(flag)) return false;
+  // The channel to an editor cannot be passed on.
+  if (process.execArgv.includes(flag) || process.argv.includes('--node-ipc')) return false;
+
+  const { spawn }: typeof import('node:child_process') = require('node:child_process');
+  const child = spawn(process.execPath, [flag, ...process.execArgv, ...process.argv.slice(1)], {
+    stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
+    env: { ...process.env, [marker]: '1' },
+  });
+  // Ctrl-C reaches both processes. To pass it on as a signal would count as a second one.
+  const stop = () => (child.connected ? child.disconnect() : child.kill());
+  process.on('SIGINT', stop).on('SIGTERM', stop).once('disconnect', stop);
+  child.once('error', (error) => {
+    process.stderr.write(`netsplit: ${tooLittleMemory(error) ?? error.message}\n`);
+    process.exit(2);
+  });
+  child.once('exit', (status, signal) => {
+    if (signal) process.off('SIGINT', stop).off('SIGTERM', stop).kill(process.pid, signal);
+    else process.exit(status ?? 2);
+  });
+  return true;
+}
+
+/** The message for an error that the limit caused. */
+export function tooLittleMemory(error: unknown): string | undefined {
+  if (!/WebAssembly.*(?:allocate|[Oo]ut of memory)|ENOMEM/.test(String(error))) return undefined;
+  const limit = addressLimit();
+  if (limit === undefined) return undefined;
+  const remedy = process.allowedNodeEnvironmentFlags.has(flag) ? '' : ', or use Node 20.15 or later';
+  return `the limit on virtual memory (\`ulimit -v\`, ${(limit / 2 ** 30).toFixed(1)} GB) leaves no room for WebAssembly: lift it with \`ulimit -v unlimited\`${remedy}.`;
+}
