@@ -3,12 +3,31 @@
 export interface Diagnosis {
   /** What was read: the project's files, a log, the output of the probe, or a symptom that the user chose. */
   readonly source: 'project' | 'log' | 'probe' | 'symptom';
+  /** Absent for a symptom. */
+  readonly checked?: Checked;
   /** Most likely first. */
   readonly causes: readonly Cause[];
   /** What the input could not tell, and how to find out. */
   readonly unknown: readonly string[];
   /** Who sees whom, where the input tells. */
   readonly nodes?: readonly NodeView[];
+}
+
+/** How much was looked at. */
+export interface Checked {
+  /** Then the absence of causes says nothing. */
+  readonly isNothing: boolean;
+  /** The numbers as plain sentences. */
+  readonly text: string;
+  /** Of a project: the settings that decide how its nodes meet, how many of them its files set, and in how many files. */
+  readonly settings?: number;
+  readonly knownSettings?: number;
+  readonly files?: number;
+  /** Of logs: the lines that are not empty, and how many were recognised. */
+  readonly lines?: number;
+  readonly knownLines?: number;
+  /** Of the probe's output: the nodes that answered. */
+  readonly nodes?: number;
 }
 
 export interface Cause {

@@ -1,5 +1,6 @@
 /** The entry point of a diagnosis, for the command line and the editor alike. */
 import { causeOf } from './causes';
+import { checkedInInput } from './checked';
 import type { Cause, Diagnosis } from './diagnosis';
 import { compareWithEffects, foldEffects } from './effects';
 import { contextLines } from './log/context';
@@ -70,6 +71,7 @@ export function createDoctor(): Doctor {
       );
       return {
         source: probed ? 'probe' : 'log',
+        checked: checkedInInput(log, probed?.nodes),
         causes: probed ? causes.map((cause) => withEpmdPort(cause, probed.cluster)) : causes,
         unknown: [
           ...(probed?.unknown ?? []),

@@ -28,7 +28,9 @@ export function investigationSection(investigation: Investigation): Section {
       ...symptomLines(investigation),
       '### Hypotheses',
       '',
-      first ? `The most likely first. ${howToConfirm}` : `Netsplit found no known cause. Suspected cause: ${toComplete}`,
+      first
+        ? `The most likely first. ${howToConfirm}`
+        : `Netsplit found no known cause. ${diagnosis.checked ? `${plain(diagnosis.checked.text)} ` : ''}Suspected cause: ${toComplete}`,
       '',
       ...causes.flatMap(causeLines),
       ...(guide ? ['### Investigation steps', '', ...numbered(guide.steps.map(({ label, text }) => `**${label}.** ${text}`))] : []),

@@ -87,7 +87,7 @@ export function investigateDiagnosis(diagnosis: Diagnosis, input: string | undef
   const rest = completed(diagnosis, symptom, background);
   return {
     id: `${diagnosis.source}/${first?.id ?? 'no-known-cause'}`,
-    title: rest.diagnosis.causes[0]?.title ?? 'No known cause found',
+    title: rest.diagnosis.causes[0]?.title ?? (diagnosis.checked?.isNothing ? 'Nothing was checked' : 'No known cause found'),
     ...(input !== undefined && { input }),
     ...rest,
   };

@@ -2,6 +2,7 @@
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../../core/project/formation/model';
 import { mask } from '../../core/text/mask';
 import { causeOf, hypotheses } from './causes';
+import { checkedInProject } from './checked';
 import type { Diagnosis, Observation } from './diagnosis';
 import type { Suspect } from './log/suspects';
 import type { Placeholders } from './placeholders';
@@ -115,6 +116,17 @@ function contradictionsFor(matches: (causes: readonly string[]) => boolean, { fo
     .flatMap(({ message, rule, place, others }) => [at(`${message} (${rule})`, place), ...others.map((other) => at(other.message, other))]);
 }
 
+/** Discovery without distribution is a cause also where `check` leaves it open: whoever asks for a diagnosis wants a cluster. */
+function withoutDistribution(cause: string, { formation }: KnownProject): readonly Observation[] {
+  if (cause !== 'node-not-distributed' || !formation) return [];
+  return formation.checks
+    .filter(({ id }) => id === 'not-distributed')
+    .flatMap(({ message, place, deployments: [index = 0] }) => {
+      const discovery = formation.deployments[index]?.discovery.find(({ strategy }) => message.includes(`\`${strategy}\``));
+      return [at(message, place), ...(discovery ? [at('Discovery is configured here.', discovery.place)] : [])];
+    });
+}
+
 /** The DNS name that discovery looks up, if the project has exactly one. */
 function placeholdersIn({ formation }: KnownProject): Placeholders {
   const lookups = (formation?.deployments ?? []).flatMap(({ discovery }) => discovery.filter(({ mechanism }) => mechanism === 'dns'));
@@ -126,7 +138,11 @@ function placeholdersIn({ formation }: KnownProject): Placeholders {
 export function weighed(suspect: Suspect, project: KnownProject): Suspect {
   const { id, likelihood, order } = suspect;
   const { deployments = [], checks = [] } = project.formation ?? {};
-  const shown = [...contradictionsFor((causes) => causes.includes(id), project), ...findingsFor(id, project)];
+  const shown = [
+    ...contradictionsFor((causes) => causes.includes(id), project),
+    ...withoutDistribution(id, project),
+    ...findingsFor(id, project),
+  ];
   const open = checks.filter((check) => causesOfCheck[check.id]?.includes(id)).map(({ message, place }) => at(message, place));
   const cited = {
     ...suspect,
@@ -148,7 +164,9 @@ function obstaclesIn(project: KnownProject): readonly Suspect[] {
   return [...hypotheses.keys()].flatMap((id, order): readonly Suspect[] => {
     const proven = contradictionsFor(([cause]) => cause === id, project);
     // A rule may stand for several causes: its finding is listed under the first.
-    const found = (isAboutFormation(id) ? findingsFor(id, project) : []).filter((one) => !claimed.has(JSON.stringify(one)));
+    const found = (isAboutFormation(id) ? [...withoutDistribution(id, project), ...findingsFor(id, project)] : []).filter(
+      (one) => !claimed.has(JSON.stringify(one)),
+    );
     for (const one of found) claimed.add(JSON.stringify(one));
     if (proven.length + found.length === 0) return [];
     const likelihood = proven.length > 0 ? 'certain' : 'likely';
@@ -170,9 +188,12 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
   const obstacles = [...obstaclesIn(project)].sort((a, b) => Number(b.likelihood === 'certain') - Number(a.likelihood === 'certain'));
   return {
     source: 'project',
+    checked: checkedInProject(project.formation ?? { deployments: [] }),
     causes: obstacles.map(({ id, evidence, placeholders, likelihood }) => causeOf(id, evidence, placeholders, likelihood)),
-    unknown: (project.formation?.checks ?? []).map(
-      ({ message, place, confirm }) => `${place.path}:${place.line}: ${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}`,
-    ),
+    unknown: (project.formation?.checks ?? [])
+      .filter(({ id }) => id !== 'not-distributed')
+      .map(
+        ({ message, place, confirm }) => `${place.path}:${place.line}: ${message} Run \`${confirm.command}\`. Expected: ${confirm.expect}`,
+      ),
   };
 }

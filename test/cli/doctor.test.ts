@@ -58,7 +58,32 @@ test('gzip, UTF-16 and invalid bytes are read', async (t) => {
 
 test('a healthy log has no cause', async (t) => {
   const outcome = await netsplit(['doctor', '-'], { cwd: directory(t, {}), input: healthyLog });
-  assert.deepEqual(outcome, { status: 0, stdout: 'No known cause in this log.\n', stderr: '' });
+  assert.deepEqual([outcome.status, outcome.stderr], [0, '']);
+  assert.match(outcome.stdout, /^No known cause in this log\. Read \d+ log lines, and recognised \d+ /);
+});
+
+test('a result without a cause is not green if nothing was checked', async (t) => {
+  const options = { cwd: directory(t, { 'mix.exs': mix, 'app.log': 'GET /\n\nSent 200\n' }), env: { FORCE_COLOR: '1' } };
+  const [log, project, json] = await Promise.all([
+    netsplit(['doctor', 'app.log'], options),
+    netsplit(['doctor'], options),
+    netsplit(['doctor', 'app.log', '--format', 'json'], options),
+  ]);
+  assert.match(log.stdout, /but nothing was checked\. Read 2 log lines, and recognised none/);
+  assert.match(project.stdout, /Nothing was checked\./);
+  for (const { status, stdout } of [log, project]) assert.deepEqual([status, stdout.includes('\x1b[32m')], [0, false]);
+  const { text: _, ...checked } = JSON.parse(json.stdout).checked;
+  assert.deepEqual(checked, { isNothing: true, lines: 2, knownLines: 0 });
+});
+
+test('discovery without distribution is a cause, with both places and the remedy', async (t) => {
+  const cwd = directory(t, { ...misnamedRelease, 'rel/env.sh.eex': 'export RELEASE_DISTRIBUTION=none\n' });
+  const { status, stdout } = await netsplit(['doctor'], { cwd });
+  assert.equal(status, 1);
+  assert.match(
+    stdout,
+    /\[node-not-distributed\][\s\S]*--> rel\/env\.sh\.eex:1: .*Set it to `name`.*\n.*--> lib\/shop\/application\.ex:3: /,
+  );
 });
 
 test('bad input is an error that says what to do', async (t) => {

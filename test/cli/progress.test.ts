@@ -34,10 +34,10 @@ test('a long run shows one line, erases it before the report, and shows none whe
   const drawn = async ({ outcome }: typeof check) => (await outcome).stdout.split(erase);
   const [ofDoctor, ofCheck] = [await drawn(doctor), await drawn(check)];
   assert.deepEqual(ofDoctor.slice(0, 2), ['', 'Reading standard input, 0.0 MB']);
-  assert.equal(ofDoctor.at(-1), 'No known cause in this log.\r\n');
+  assert.match(ofDoctor.at(-1) ?? '', /^No known cause in this log.*\r\n$/);
   assert.deepEqual(ofCheck.slice(0, 2), ['', 'Reading the project']);
   assert.match(ofCheck.at(-1) ?? '', /^warning\[clock-wall-elapsed\][\s\S]+1 warning in 1 file\./);
-  for (const one of silent) assert.deepEqual(await drawn(one), ['No known cause in this log.\r\n']);
+  for (const one of silent) assert.match((await drawn(one)).join('erased'), /^No known cause in this log.*\.\r\n$/);
 });
 
 test('the line waits for the first second, and fits the terminal', (t) => {

@@ -16,7 +16,8 @@ for (const [collector, change] of Object.entries(collectors)) {
     const firstCauses = Object.entries(failingLogs).map(([title, [log, ...causes]]) => [title, idsOf(change(log)).slice(0, causes.length)]);
     const expected = Object.entries(failingLogs).map(([title, [, ...causes]]) => [title, causes]);
     assert.deepEqual(Object.fromEntries(firstCauses), Object.fromEntries(expected));
-    assert.deepEqual(diagnoseText(change(healthyLog)), { source: 'log', causes: [], unknown: [] });
+    const { checked, ...healthy } = diagnoseText(change(healthyLog));
+    assert.deepEqual([healthy, checked?.isNothing], [{ source: 'log', causes: [], unknown: [] }, false]);
   });
 }
 

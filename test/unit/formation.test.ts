@@ -3,6 +3,7 @@ import test from 'node:test';
 import { rules } from '../../core/project/formation/formation';
 import type { CheckId, ContradictionId, Fact } from '../../core/project/formation/model';
 import { rowsOf, shownDeployments } from '../../core/project/formation/rows';
+import { diagnoseProject } from '../../design/investigate/doctor';
 import { assertRepaired, type Files, formationIn, suggestedFor } from '../support/formation';
 
 const mix = (options = '') => `defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop${options}]\nend\n`;
@@ -643,4 +644,62 @@ test('a row says if its value is only a default, and why a setting does not appl
     assert.match(rowsIn(partial, 'Distribution port').join(), /^random .*`rel\/.*` has one, but `Dockerfile` does not copy that file/);
   }
   assert.match(rowsIn({}, 'Platform').join(), /CI workflows are not read/);
+});
+
+test('discovery on a node without distribution is a cause for doctor, unless it is off', () => {
+  const none = script('export RELEASE_DISTRIBUTION=none');
+  const withMix = (command: string, more = 'ENV MIX_ENV=prod\n') => ({ Dockerfile: `FROM elixir:1.18\nCOPY . .\n${more}CMD ${command}\n` });
+  const server = withMix('["mix", "phx.server"]');
+  const query = 'ENV MIX_ENV=prod DNS_CLUSTER_QUERY=shop.internal\n';
+  const cases: readonly (readonly [place: string | undefined, ...Files[]])[] = [
+    ['rel/env.sh.eex:2', base, dns, none],
+    ['rel/env.sh.eex:2', gossip, none],
+    ['rel/env.sh.eex:2', base, gossip, none, k8s()],
+    ['config/runtime.exs:2', base, dns, none, k8s()],
+    ['Dockerfile:6', dnsCluster, { Dockerfile: `${image}${query}ENV RELEASE_DISTRIBUTION=none\n` }, k8s(workload({ replicas: '1' }))],
+    ['fly.toml:3', base, gossip, fly('[env]\nRELEASE_DISTRIBUTION = "none"\n')],
+    ['Dockerfile:4', gossip, server],
+    ['Dockerfile:3', gossip, withMix('mix do ecto.migrate, phx.server', '')],
+    ['Dockerfile:4', dnsCluster, withMix('mix run --no-halt', query)],
+    ['Dockerfile:4', dns, long, server, k8s(workload({ env: podIp + longVariables }))],
+    ['k8s/app.yaml:15', base, dns, k8s(workload({ container: 'command: [mix, phx.server]\n' }))],
+    ['start.sh:2', gossip, withMix('["./start.sh"]'), { 'start.sh': 'mix run seeds.exs # --name\nexec mix phx.server\n' }],
+    ['Procfile:2', gossip, { Procfile: 'release: mix ecto.migrate\nweb: mix phx.server\n' }],
+    ['Procfile:1', gossip, { Procfile: 'web: RELEASE_DISTRIBUTION=none bin/shop start\n' }],
+    ['shop.service:2', gossip, { 'shop.service': '[Service]\nExecStart=/usr/bin/mix run --no-halt\n' }],
+    ['Dockerfile:4', switched, withMix('mix phx.server', 'ENV MIX_ENV=prod CLUSTER=on\n')],
+    [undefined, switched, server],
+    [undefined, dnsCluster, server],
+    [undefined, base, dnsCluster, none, k8s()],
+    [undefined, server],
+    [undefined, topology('Epmd', 'hosts: []'), server],
+    [undefined, gossip, withMix('elixir --name shop@$IP -S mix phx.server')],
+    [undefined, gossip, withMix('elixir $OPTIONS -S mix phx.server')],
+    [undefined, gossip, withMix('mix phx.server', 'ENV MIX_ENV=prod ERL_AFLAGS="-sname shop"\n')],
+    [undefined, gossip, withMix('mix phx.server', 'ENV MIX_ENV=dev\n')],
+    [undefined, gossip, withMix('mix phx.server', 'ENV MIX_ENV=prod\nENTRYPOINT ["/unknown.sh"]\n')],
+    [undefined, gossip, server, k8s(envFrom('secretRef'))],
+    [undefined, gossip, server, { 'lib/boot.ex': 'defmodule Boot do\n  def run(name), do: Node.start(name)\nend\n' }],
+    [undefined, gossip, base, long, { Procfile: 'web: mix phx.server\n' }],
+    [undefined, gossip, withMix('mix phx.server', ''), { 'compose.yaml': 'services:\n  shop:\n    build: .\n' }],
+    [undefined, gossip, base, compose('RELEASE_DISTRIBUTION: none', 'RELEASE_DISTRIBUTION: sname')],
+  ];
+  const placeIn = (files: readonly Files[]) => {
+    const { causes } = diagnoseProject({ findings: [], formation: formationIn(Object.assign({ 'mix.exs': mix() }, ...files)) });
+    const place = causes.find(({ id }) => id === 'node-not-distributed')?.evidence[0]?.place;
+    return place && `${place.path}:${place.line}`;
+  };
+  assert.deepEqual(
+    cases.map(([, ...files], index) => `${index} ${placeIn(files)}`),
+    cases.map(([place], index) => `${index} ${place}`),
+  );
+});
+
+test('a diagnosis of a project says how much it checked', () => {
+  const checkedIn = (files: Files) => diagnoseProject({ findings: [], formation: formationIn(files) }).checked;
+  assert.equal(checkedIn({ 'mix.exs': mix() })?.isNothing, true);
+  const healthy = checkedIn({ ...base, ...dns, ...long, ...k8s() });
+  assert.equal(healthy?.isNothing, false);
+  assert.match(healthy.text, /^Checked 8 of 12 settings, in 3 files \(k8s\/app\.yaml, rel\/env\.sh\.eex, config\/runtime\.exs\)/);
+  assert.match(checkedIn({ ...base, ...script('export RELEASE_DISTRIBUTION=none') })?.text ?? '', /each node runs alone/);
 });

@@ -305,7 +305,8 @@ test('the output is found among logs, prompts, prefixes and the echo of the scri
     for (const size of [13, 1 << 20]) {
       const doctor = createDoctor();
       for (let start = 0; start < form.length; start += size) doctor.push(form.slice(start, start + size));
-      assert.deepEqual(doctor.finish(), diagnoseText(text));
+      const { checked, ...found } = doctor.finish();
+      assert.deepEqual({ ...found, checked: checked?.nodes }, { ...diagnoseText(text), checked: 3 });
     }
   }
   assert.equal(diagnoseText(probeScript).source, 'log');

@@ -22,9 +22,19 @@ const nothingFound: Readonly<Record<Diagnosis['source'], string>> = {
   symptom: 'No cause found.',
 };
 
+function withoutCause({ source, checked }: Diagnosis): string {
+  if (!checked) return nothingFound[source];
+  const verdict = !checked.isNothing
+    ? nothingFound[source]
+    : source === 'log'
+      ? 'No known cause in this log, but nothing was checked.'
+      : 'Nothing was checked.';
+  return `${verdict} ${oneLine(checked.text)}`;
+}
+
 /** The summary line: `1 error, 2 info. 3 causes.` */
-export function describeDiagnosis({ source, causes }: Diagnosis, summary: Summary, isRanked = false): string {
-  if (causes.length === 0) return nothingFound[source];
+export function describeDiagnosis(diagnosis: Diagnosis, summary: Summary, isRanked = false): string {
+  if (diagnosis.causes.length === 0) return withoutCause(diagnosis);
   const reported = severities.reduce((sum, severity) => sum + summary[severity], 0);
   return `${describeFindings(summary)}${reported > 0 ? ` ${counted(reported, 'cause')}${isRanked && reported > 1 ? ', the most likely first' : ''}.` : ''}`;
 }
@@ -43,13 +53,8 @@ export function withShownPaths(diagnosis: FullDiagnosis, shown: Shown): FullDiag
   };
 }
 
-export function diagnosisText(
-  diagnosis: FullDiagnosis,
-  colours: Colours,
-  showsAll: boolean,
-  conclusion = nothingFound[diagnosis.source],
-): string {
-  const { source, causes, unknown, nodes = [], deployments = [] } = diagnosis;
+export function diagnosisText(diagnosis: FullDiagnosis, colours: Colours, showsAll: boolean, conclusion = withoutCause(diagnosis)): string {
+  const { source, checked, causes, unknown, nodes = [], deployments = [] } = diagnosis;
   const inFull = causes.filter(({ likelihood }, index) => showsAll || index < shownInFull || likelihood !== 'possible');
   const others = causes.filter((cause) => !inFull.includes(cause));
   const list = (heading: string, items: readonly string[]) =>
@@ -63,7 +68,7 @@ export function diagnosisText(
       others.map(({ title }) => title),
     ),
     ...list(source === 'project' ? 'To check' : 'Not known', unknown),
-    [(causes.length + unknown.length > 0 ? colours.bold : colours.green)(conclusion)],
+    [(causes.length + unknown.length > 0 || checked?.isNothing ? colours.bold : colours.green)(conclusion)],
   ];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }

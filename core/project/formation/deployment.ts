@@ -6,6 +6,7 @@ import type { Container } from '../platforms/workload';
 import type { Deployment, Discovery, Fact, Location, NodeName } from './model';
 import { prunes } from './network';
 import { type Dialer, hostKindOf, type Name, type Node, type Setting, unknownOf } from './node';
+import { isOneOff } from './problem';
 
 export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place: Place) => Location): Deployment {
   /** A variable that is set before a script is loaded may not keep its value. */
@@ -104,10 +105,7 @@ export function deploymentOf(node: Node, nodes: readonly Node[], locate: (place:
 /** Several services of one Compose file that run the same image count as its nodes. One-off commands do not. */
 function servicesLike(node: Node, nodes: readonly Node[]): Container['replicas'] {
   const keyOf = ({ container: each, release, distribution }: Node): string | undefined => {
-    const isOneOff =
-      /\b(?:eval|migrate|seeds?|test)\b/.test(each?.command?.words.join(' ') ?? '') &&
-      !/\b(?:start|server)\b/.test(each?.command?.words.join(' ') ?? '');
-    if (each?.platform !== 'compose' || isOneOff || distribution.value === 'none') return undefined;
+    if (each?.platform !== 'compose' || isOneOff(each) || distribution.value === 'none') return undefined;
     return `${each.place.path} ${release?.name} ${each.dockerfile ?? each.image}`;
   };
   const [key, image] = [keyOf(node), node.container?.image];

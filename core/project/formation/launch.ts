@@ -11,6 +11,7 @@ import { type Hole, holesIn, interpolate, literalOf, show, type Text, type Unrea
 import { isCalled, resolvePath } from '../platforms/workload';
 import type { ProjectFacts, Release } from '../project';
 import type { TextFile } from '../text-files';
+import { plainStartIn, unnamedMixStart } from './mix-start';
 
 export interface Launch {
   readonly environment: string;
@@ -23,6 +24,8 @@ export interface Launch {
   readonly ignoredScript: TextFile | undefined;
   /** All templates that the image leaves out. */
   readonly ignoredTemplates: readonly TextFile[];
+  /** Where Mix starts the application in production, without a name on its command line. */
+  readonly mixStart: Place | undefined;
   /** The files show every variable of the container. */
   readonly isComplete: boolean;
   /** For `bin/app start`. */
@@ -119,17 +122,34 @@ function launchOf(
     )[0];
   // Outside of an umbrella, `apps` may hold the whole project.
   const isCopied = !image?.facts.withoutRel || (!umbrella && /\bapps\b/.test(image.text)) || !directoryFor(release).startsWith('rel');
-  const script = isCopied ? template('env.sh') : undefined;
   const ofImage = (image?.facts.commands ?? []).map((each) => ({ ...each, place: { path: image?.path ?? '', range: each.range } }));
   const own = container?.entrypoint && { words: container.entrypoint.words, place: container.entrypoint.data.place };
-  const commands = [...ofImage, own, container?.command].flatMap((each) => each ?? []);
+  const plain = container || ofImage.length > 0 ? undefined : plainStartIn(files);
+  const commands = [...ofImage, own, container?.command, plain].flatMap((each) => each ?? []);
   const entrypoint = own ? (own.place === container?.command?.place ? undefined : own) : ofImage.find((each) => each.isEntrypoint);
-  const executed = container?.command || own ? [entrypoint, container?.command].flatMap((each) => each ?? []) : ofImage;
+  const executed = container?.command || own ? [entrypoint, container?.command].flatMap((each) => each ?? []) : plain ? [plain] : ofImage;
   const called = new Set(commands.flatMap(({ words }) => words.join(' ').split(/[\s/]/)));
   const wrappers = files.filter(
     ({ path, kind }) => /^(?:script|shell)$/.test(kind) && called.has(path.slice(path.lastIndexOf('/') + 1).replace(/\.eex$/, '')),
   );
+  const mixStart = isMixForProduction() ? unnamedMixStart(executed, wrappers) : undefined;
+  const readsTemplates = isCopied && !mixStart;
+  const script = readsTemplates ? template('env.sh') : undefined;
   const templates = new Set([undefined, ...releases].map(directoryFor));
+
+  /** Without `MIX_ENV`, a start with Mix is taken for development if anything else may be production. */
+  function isMixForProduction(): boolean {
+    const inCommand = /\bMIX_ENV=["']?(\w+)/.exec(
+      [...executed.flatMap(({ words }) => words), ...wrappers.map(({ text }) => text)].join(' '),
+    );
+    const variable = container?.variables.get('MIX_ENV') ?? image?.facts.variables?.filter(({ name }) => name === 'MIX_ENV').at(-1);
+    const mixEnv = inCommand?.[1] ?? (variable && literalOf(withDefaults(variable.value)));
+    if (mixEnv !== undefined) return !/^(?:dev|test)$/.test(mixEnv);
+    if (container) return container.isSure;
+    const hasRelease = template('env.sh') || template('vm.args') || files.some(({ facts, kind }) => kind === 'image' && facts.release);
+    const isForCompose = !plain && files.some(({ kind, text }) => kind === 'yaml' && /^services:/m.test(text));
+    return !hasRelease && !isForCompose;
+  }
 
   /** A file that was not followed and names the word. */
   function stray(word: string): Unread | undefined {
@@ -198,7 +218,7 @@ function launchOf(
       return found?.isLocal && !key.startsWith('RELEASE_') ? undefined : found;
     };
     const lookUp = (key: string): Text => variable(key)?.value ?? (key === commandFlags ? [] : outside(key, shell.unread));
-    const argumentsFile = isCopied ? template(name === 'start' ? 'vm.args' : 'remote.vm.args') : undefined;
+    const argumentsFile = readsTemplates ? template(name === 'start' ? 'vm.args' : 'remote.vm.args') : undefined;
     const expand = (word: string): Text => expandWord(withoutEex(word), { ...around, lookUp, assign() {} });
     const flags = [
       ...(argumentsFile?.facts.settings ?? []).map(({ name: flag, value, range, valueRange }): readonly [string, Flag] => [
@@ -239,6 +259,7 @@ function launchOf(
     script,
     ignoredScript: isCopied ? undefined : template('env.sh'),
     ignoredTemplates: isCopied ? [] : ['env.sh', 'vm.args'].flatMap((name) => template(name) ?? []),
+    mixStart,
     isComplete,
     start,
     rpc,

@@ -142,6 +142,7 @@ export type CheckId =
   | 'cookie-per-build'
   | 'cookie-unknown'
   | 'names-unknown'
+  | 'not-distributed'
   | 'variable-in-name'
   | 'image-ref-in-name'
   | 'address-family-unknown'

@@ -15,6 +15,7 @@ import {
   isComparable,
   isNearly,
   isOn,
+  isOneOff,
   onNode,
   type Problem,
   placeOf,
@@ -27,7 +28,7 @@ import {
 export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
   const { node, dialers } = subject;
   const modes = subject.configured.flatMap((dialer) => wrongMode(subject, dialer) ?? []);
-  yield* modes;
+  yield* modes.length > 0 ? modes : notDistributed(subject);
   const name = node.distribution.value === 'none' ? undefined : node.name.value;
   if (name) {
     const invalid = invalidName(subject, name, modes.length > 0);
@@ -59,7 +60,7 @@ function needsLongNames(dialer: Dialer): boolean {
 function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   const { node, peers } = subject;
   const { distribution, image, ignoredScript, container, script } = node;
-  const isRelease = image?.facts.release !== undefined || (container?.isSure === true && script !== undefined);
+  const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
   // A worker that runs the same image may be meant to stay alone.
   if (!isRelease || !isMeant(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
   const place = placeOf(dialer.site);
@@ -101,6 +102,39 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
     others: others.length > 0 ? others : byDefault(subject),
     remedies: withLongNames(subject, dialer),
   };
+}
+
+/** Discovery on a node without distribution, where that is no finding: the files do not show that a cluster of releases is wanted. */
+function notDistributed({ node, peers, configured }: Subject): readonly Doubt[] {
+  const { distribution, container, mixStart, start } = node;
+  // A worker may be meant to stay alone, beside nodes that have names.
+  const isBesideNamed = peers.some((peer) => peer.distribution.place && /^(?:long|short)$/.test(peer.distribution.value ?? ''));
+  if (distribution.value !== 'none' || isBesideNamed || isOneOff(container)) return [];
+  const isSwitchedOn = ({ site: { topology, condition } }: Dialer) =>
+    topology !== undefined &&
+    condition?.variable !== undefined &&
+    /^(?:true|1|on|yes|enabled)$/i.test(literalOf(start.lookUp(condition.variable.name)) ?? '');
+  // A condition on a variable that this deployment does not set leaves discovery off.
+  const isLeftOff = ({ site: { condition } }: Dialer) => condition?.variable !== undefined && !start.variable(condition.variable.name);
+  const dialer = node.dialers.find(
+    (each) =>
+      (configured.includes(each) || each.finder.library === 'dns_cluster') &&
+      (isMeant(each) || isSwitchedOn(each)) &&
+      !isLeftOff(each) &&
+      each.site.hosts?.nodes.length !== 0,
+  );
+  if (!dialer) return [];
+  const [cause, remedy] = mixStart
+    ? ['Mix starts the node without a name', 'Start it with `elixir --name app@<address> -S mix …`, or as a release.']
+    : ['`RELEASE_DISTRIBUTION=none` turns it off', 'Set it to `name`, and `RELEASE_NODE` to `app@<address>`.'];
+  return [
+    {
+      id: 'not-distributed',
+      message: `\`${dialer.site.module}\` needs distribution, but ${cause}, so no cluster forms. ${remedy}`,
+      place: placeOf(distribution.place ?? dialer.site),
+      confirm: { command: onNode(node, 'epmd -names'), expect: 'It lists the name of the node.' },
+    },
+  ];
 }
 
 /** The place that stands for a default of `mix release`. */
@@ -368,7 +402,7 @@ function* doubts({ node, dialers }: Subject): Iterable<Doubt> {
     };
   }
   const dialer = dialers.find((each) => each.site.topology || isOn(each));
-  if (!dialer) return;
+  if (!dialer || distribution.value === 'none') return;
   const unknown = distribution.value === undefined ? distribution : name.value === undefined ? name : undefined;
   const isAssumed =
     !node.container &&

@@ -165,6 +165,12 @@ function distributionOf(project: ProjectFacts, launch: Launch): Node['distributi
     const flag = launch.start.flag(name);
     if (flag) return { value, origin: `\`${name}\``, place: flag.place };
   }
+  if (launch.mixStart) {
+    const started = callOf(project, 'start');
+    if (started) return { reason: 'the code starts distribution itself', place: started };
+    const unread = launch.start.unreadFlag('-name') ?? launch.start.unreadFlag('-sname');
+    return unread ?? { value: 'none', origin: 'Mix starts it without `--name`', place: launch.mixStart };
+  }
   const given = read(launch.start, 'RELEASE_DISTRIBUTION');
   if (!given) return withoutMixRelease(project, launch) ?? { value: 'short', origin: ofMixRelease };
   const modes = new Map([
@@ -185,6 +191,7 @@ function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distr
   if (distribution.value === 'none') return { ...distribution, value: { base: ['nonode'], host: ['nohost'] }, valueRange: undefined };
   if (distribution.value === undefined && /starts distribution/.test(distribution.reason)) return distribution;
   const flag = start.flag('-name') ?? start.flag('-sname');
+  if (launch.mixStart && distribution.value === undefined) return distribution;
   const variable = read(start, 'RELEASE_NODE') && { ...start.variable('RELEASE_NODE'), value: start.lookUp('RELEASE_NODE') };
   const given = flag ?? variable;
   const unknown = given ? undefined : withoutMixRelease(project, launch);

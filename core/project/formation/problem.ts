@@ -52,6 +52,11 @@ export const isOn = ({ enabled }: Dialer): boolean => enabled.value === true;
 
 export const hasSeveral = ({ container }: Node): boolean => (container?.replicas?.max ?? container?.replicas?.min ?? 0) > 1;
 
+export function isOneOff(container: Node['container']): boolean {
+  const command = container?.command?.words.join(' ') ?? '';
+  return /\b(?:eval|migrate|seeds?|test)\b/.test(command) && !/\b(?:start|server|no-halt)\b/.test(command);
+}
+
 /** Whether two values with the same label are the same, and two with different labels are meant to differ. */
 export const isComparable = (text: Text): boolean =>
   holesIn(text).every((hole) => !hole.unread && !hole.options && (hole.variable ?? hole.isName ?? hole.changes));

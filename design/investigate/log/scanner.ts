@@ -28,6 +28,9 @@ export interface ScannedLog extends Log {
   readonly isTruncated: boolean;
   /** The input has log lines, known or not, and not only the probe's output. */
   readonly hasLogs: boolean;
+  /** How many lines are not empty, apart from the probe's, and in how many of them a known line begins. */
+  readonly lines: number;
+  readonly knownLines: number;
 }
 
 interface Row {
@@ -74,6 +77,9 @@ export function createScanner(known: readonly LogLine[]): Scanner {
   const matchedUpTo = new Map<LogLine, number>();
   let isTruncated = false;
   let hasLogs = false;
+  const counts = { lines: 0, knownLines: 0 };
+  /** The number of the last line of this input that each count includes. */
+  let counted = { lines: 0, knownLines: 0 };
   let file: string | undefined;
   let input = 0;
   let sequence = 0;
@@ -82,6 +88,11 @@ export function createScanner(known: readonly LogLine[]): Scanner {
   let size = 0;
   let splitter = createLineSplitter(addLine);
 
+  function count(what: keyof typeof counts, line: number): void {
+    if (counted[what] !== line) counts[what]++;
+    counted[what] = line;
+  }
+
   function addLine(raw: string, line: number): void {
     // The probe's output has a reader of its own, and its names would pass for those of the log's node.
     if (raw.includes('netsplit-probe v')) return;
@@ -89,6 +100,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     // A line without a prefix continues the one before it.
     if (clean.source !== undefined) source = `${input} ${clean.source}`;
     if (clean.text === '') return;
+    count('lines', line);
     hasLogs ||= timeOf(raw) !== undefined;
     rows.push({ text: clean.text, raw, line, source });
     size += clean.text.length + 1;
@@ -126,6 +138,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     if (!seen) return;
     const key = `${row.source}\n${Object.entries(match.values).join('\n')}`;
     sequence++;
+    count('knownLines', row.line);
     const earlier = seen.get(key);
     const time = timeOf(row.raw);
     if (earlier) {
@@ -162,6 +175,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     open(name) {
       flush();
       file = name;
+      counted = { lines: 0, knownLines: 0 };
       source = String(++input);
       splitter = createLineSplitter(addLine);
     },
@@ -171,7 +185,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
       const lists = new Map([...sightings].map(([line, seen]) => [line, [...seen.values()]]));
       const bySource = new Map<string, Sighting[]>();
       for (const seen of [...lists.values()].flat()) if (!bySource.get(seen.source)?.push(seen)) bySource.set(seen.source, [seen]);
-      return { all: (line) => lists.get(line) ?? [], bySource, isTruncated, hasLogs };
+      return { all: (line) => lists.get(line) ?? [], bySource, isTruncated, hasLogs, ...counts };
     },
   };
 }

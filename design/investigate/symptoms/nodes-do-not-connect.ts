@@ -109,7 +109,7 @@ export const nodesDoNotConnect: Symptom = {
       look: `ps -A -ww -o pid= -o args= | awk '/beam[.]smp/ { print $1, ($0 ~ / --?s?name / ? "named" : "no name") }'`,
       shell: true,
       shows: 'On the host of that node: `no name` beside the pid of its VM. `bin/app rpc` and `remote` cannot reach such a node.',
-      fix: 'Start it with a name, as in `iex --name app@127.0.0.1 -S mix`, or set `RELEASE_DISTRIBUTION=name` and `RELEASE_NODE`.',
+      fix: 'Start it with a name, as in `iex --name app@127.0.0.1 -S mix`, or, for a release, set `RELEASE_DISTRIBUTION=name` and `RELEASE_NODE`.',
     },
     {
       id: 'gossip-hears-stranger',

@@ -1,0 +1,53 @@
+/** Starts that run Mix instead of a release. Mix reads neither `rel/` nor the `RELEASE_` variables, and gives the node no name. */
+import type { Place } from '../../text/positions';
+import { isForTrial } from '../manifests';
+import type { TextFile } from '../text-files';
+
+export interface StartCommand {
+  readonly words: readonly string[];
+  readonly place: Place;
+}
+
+/** By the name of the file: the line with the command that a platform without containers runs. */
+const startLines: readonly (readonly [RegExp, RegExp])[] = [
+  [/^Procfile$/, /^(web:[ \t]*)(\S.*)/m],
+  [/^Procfile$/, /^((?!release:)[\w-]{1,50}:[ \t]*)(\S.*)/m],
+  [/\.service$/, /^(ExecStart=)(.*\bmix\b.*)/m],
+  [/^render\.ya?ml$/, /^([ \t]{0,20}startCommand:[ \t]*["']?)([^"'\r\n]+)/m],
+];
+
+export function plainStartIn(files: readonly TextFile[]): StartCommand | undefined {
+  for (const [name, line] of startLines) {
+    for (const { path, text } of files) {
+      const match = name.test(path) && !path.startsWith('../') && !isForTrial(path) && line.exec(text);
+      if (!match) continue;
+      const [, key = '', command = ''] = match;
+      const start = match.index + key.length;
+      return { words: ['sh', '-c', command.trim()], place: { path, range: { start, end: start + command.length } } };
+    }
+  }
+  return undefined;
+}
+
+/** `mix run` alone ends with its script, so it counts only as the last command. */
+const serves = /\bmix\s(?:[^\n;&|]{0,200}\s)?(?:(?:phx|phoenix)\.server\b|--no-halt\b)|\biex\s[^\n;&|]{0,200}-S\s+mix\b|\bmix\s+run\s*$/;
+
+/** A name, what may expand to one, or a release in another branch. */
+const mayName = /\s--?s?name\b|-args_file|\b(?:elixir|iex)\s[^\n;&|]{0,200}\$|\bbin\/\S{1,100}\s+(?:start|daemon)|\bbin\/server\b/;
+
+/** Where these commands, or the `scripts` that they call, keep the application running with Mix and pass no name. */
+export function unnamedMixStart(commands: readonly StartCommand[], scripts: readonly TextFile[]): Place | undefined {
+  const lines = commands.map(({ words, place }) => ({ text: words.join(' '), at: () => place }));
+  const called = scripts.map(({ path, text }) => ({
+    // Offsets stay.
+    text: text.replace(/(?<=^|\s)#.*|\\\r?\n/g, (gap) => ' '.repeat(gap.length)),
+    at: ({ index, 0: found }: RegExpExecArray): Place => ({ path, range: { start: index, end: index + found.length } }),
+  }));
+  const isRead = (script: string) => scripts.some(({ path }) => `/${path}`.endsWith(`/${script}`));
+  const hasUnread = lines.some(({ text }) => text.split(/[\s/]/).some((word) => /\.sh$|entrypoint$/.test(word) && !isRead(word)));
+  if (hasUnread || [...lines, ...called].some(({ text }) => mayName.test(text))) return undefined;
+  return [...lines, ...called].flatMap(({ text, at }) => {
+    const match = serves.exec(text);
+    return match ? [at(match)] : [];
+  })[0];
+}
