@@ -57,6 +57,12 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/ --pause-in or pause_in/g, ' `pause_in` or the setting `netsplit.race.pauseIn`'],
   [/ dependencies without --pause-in/g, ' dependencies that are not paused'],
   [/: --observe must return/g, ': `observe` must return'],
+  [/ with --call, or in a race file/g, ' in a race file'],
+  [/: there is no --setup/g, ': there is no `setup`'],
+  [/ (each|every) --node-name/g, ' $1 name in --node-name'],
+  [/ On the command line, pass --ignore (\S+)\./g, ' For all races, use `$1` in the setting `netsplit.race.ignore`.'],
+  [/, pass --copy/g, ', put --copy'],
+  [/ to `netsplit doctor`/g, ' to “Netsplit: Diagnose a Cluster”'],
   [/run with `--nodes 1`, or write/g, 'write'],
 ];
 

@@ -111,25 +111,26 @@ step('Reproduce this race writes a second file, whose race appears and follows e
   assert.equal(existsSync(loaded), false);
 });
 
-step('a failure is a failed test, a squiggle on the write, and a page whose steps link to their lines', async () => {
+step('a failure is a failed test, a squiggle on the stale read, and a page whose steps link to their lines', async () => {
   await runItem('Hits.hit/1 with itself');
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
   await row(/Hits.hit\/1 with itself.*Failed/).waitFor(slow);
   assert.ok(existsSync(loaded));
   await shown().getByRole('heading', { level: 1, name: 'Hits.hit/1 races with itself' }).waitFor();
-  await shown().getByRole('cell', { name: 'Reported here' }).getByRole('button', { name: 'lib/hits.ex:7' }).click();
-  await workbench.page.locator('[id="status.editor.selection"]', { hasText: 'Ln 7,' }).waitFor();
+  await shown().getByRole('cell', { name: 'The write' }).getByRole('button', { name: 'lib/hits.ex:7' }).waitFor();
+  await shown().getByRole('cell', { name: 'Goes stale' }).getByRole('button', { name: 'lib/hits.ex:5' }).click();
+  await workbench.page.locator('[id="status.editor.selection"]', { hasText: 'Ln 5,' }).waitFor();
   await workbench.underlined('error').waitFor();
   await workbench.picture('race-failure');
   await workbench.run('View: Focus Problems');
-  await problem('races with itself').filter({ hasText: 'Ln 7' }).waitFor();
+  await problem('races with itself').filter({ hasText: 'Ln 5' }).waitFor();
   assert.equal(await problem('.race.exs').count(), 0);
 });
 
 step('the squiggle follows its line, and is cleared when the fixed code passes', async () => {
   await workbench.line('defmodule Hits').click();
   for (const key of ['End', 'Enter']) await workbench.page.keyboard.press(key);
-  await problem('races with itself').filter({ hasText: 'Ln 8' }).waitFor();
+  await problem('races with itself').filter({ hasText: 'Ln 6' }).waitFor();
   await workbench.line('count + 1').getByText('insert').click();
   await workbench.quickFix('update_counter');
   await workbench.line(':ets.update_counter').waitFor();
@@ -165,6 +166,16 @@ step('after a fix the recorded call is another scenario, whose pass the page sho
   await shown().locator('.callout.good').waitFor(slow);
   await shown().getByRole('heading', { level: 1, name: 'Shop.sell/1 with itself' }).waitFor();
   writeProject({ 'lib/shop.ex': files['lib/shop.ex'] }, folder);
+});
+
+step('a race that checks none of the application is not green', async () => {
+  const ets = 'race "no code of ours" do\n  a :ets.update_counter(:hits, :home, 1, {:home, 0})\n  nodes 1\nend\n';
+  for (const name of readdirSync(path.join(folder, 'test/netsplit'))) rmSync(path.join(folder, 'test/netsplit', name));
+  writeProject({ 'test/netsplit/foreign.race.exs': ets }, folder);
+  await expand('foreign.race.exs');
+  await runItem('no code of ours');
+  await row(/no code of ours.*Errored/).waitFor(slow);
+  await workbench.picture('race-unchecked');
 });
 
 step('a cancelled run keeps what it has found, and leaves no database', async () => {

@@ -50,6 +50,20 @@ test('it offers to save only what is not saved and can be, says when the last ru
   assert.equal(await page.getByText('It cannot be saved').count(), 0);
 });
 
+test('the stale read and the write on it are marked, and information is not shown as a failure', async () => {
+  const stale = { ...failure, line: 28, write: { path: 'lib/shop.ex', line: 29 } };
+  const { page, tell, picture } = await open({ ...shown, failure: stale }, { width: 760, height: 620 });
+  const marked = await page
+    .locator('tr:has(.reported)')
+    .evaluateAll((rows) => rows.map((row) => row.textContent?.replace(/\s+/g, ' ').trim()));
+  assert.deepEqual(marked, ['1 SELECT items lib/shop.ex:28 ✕ Goes stale', '5 UPDATE items lib/shop.ex:29 ✕ The write']);
+  await picture('race-stale-read');
+  const { raceFile: _, ...tie } = stale;
+  await tell({ type: 'race', shown: { ...shown, failure: { ...tie, severity: 'info' } } });
+  await page.getByText('Information, not a failure').waitFor();
+  assert.equal(await page.locator('.title .bad, .note').count(), 0);
+});
+
 test('a pass replaces the failure with what it covered, and nothing else is green', async () => {
   const { page, tell, reload, complaints } = await open(shown);
   const count = (selector: string) => page.locator(selector).count();

@@ -1,4 +1,4 @@
-/** The texts in the repository's TypeScript and Elixir files. What a text interpolates is an `X`. */
+/** The texts in the repository's TypeScript and Elixir files. What a text interpolates is an `X`, unless that names a flag. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -34,8 +34,9 @@ function typeScriptTexts(source: string): readonly string[] {
       if (source[at] === '\\') read += source[++at] === 'n' ? '\n' : source[at];
       else if (quote === '`' && source.startsWith('${', at)) {
         at += 2;
+        const before = texts.length;
         code();
-        read += 'X';
+        read += texts.slice(before).find((inner) => inner.includes('--')) ?? 'X';
         at--;
       } else read += source[at];
     }

@@ -6,6 +6,9 @@ import { flagsOfCommands } from '../../cli/src/names';
 import { inEditorWords } from '../../client/src/lab/events';
 import { settingsOf } from '../../client/src/lab/settings';
 import { inEditor, type Run, ways } from '../../client/webview/wording';
+import { judge } from '../../lab/drill/judge';
+import { pictureOf } from '../../lab/drill/picture/picture';
+import { headlines } from '../support/drill-headlines';
 import { messagesIn } from '../support/messages';
 
 const tools = ['race', 'drill'] as const;
@@ -44,6 +47,15 @@ test('and for each that a diagnosis, the wizard or the page of a rule names', ()
     return command.test(shown) || isAdvised || (tool && flagsIn(shown, tool).length > 0) ? [`${file}: ${shown}`] : [];
   });
   assert.deepEqual(left, [], `${advice}\n${left.join('\n')}`);
+});
+
+test('no flag is left in the result and the picture of a drill, whatever has failed', () => {
+  for (const headline of Object.values(headlines)) {
+    const history = headline.history();
+    const result = judge(history);
+    const event = { type: 'finished', scenario: { ...result, picture: pictureOf(history, result) } } as never;
+    assert.doesNotMatch(JSON.stringify(inEditorWords(event, { tool: 'drill', args: [] })), /--[a-z]/);
+  }
 });
 
 test('a flag becomes a line of the file, a setting or a command', () => {

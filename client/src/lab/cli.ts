@@ -11,6 +11,8 @@ export interface Scenario extends Partial<Place> {
 
 export interface Failure extends Place {
   readonly rule: string;
+  /** With `info`, it does not fail its scenario. */
+  readonly severity?: string;
   readonly message: string;
 }
 

@@ -29,6 +29,8 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   detailsOf(failure: FailureOf<Result>): readonly string[];
   /** For the output, after the last result. */
   summaryOf(report: Whole): readonly string[];
+  /** Why the scenarios that passed checked none of the user's code, if that shows only at the end of the run. */
+  uncheckedIn?(report: Whole): string | undefined;
   /** The failure behind a finding, and the ids of the scenarios that have it. */
   causeOf(finding: Whole['findings'][number]): { readonly failure: FailureOf<Result>; readonly scenarios: readonly string[] };
   /** In place of the finding's own related places. */

@@ -91,7 +91,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     if (status === 'failed')
       run.failed(
         item,
-        failures.map((failure) => messageOf(item, result, failure)),
+        failures.flatMap((failure) => (failure.severity === 'info' ? [] : messageOf(item, result, failure))),
         durationMs,
       );
     else if (status === 'inconclusive' && !run.token.isCancellationRequested)
@@ -111,6 +111,8 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
       const all = [...results.values()].map((result) => ({ item: items.get(result.id)?.id ?? '', result }));
       const ran = resultFor({ item: shown.item, name: presenter.nameOf(shown), isGone }, all);
       const wasCutShort = ran?.result.status === 'not-run' || (ran?.result.status === 'inconclusive' && run.token.isCancellationRequested);
+      // Only the report says what a pass has covered.
+      if (ran?.result.status === 'passed' && end === undefined && presenter.uncheckedIn) return undefined;
       if (ran && !wasCutShort) {
         const page = presenter.pageAfter(
           shown,
@@ -145,14 +147,26 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
       });
       const related = presenter.relatedOf?.(finding) ?? finding.related;
       for (const shown of all) squiggles.add({ ...finding, related }, shown);
-      outcome.findings.push(...all.slice(0, 1));
+      if (finding.severity !== 'info' || cause.failure.severity !== 'info') outcome.findings.push(...all.slice(0, 1));
     }
     const summary = presenter.summaryOf(whole);
     if (summary.length > 0) write(summary.join('\n'));
     const [reason] = [...results.values()].flatMap((result) => (result.status === 'not-run' ? (presenter.reasonOf(result) ?? []) : []));
     if (whole.stopped === 'error' && reason !== undefined) outcome.error = reason;
+    withdrawPasses(presenter.uncheckedIn?.(whole));
     refuseGreen(whole.problems ?? []);
     updatePage(whole);
+  }
+
+  /** VS Code lets a test that has passed become a skipped one within the same run. */
+  function withdrawPasses(reason: string | undefined): void {
+    for (const [id, result] of results) {
+      const item = items.get(id);
+      if (reason === undefined || !item || result.status !== 'passed') continue;
+      results.set(id, { ...result, status: 'survived', reason });
+      markSurvived(item, true);
+      run.skipped(item);
+    }
   }
 
   /** A parent is green if its children passed or were skipped. It must not be where the run as a whole could not tell. */

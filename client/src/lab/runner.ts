@@ -5,6 +5,7 @@ import type { Job } from './jobs';
 import type { Origin, Presenter } from './presenter';
 import { createResults, type Views } from './results';
 import { createSquiggles } from './squiggles';
+import { tools } from './tools';
 import type { Tree } from './tree';
 
 export interface Ending {
@@ -48,7 +49,7 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     dispose: () => parts.dispose(),
     async run(job, invocation, run, progress) {
       const { handle, outcome } = createResults(presenter, job, run, views, progress);
-      await cli.run({ ...invocation, args: [...job.args, ...invocation.args] }, handle, run.token);
+      await cli.run({ ...invocation, args: [...job.args, ...tools[tool].args, ...invocation.args] }, handle, run.token);
       // A run that was cancelled opens a page only for a finding.
       const [page] = [...outcome.findings, ...(run.token.isCancellationRequested ? [] : outcome.pages)];
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));

@@ -12,6 +12,8 @@ export interface Tool {
   readonly effect: string;
   /** The item that needs no file. It takes long, so it runs only when it is chosen itself. */
   readonly unwritten: { readonly kind: 'tests' | 'application'; readonly label: string; readonly argument: string };
+  /** For every run. */
+  readonly args: readonly string[];
   /** What to do in a project without files. */
   readonly withoutFiles: string;
 }
@@ -23,6 +25,8 @@ export const tools: Readonly<Record<ToolName, Tool>> = {
     question: 'Run your application on real nodes, and race its calls?',
     effect: 'start it on two local nodes, and run each call tens of times. For the calls from the tests, it runs mix test first.',
     unwritten: { kind: 'tests', label: 'Race the calls from the tests', argument: '--from-tests' },
+    // A race file may hold the secrets of test data. The editor shows it nowhere, and writes it only when it is asked to.
+    args: ['--reveal-race-files'],
     withoutFiles: 'Run “Race the calls from the tests”, or use “Reproduce this race” on a finding.',
   },
   drill: {
@@ -31,6 +35,7 @@ export const tools: Readonly<Record<ToolName, Tool>> = {
     question: 'Run your application on real nodes, and inject faults?',
     effect: 'start it on several local nodes, and cut, freeze, kill and restart those. They join no other cluster.',
     unwritten: { kind: 'application', label: 'Drill the application', argument: '--no-files' },
+    args: [],
     withoutFiles: 'Run “Drill the application”, or use “Run this on real nodes” on a finding.',
   },
 };

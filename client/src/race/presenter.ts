@@ -25,6 +25,7 @@ interface RaceReport extends Report {
   readonly findings: readonly (Finding & { readonly race: Failure & { readonly scenarios: readonly string[] } })[];
   readonly unexercised: readonly (Place & { readonly name: string })[];
   readonly coverage: readonly string[];
+  readonly checked: { readonly nothing?: string };
 }
 
 export function createRacePresenter(context: ExtensionContext, runAgain: RunAgain): Presenter<RaceResult, RaceReport, ShownRace> {
@@ -42,6 +43,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     ],
     detailsOf: (failure) => [...failure.differences, '', ...stepLines(failure)],
     summaryOf,
+    uncheckedIn: ({ checked }) => checked.nothing,
     causeOf: ({ race }) => ({ failure: race, scenarios: race.scenarios }),
     pageOfFailure: (origin, result, failure) => ({ ...pageOf(origin, result), failure }),
     isShown: isShownRace,
@@ -55,11 +57,13 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     pageAfter(shown, origin, result, report) {
       const { status, reason, failures } = result;
       if (status === 'failed') {
-        const failure = failures.find(({ rule }) => rule === shown.failure?.rule) ?? failures[0];
+        const real = failures.filter(({ severity }) => severity !== 'info');
+        const failure = real.find(({ rule }) => rule === shown.failure?.rule) ?? real[0];
         return { ...pageOf(origin, result), ...(failure && { failure }) };
       }
       const outcome = { status, ...(reason !== undefined && { reason }), tried: triedIn(result), coverage: report?.coverage ?? [] };
-      return { ...pageOf(origin, result), outcome };
+      const notes = [...failures.map(({ message, path, line }) => `${path}:${line}: ${message}`), ...result.notes];
+      return { ...pageOf(origin, { ...result, notes }), outcome };
     },
   };
 }

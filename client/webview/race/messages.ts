@@ -10,9 +10,12 @@ export interface Step extends Partial<Place> {
   readonly process?: string;
 }
 
-/** A failure of `--format json`, at the line of the write. See docs/lab.md. */
+/** A failure of `--format json`, at the read that went stale, or else at the write. See docs/lab.md. */
 export interface Failure extends Place {
   readonly rule: string;
+  readonly severity?: string;
+  /** The write that acts on the stale read, if it is at another line. */
+  readonly write?: Place;
   readonly message: string;
   readonly nodes: 1 | 2;
   readonly calls: Readonly<Record<Step['side'], string>>;

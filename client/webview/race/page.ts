@@ -56,17 +56,18 @@ function whereOf(page: Page): TemplateResult | typeof nothing {
 
 function failureView(page: Page, failure: Failure): TemplateResult {
   const { scenario, isSaved, outdated, ask } = page;
+  const isInformation = failure.severity === 'info';
   const canSave = !isSaved && failure.raceFile !== undefined;
   return html`<main class="page race">
     <header>
       ${eyebrow('Prove', html`Race · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
-      ${title(prose(failure.message), 'bad')}
-      <p>${placeLink(page, failure)} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
+      ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
+      <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, then the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       <div class="actions">
         ${canSave ? html`<vscode-button @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
         <vscode-button ?secondary=${canSave} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
       </div>
-      ${isSaved || canSave ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
+      ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
       ${outdatedNotice(outdated)}
     </header>
     ${listSection('Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution"><samp>${text}</samp></li>`)}</ul>`)}
@@ -76,9 +77,9 @@ function failureView(page: Page, failure: Failure): TemplateResult {
 }
 
 function stepsView(page: Page, failure: Failure): TemplateResult {
-  const { steps, calls, nodes, path, line } = failure;
+  const { steps, calls, nodes } = failure;
   const sides = ['a', 'b'] as const;
-  const reported = steps.map((step) => step.path === path && step.line === line).lastIndexOf(true);
+  const marks = marksOf(failure);
   return html`<table class="race-steps">
     <caption class="quiet-caption">The steps of both calls, in the order in which they ran</caption>
     <thead><tr>
@@ -88,18 +89,31 @@ function stepsView(page: Page, failure: Failure): TemplateResult {
     <tbody>${steps.map(
       (step, index) => html`<tr>
         <th scope="row">${index + 1}</th>
-        ${sides.map((side) => (side === step.side ? stepView(page, step, index === reported) : html`<td></td>`))}
+        ${sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
       </tr>`,
     )}</tbody>
   </table>`;
 }
 
-function stepView(page: Page, step: Step, isReported: boolean): TemplateResult {
+/** By the index of a step. The stale read is that of the call which writes last. */
+function marksOf({ steps, write, ...place }: Failure): ReadonlyMap<number, string> {
+  const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>
+    steps.map((step, index) => step.path === path && step.line === line && fits(step, index)).lastIndexOf(true);
+  if (!write) return new Map([[lastAt(place), 'Reported here']]);
+  const written = lastAt(write);
+  const read = lastAt(place, ({ side }, index) => written < 0 || (side === steps[written]?.side && index < written));
+  return new Map([
+    [read, 'Goes stale'],
+    [written, 'The write'],
+  ]);
+}
+
+function stepView(page: Page, step: Step, mark: string | undefined): TemplateResult {
   const { side, node, label, process } = step;
   const where = [...(process ? [`in ${process}`] : []), ...(page.failure?.nodes === 2 && node !== side ? [`on node ${node}`] : [])];
-  return html`<td class="step callout ${side} ${isReported ? 'reported' : ''}">
+  return html`<td class="step callout ${side} ${mark ? 'reported' : ''}">
     <samp>${label}</samp> ${where.length > 0 ? html`<span>${where.join(' ')}</span>` : nothing} ${placeLink(page, step)}
-    ${isReported ? html`<strong>${sign('bad')} Reported here</strong>` : nothing}
+    ${mark ? html`<strong>${sign('bad')} ${mark}</strong>` : nothing}
   </td>`;
 }
 
