@@ -21,6 +21,9 @@ const shipped = [
   'syntaxes',
 ];
 
+/** JSON that only VS Code reads, which is shipped without its white space. */
+const data = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
+
 /** What VS Code shows under Details. It loads images and follows links only over HTTP(S), so the repository's README would not work there. */
 const page = 'client/extension-page.md';
 
@@ -32,6 +35,7 @@ export async function packageExtension(file) {
   const stage = path.join(root, 'out/vsix');
   rmSync(stage, { recursive: true, force: true });
   for (const part of shipped) cpSync(path.join(root, part), path.join(stage, part), { recursive: true });
+  for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
   await rewordPages(path.join(stage, 'docs/rules'));
   cpSync(path.join(root, page), path.join(stage, 'README.md'));
   writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));

@@ -37,7 +37,7 @@ export function verdictOf({ status, failures, scenarios }: Picture): string {
   return {
     failed: `${findingsIn(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
-    survived: 'Not a pass: the nodes survived, but there was nothing to check',
+    survived: 'Not a pass: the nodes survived, but no name, group or state of your own was checked',
     inconclusive: 'Inconclusive: the drill could not tell',
     'not-run': 'Not run',
   }[status];

@@ -98,6 +98,13 @@ test('without a cause it claims no health, and offers the probe', async () => {
   await opened.picture('diagnosis no cause');
 });
 
+test('where nothing was checked, it says so and not that the files agree', async () => {
+  const checked = { isNothing: true, text: 'The files set none of the settings.' };
+  const opened = await open(ofLog({ source: 'project', checked, causes: [], unknown: ['Run the script of `netsplit doctor --probe`.'] }));
+  assert.match(String(await opened.page.locator('header').textContent()), /Nothing was checked\s*The files set none of the settings\. You/);
+  await opened.page.getByText('Run the script of “Copy the probe”.').waitFor();
+});
+
 test('a symptom has the same page, with the project’s names or marked placeholders', async () => {
   const leaders = symptoms.find(({ id }) => id === 'duplicate-leaders') ?? assert.fail();
   const opened = await open(shown(investigateSymptom(leaders, { ...shop, names: { 'MyApp.Singleton': 'Shop.Clock' } })));

@@ -56,7 +56,7 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
       (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
     durationOf: ({ scenarios }) => scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0),
     linesOf: ({ name, status, scenarios, failures, coverage }) => [
-      `${name}: ${status === 'survived' ? 'survived, but there was nothing to check' : status.replace('-', ' ')}`,
+      `${name}: ${status === 'survived' ? 'survived, but no name, group or state of your own was checked' : status.replace('-', ' ')}`,
       ...scenarios.flatMap((outcome) => [
         outcomeLine(outcome),
         ...failures.flatMap(({ scenario, message }) => (scenario === outcome.scenario ? `  ${message}` : [])),

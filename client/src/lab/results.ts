@@ -173,11 +173,11 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   function refuseGreen(problems: readonly string[]): void {
     const isSaid = [...results.values()].some(({ status }) => status === 'inconclusive');
     if (problems.length === 0 || isSaid || run.token.isCancellationRequested) return;
-    write(problems.join('\n'));
+    const message = `Inconclusive: ${problems.join('\n')}`;
+    write(message);
     const isJudged = (item: TestItem) =>
       [...results.values()].some(({ id, status }) => items.get(id) === item && (status === 'passed' || status === 'failed'));
-    for (const item of job.unwritten ? [job.unwritten] : job.targets)
-      if (!isJudged(item)) run.errored(item, new TestMessage(`Inconclusive: ${problems.join('\n')}`));
+    for (const item of job.unwritten ? [job.unwritten] : job.targets) if (!isJudged(item)) run.errored(item, new TestMessage(message));
   }
 
   function fail(message: string): void {

@@ -37,7 +37,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     reasonOf: ({ reason }) => reason,
     durationOf: ({ durationMs }) => durationMs,
     linesOf: ({ name, status, reason, failures, schedules, notes }) => [
-      `${name}: ${status.replace('-', ' ')}${reason === undefined ? ` after ${schedules} runs` : `: ${reason}`}`,
+      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${schedules} runs` : `: ${reason}`}`,
       ...failures.flatMap((failure) => [failure.message, ...stepLines(failure), ...failure.differences]),
       ...notes,
     ],

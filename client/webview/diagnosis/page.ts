@@ -62,11 +62,13 @@ function eyebrowOf({ diagnosis: { source }, input, project }: Investigation): st
 }
 
 function noCauseView(page: Page): TemplateResult {
+  const { source, checked } = page.investigation.diagnosis;
   const lookedAt = {
     symptom: '',
     project: 'The files that Netsplit can read do not contradict each other. They cannot show that the cluster forms.',
     log: 'Netsplit knows no cause for these lines. That does not show that the cluster is healthy.',
     probe: 'The nodes that answered showed no fault that Netsplit checks for, at the moment of the probe.',
-  }[page.investigation.diagnosis.source];
-  return html`<p>${lookedAt} You can also ${linkButton(page, 'start from a symptom', { type: 'investigate' })}.</p>`;
+  }[source];
+  const verdict = checked?.isNothing && source !== 'log' ? '' : lookedAt;
+  return html`<p>${verdict} ${prose(checked?.text ?? '')} You can also ${linkButton(page, 'start from a symptom', { type: 'investigate' })}.</p>`;
 }

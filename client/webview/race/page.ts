@@ -22,7 +22,7 @@ function pageView(page: Page): TemplateResult | typeof nothing {
 
 const verdicts: Readonly<Record<Outcome['status'], string>> = {
   passed: 'Passed: no schedule that was tried shows a race.',
-  survived: 'Not a pass: none of your code was checked.',
+  survived: 'Not a pass: your own code went unchecked.',
   skipped: 'Not a pass: the race was skipped.',
   inconclusive: 'Inconclusive: the race could not tell.',
   'not-run': 'Not run.',
