@@ -147,7 +147,7 @@ describe('netsplit drill', { concurrency: 3 }, () => {
 
   test('writes exit on healthy nodes while one drains', async () => {
     const flags = ['--nodes', '2', '--write', 'Drain.add(i)', '--observe', 'Orders.all()'];
-    const files = shop(['roster', 'stores'], 'Drain, {Orders, :first_node_wins}');
+    const files = shop(['roster', 'stores'], 'Drain, {Orders, :union}');
     const { report } = await drill(files, 'rolling', [`drill-calls-fail ${at('roster', '# needs every node')}`], ...flags);
     assert.match(report.findings[0].drill.details[1], /calls on node \w: \(exit\) .*no process/);
   });

@@ -164,6 +164,8 @@ export function baselineOf(history: DrillHistory): Baseline {
   const alone = control.formed?.census ?? censusOf(control.state);
   const formed = clusters.flatMap(({ formed }) => (formed && formed.nodes > 1 ? [formed] : []));
   const released = all.flatMap(({ state }) => [...state.names].filter(([, record]) => record.releasedWithoutFault && !isRole(record)));
+  // A fault can hold up such a process, so that it keeps its name for longer.
+  const brief = [...control.state.names.values()].filter((record) => !record.isLasting && record.heldSince.size === 0 && !isRole(record));
   const modulesWhere = (holds: (entry: CensusEntry, module: string, nodes: number) => boolean) =>
     new Set(formed.flatMap(({ census, nodes }) => [...census].flatMap(([module, entry]) => (holds(entry, module, nodes) ? [module] : []))));
   const runsOnce = (census: Census | undefined, module: string) => !census || census.get(module)?.pids.length === 1;
@@ -186,7 +188,7 @@ export function baselineOf(history: DrillHistory): Baseline {
     ),
     seenInCluster: new Set(clusters.flatMap(({ state }) => [...state.names.keys()])),
     transientNames: new Set(released.map(([key]) => key)),
-    transientModules: new Set(released.flatMap(([, record]) => modulesOf(record))),
+    transientModules: new Set([...released.map(([, record]) => record), ...brief].flatMap(modulesOf)),
     perNodeModules: modulesWhere(
       ({ named }, module, nodes) => named.size === nodes && sum(named.values()) >= nodes * sum(alone.get(module)?.named.values() ?? []),
     ),

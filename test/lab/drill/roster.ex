@@ -29,6 +29,7 @@ defmodule Drain do
   def add(order) do
     for node <- Node.list(), do: GenServer.call({Orders, node}, :merge) # needs every node
     Orders.add(order)
+    :ok
   end
 end
 
