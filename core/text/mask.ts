@@ -3,13 +3,15 @@
 const hidden = '***';
 
 const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
-const value = String.raw`(?:(?:~c|:|<<)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
+const value = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
 
 const secrets: readonly RegExp[] = [
-  // `RELEASE_COOKIE=x`, `password: "x"`, `"token" => "x"`
-  new RegExp(String.raw`(${secretWord}[\w-]{0,40}["']?\s{0,8}(?:=>|[=:])\s{0,8})${value}`, 'gi'),
+  // `RELEASE_COOKIE=x`, `password: "x"`, `"token" => "x"`, and JSON in a string: `\"token\":\"x\"`
+  new RegExp(String.raw`(${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${value}`, 'gi'),
   // `{cookie, x}`
   new RegExp(String.raw`(\{:?\w{0,40}${secretWord}\w{0,40},\s{0,8})${value}`, 'gi'),
+  // The header `{"x-api-key", "x"}`
+  new RegExp(String.raw`(\{"[\w-]{0,40}${secretWord}[\w-]{0,40}",\s{0,8})${value}`, 'gi'),
   // `-setcookie x`, `--cookie x`, `Node.set_cookie(:x)`
   new RegExp(String.raw`((?:-set|--)${secretWord}\s{1,8}|set_cookie\((?:[^,\n]{1,255},\s{0,8})?|\bBearer\s{1,8})${value}`, 'gi'),
   // `scheme://user:password@host`, `scheme://token@host`, `user:password@host`

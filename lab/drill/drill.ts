@@ -126,7 +126,7 @@ async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: Dri
           if (!isOwn) fatal = history.stopped;
         });
       }
-      const masked = runner.secrets.hideIn(history);
+      const masked = runner.secrets.hideIn({ ...history, notes: [...history.notes, ...lab.notices] });
       histories.push(masked);
       onEvent({ type: 'finished', history: masked });
     }

@@ -174,6 +174,7 @@ test('wrong flags and damaged histories fail before anything is built or written
     ['--scenario cut,kill_in_cut,cut', /`cut` is named twice.+`--repeat`/],
     ['cut', /Use `--scenario cut`/],
     ['--nodes 1', /from 2 to 9/],
+    ['--console-name a/b', /must be NAME or NAME@HOST/],
     ['--split 3', /two or more sides/],
     ['--split 3,0', /two or more sides/],
     ['--split 3,2 --nodes 4', /has 5 nodes, but `--nodes` is 4/],
@@ -208,6 +209,14 @@ test('wrong flags and damaged histories fail before anything is built or written
   }
   assert.deepEqual(readdirSync(cwd), before);
   assert.equal(JSON.parse((await run(cwd, ['--nodes', '1', '--format', 'events'])).stdout).type, 'error');
+});
+
+test('--save writes `eventually` and the name of the console', () => {
+  const invariants = [{ kind: 'eventually', name: 'drained', expression: { text: 'Shop.drained?()' } }] as const;
+  assert.match(
+    drillFileOf({ consoleName: 'debug', invariants }).text,
+    /after each fault" do\n {2}console_name "debug"\n {2}eventually "drained", Shop.drained\?\(\)\n/,
+  );
 });
 
 test('--save keeps what the user typed', () => {

@@ -76,6 +76,10 @@ test('a secret is masked before a long element is cut', () => {
 test('masking keeps different texts different, and is stable', () => {
   const secret = fc.stringMatching(/^Zq[a-z0-9]{1,4}$/);
   const forms = [(s: string) => `{:token, "${s}"}`, (s: string) => `"redis://u:${s}@host"`, (s: string) => `[url: "redis://u:${s}…`];
+  forms.push(
+    (s) => `[{"x-api-key", "${s}"}]`,
+    (s) => `body: "{\\"password\\":\\"${s}\\"}"`,
+  );
   const property = fc.property(secret, secret, fc.constantFrom(...forms), (one, other, form) => {
     const { hide } = new Secrets();
     const [first, second] = [hide(form(one)), hide(form(other))];

@@ -111,10 +111,11 @@ defmodule Netsplit.Drill.Places do
     root = Netsplit.Node.project().root
 
     outlines =
-      for {module, file} <- files, File.exists?(file) do
-        outline = Outline.read(file)
-        path = Path.relative_to(outline.source, root)
-
+      for {module, file} <- files,
+          File.exists?(file),
+          outline = Outline.read(file),
+          path = Path.relative_to(outline.source, root),
+          not vendored?(path) do
         Map.merge(outline, %{
           module: module,
           path: path,
@@ -163,6 +164,9 @@ defmodule Netsplit.Drill.Places do
 
   defp names?({:call, module, name, _}), do: {module, name} in @naming
   defp names?(fact), do: fact in [{:atom, :global}, {:atom, :via}]
+
+  # A library that is compiled with the project is still a dependency.
+  defp vendored?(path), do: path =~ ~r{\A(apps/[^/]+/)?(vendor\w*|third[_-]party)/}
 
   defp supervises?(%{facts: facts}),
     do:
