@@ -3,7 +3,9 @@
 import { textOf } from '../../analysis/evaluation/value';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
+import { isForTrial } from '../manifests';
 import { holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
+import type { TextFile } from '../text-files';
 import { insertion, matchIn, remedy, rewriting, wholeFile } from './edits';
 import { selectsOwnPods } from './kubernetes-discovery';
 import { addressOf, changing, editsFor, flagFor, ownHostname } from './launch-edits';
@@ -104,24 +106,32 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   };
 }
 
+/** Whether this deployment turns the discovery on, or a deployment file names the variable that does. One that is off by default is not wanted. */
+function isWanted({ node: { start }, project }: Subject, dialer: Dialer): boolean {
+  const { condition, topology, hosts } = dialer.site;
+  if (dialer.enabled.value === false || hosts?.nodes.length === 0) return false;
+  if (!condition?.variable) return isMeant(dialer) || (!topology && start.variable('DNS_CLUSTER_QUERY') !== undefined);
+  const { name, fallback = '', isCompared } = condition.variable;
+  const turnsOn = (value: string): boolean =>
+    !/does not hold|selects it|!=/.test(condition.text) &&
+    (isCompared
+      ? [`== "${value}"`, `matches \`"${value}"`].some((test) => condition.text.includes(test))
+      : !/^(?:|false|0|off|no)$/i.test(value));
+  const value = literalOf(start.lookUp(name));
+  if (value !== undefined) return turnsOn(value || fallback);
+  const isNamed = ({ path, text }: TextFile) => !isForTrial(path) && text.split(/\W+/).includes(name);
+  return turnsOn(fallback) || project.deploymentFiles.some(isNamed);
+}
+
 /** Discovery on a node without distribution, where that is no finding: the files do not show that a cluster of releases is wanted. */
-function notDistributed({ node, peers, configured }: Subject): readonly Doubt[] {
-  const { distribution, container, mixStart, start } = node;
+function notDistributed(subject: Subject): readonly Doubt[] {
+  const { node, peers, configured } = subject;
+  const { distribution, container, mixStart } = node;
   // A worker may be meant to stay alone, beside nodes that have names.
   const isBesideNamed = peers.some((peer) => peer.distribution.place && /^(?:long|short)$/.test(peer.distribution.value ?? ''));
   if (distribution.value !== 'none' || isBesideNamed || isOneOff(container)) return [];
-  const isSwitchedOn = ({ site: { topology, condition } }: Dialer) =>
-    topology !== undefined &&
-    condition?.variable !== undefined &&
-    /^(?:true|1|on|yes|enabled)$/i.test(literalOf(start.lookUp(condition.variable.name)) ?? '');
-  // A condition on a variable that this deployment does not set leaves discovery off.
-  const isLeftOff = ({ site: { condition } }: Dialer) => condition?.variable !== undefined && !start.variable(condition.variable.name);
   const dialer = node.dialers.find(
-    (each) =>
-      (configured.includes(each) || each.finder.library === 'dns_cluster') &&
-      (isMeant(each) || isSwitchedOn(each)) &&
-      !isLeftOff(each) &&
-      each.site.hosts?.nodes.length !== 0,
+    (each) => (configured.includes(each) || each.finder.library === 'dns_cluster') && isWanted(subject, each),
   );
   if (!dialer) return [];
   const [cause, remedy] = mixStart
