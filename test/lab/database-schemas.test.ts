@@ -1,5 +1,7 @@
 /** `netsplit race` on schemas that are hard to restore, migrations in unusual places, and tables that appear after the migrations. */
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import path from 'node:path';
 import test, { after } from 'node:test';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, psql } from '../support/lab-database';
@@ -102,7 +104,8 @@ const root = writeProject({
     end
   end`,
 });
-const lostUpdate = `lib/shop.ex:${shop.split('\n').findIndex((line) => line.endsWith('# lost update')) + 1}`;
+const write = shop.split('\n').findIndex((line) => line.endsWith('# lost update')) + 1;
+const lostUpdate = `lib/shop.ex:${write - 1},${write}`;
 
 test('tables are compared whoever creates them, and a write to one that is not does not pass', async () => {
   const { stdout, stderr } = await netsplit(root, ['race', '--format', 'json'], { env });
@@ -113,14 +116,19 @@ test('tables are compared whoever creates them, and a write to one that is not d
     ...names.slice(0, 3).map((name) => `bug: ${name} failed at ${lostUpdate}`),
     ...names.slice(3, -1).map((name) => `${name} passed`),
   ]);
+  assert.match(actual.at(-1)!, /inconclusive.*the calls write to totals, a materialized view/);
   assert.match(stderr, /The migrations in db\/repo\/data_migrations were not run/);
 });
 
 test('a recorded call is raced in the schema that its test created', async () => {
-  const { stdout, stderr } = await netsplit(root, ['race', '--from-tests', '--format', 'json'], { env });
+  const { stdout, stderr } = await netsplit(root, ['race', '--from-tests', '--save', '--format', 'json'], { env });
   assert.notEqual(stdout, '', stderr);
   const { actual } = verdicts(JSON.parse(stdout).scenarios, 'lib/shop.ex', shop);
   assert.ok(actual.includes(`Shop.bump/1 with itself failed at ${lostUpdate}`), actual.join('\n'));
+
+  rmSync(path.join(root, 'test/netsplit/shop.race.exs'));
+  const saved = await netsplit(root, ['race', '--format', 'json'], { env });
+  assert.equal(saved.status, 1, saved.stdout + saved.stderr);
 });
 
 test('a restore', async (t) => {
@@ -153,8 +161,8 @@ test('a restore', async (t) => {
     assert.throws(() => sql('INSERT INTO ledger (amount) VALUES (-2)'), /check constraint/);
     assert.equal(sql("SELECT has_column_privilege('ledger', 'note', 'UPDATE'), has_table_privilege('ledger', 'UPDATE')"), 't|f');
     assert.equal(sql('INSERT INTO tickets VALUES (DEFAULT), (DEFAULT) RETURNING code'), '0001\n0002');
-    const [{ payload, path } = {}] = (await database.rows())['Shop.Repo:ledger']!;
-    assert.deepEqual([payload, path], [String.raw`{"a": "\\u0000\\ud800"}`, String.raw`\u0000`]);
+    const [{ payload, path: text } = {}] = (await database.rows())['Shop.Repo:ledger']!;
+    assert.deepEqual([payload, text], [String.raw`{"a": "\\u0000\\ud800"}`, String.raw`\u0000`]);
   });
 
   await t.test('drops what was added, and creates it again as it was', async () => {
