@@ -100,5 +100,10 @@ function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame |
   const own = read.filter((frame) => frame.own);
   const linesInWrite = (frame: Frame) => write.filter((other) => other.function === frame.function).map(({ line }) => line);
   const parting = own.find((frame) => linesInWrite(frame).length > 0 && !linesInWrite(frame).includes(frame.line));
-  return parting ?? own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1) ?? own.at(-1) ?? read[0];
+  const outermost = own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1);
+  // `save(get(id))` on one line has the stacks of a tail call, and only the name tells them apart.
+  const caller = outermost && getter.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
+  return parting ?? caller ?? outermost ?? own.at(-1) ?? read[0];
 }
+
+const getter = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)\/\d+$/;

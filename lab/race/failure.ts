@@ -4,7 +4,7 @@ import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
 import type { Tie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
-import { createHider, maskSource, secretsOf } from '../oracles/race/secrets';
+import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
 import { acceptedKinds } from './accepted';
 import { type Cause, causeOf, localWritesFirst, type StaleRead, staleReadOf, writesFirst } from './culprit';
@@ -17,12 +17,7 @@ type Names = Readonly<Record<Side, string>>;
 type Oracle = 'nodes' | 'schedule';
 
 /** `oracle` is `nodes` for a serial order that differs on two nodes, and `schedule` for an interleaving. */
-export function describeFailure(
-  oracle: Oracle,
-  failed: Failed,
-  scenario: Scenario & { readonly revealsRaceFile?: boolean },
-  names: Names,
-): RaceFailure {
+export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenario, names: Names): RaceFailure {
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
   const { message, ...problem } = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, evidence.calls);
@@ -139,6 +134,6 @@ function exceptions(run: Run): readonly string[] {
 
 /** A recorded setup has all rows of its test. */
 function holdsSecrets(text: string, { setup }: Scenario, run: Run): boolean {
-  if (maskSource(text) !== text || secretsOf([run]).some((secret) => text.includes(secret))) return true;
+  if (maskSource(text) !== text || holdsSecretOf([run], text)) return true;
   return setup?.kind === 'recorded' && secretsOf([{ ...run, rows: {} }]).length > 0;
 }

@@ -253,6 +253,8 @@ test('a finding stands in the function that acts on the read, not in a getter or
   assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'buy:12', 'web:30']), 10);
   assert.equal(lineOf(['get:3', 'buy:11', 'buy:10'], ['buy:12', 'buy:10']), 11);
   assert.equal(lineOf(['sql:2', 'one:3', 'buy:10'], ['sql:2', 'buy:12']), 10);
+  assert.equal(lineOf(['Shop.get_item!/1:3', 'buy:10'], ['take:5', 'buy:10']), 10);
+  assert.equal(lineOf(['Shop.get_or_create/1:3', 'buy:10'], ['create:5', 'buy:10']), 3);
   // A tail call has taken `buy` off the stack of the write.
   assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'web:30']), 10);
   assert.equal(lineOf(['get:3', 'buy:10'], ['take:5']), 10);

@@ -41,6 +41,9 @@ export function createHider(runs: readonly Run[]): (text: string) => string {
   };
 }
 
+export const holdsSecretOf = (runs: readonly Run[], text: string): boolean =>
+  secretsOf(runs).some((secret) => secret.length >= shortestSecret && text.includes(secret));
+
 /** Masks Elixir source only if a string in it is a secret: `token: token` is none. */
 export function maskSource(source: string): string {
   const masked = mask(source);
