@@ -226,7 +226,7 @@ async function toWebp(browser: Browser, png: Buffer): Promise<Buffer> {
       const size = { width: ${pictureWidth}, height: Math.round((image.height * ${pictureWidth}) / image.width) };
       const canvas = Object.assign(document.createElement('canvas'), size);
       Object.assign(canvas.getContext('2d'), { imageSmoothingQuality: 'high' }).drawImage(image, 0, 0, size.width, size.height);
-      return canvas.toDataURL('image/webp', 0.6);
+      return canvas.toDataURL('image/webp', 0.35);
     })()`);
     return Buffer.from(url.slice(url.indexOf(',') + 1), 'base64');
   } finally {
