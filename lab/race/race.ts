@@ -64,7 +64,12 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       notingFunctions(await runner.stage(scenario, limits), scenario, modules, ran.get(scenario.id) ?? new Set());
     const examined = await runScenarios(stage, scenarios, options);
     notes.push(...lab.notices);
-    return { ...known, notes, ...examined, checked: coverageOf(plan, code.writers, { ...examined, functionsOf }) };
+    const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
+    const { unchecked: reason } = checked;
+    const results = examined.results.map(
+      (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
+    );
+    return { ...known, notes, ...examined, results, checked };
   } finally {
     await lab.close();
   }

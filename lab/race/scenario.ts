@@ -119,7 +119,7 @@ export interface WriteGroup {
   /** The scenarios that race these calls. Until one of them is judged, the writes are left out. */
   readonly scenarios?: readonly string[];
   readonly reason: LeftOutReason;
-  /** The application that writes for the user's code: `ash`. */
+  /** The dependency that writes for the user's code: `Ash`. */
   readonly library?: string;
   /** Whether the library wrote to a table of one of the application's schemas, rather than to its own. */
   readonly isOwnTable?: boolean;

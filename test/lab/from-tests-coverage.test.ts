@@ -129,7 +129,7 @@ test('each statement that changed rows is raced or left out with its reason, and
       [reason, library, statements, name, `${file}:${line}`, tables].filter(Boolean).join(' '),
     );
   assert.deepEqual(rows(leftOut), [
-    'library actions 2 test/actions_test.exs:4 items',
+    'library Actions 2 test/actions_test.exs:4 items',
     `process 1 Shop.job/0 lib/shop.ex:${lineOf('def job')} log`,
     `raised 1 Shop.crash/0 lib/shop.ex:${lineOf('def crash')} log`,
     `refused 1 Shop.attempt/0 lib/shop.ex:${lineOf('def attempt')} log`,
@@ -155,13 +155,13 @@ test('each statement that changed rows is raced or left out with its reason, and
 test("a run that has raced none of the application's code is not a pass", async () => {
   const library = await race(['--from-tests', 'test/actions_test.exs']);
   assert.equal(library.status, 2);
-  assert.match(library.stdout, /^No findings\. Inconclusive: .*\nRaced 0 of .*\n.*\nLeft out \(2\), because they go through actions: test/);
-  assert.match(library.stderr, /writes mostly through actions, whose calls are not raced.*--call/);
+  assert.match(library.stdout, /^No findings\. Inconclusive: .*\nRaced 0 of .*\n.*\nLeft out \(2\), because they go through Actions: test/);
+  assert.match(library.stderr, /writes mostly through Actions, whose calls are not raced.*--call/);
 
   const fixture = await race(['--call', 'Fixtures.item()', '--nodes', '2']);
   assert.deepEqual([fixture.status, fixture.report.checked.functions], [2, []]);
   assert.match(fixture.report.checked.nothing, /none of the application's own code/);
-  assert.doesNotMatch(fixture.stdout, /passed/);
+  assert.match(fixture.stdout, /: 1 inconclusive\.\nRaced 0 of the application's/);
 
   writeProject({ 'own.race.exs': 'alias Shop.Item\nrace "through a library" do\na Item.sell()\nend' }, root);
   const own = await race(['own.race.exs', '--nodes', '2']);

@@ -1,10 +1,13 @@
 /** The progress and the summary of `netsplit race`. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { raceAnswer } from '../../cli/src/assistant/race-answer';
 import { shownProgress } from '../../cli/src/lab/progress';
+import { checkedLines, jsonChecked } from '../../cli/src/race/checked';
 import { raceNarration } from '../../cli/src/race/progress';
 import { coverage } from '../../cli/src/race/text';
 import { openStatusLine } from '../../cli/src/status-line';
+import type { Coverage } from '../../lab/race/result';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
 const summaryOf = (...scenarios: string[][]) =>
@@ -26,6 +29,30 @@ test('values that are not compared are named once, the most frequent first', () 
   ]);
   const many = summaryOf(...Array.from({ length: 12 }, (_, index) => [masked(`t${index}.token`)]));
   assert.match(many.join('\n'), /^Not compared.* t9\.token and 2 more, which --format json lists\.$/);
+});
+
+test('the text names a few places of the writes that were left out, and an assistant gets all', () => {
+  const leftOut = Array.from({ length: 40 }, (_, index) => ({
+    reason: index === 0 ? ('process' as const) : ('web' as const),
+    statements: 1,
+    place: { path: 'lib/web.ex', line: index + 1 },
+    tables: ['items'],
+  }));
+  const checked: Coverage = {
+    functions: ['Shop.buy/2'],
+    writers: { raced: 1, total: 9 },
+    writes: { total: 42, raced: 2, leftOut, fixtures: [] },
+  };
+  const lines = checkedLines(checked, String);
+  assert.deepEqual(lines, [
+    "Raced 1 of the application's 9 functions that write.",
+    '42 statements changed rows in the tests: 2 in raced calls, 40 left out, 0 in the tests and their fixtures.',
+    'Left out (39), because the web layer uses the Repo directly: lib/web.ex:2, lib/web.ex:3, lib/web.ex:4 and 36 more.',
+    'Left out (1), because they run in a GenServer, a Task or a job: lib/web.ex:1.',
+  ]);
+  const report = { findings: [], summary: { suppressed: 0, scenarios: { passed: 1 } }, unexercised: [], coverage: lines };
+  const answer = raceAnswer({ ...report, ...jsonChecked(checked, String) } as never, '');
+  assert.equal(answer.match(/^Left out \(1\): lib\/web\.ex:\d+ on items, because /gm)?.length, 40);
 });
 
 test('progress has an estimate: on a terminal in one line, in a log now and then, and not with --no-progress', (t) => {

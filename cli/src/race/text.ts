@@ -25,15 +25,14 @@ export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inco
 export function describeRun({ results, checked: { unchecked, writes } }: RaceReport): string {
   const schedules = results.reduce((sum, result) => sum + result.schedules, 0);
   const size = `${counted(results.length, 'scenario')}, ${counted(schedules, 'schedule')}`;
-  const amounts = describeAmounts(amountsOf(statuses, results));
-  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${unchecked ? amounts.replace('passed', 'without a failure') : amounts}`;
+  const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeAmounts(amountsOf(statuses, results))}`;
   const leftOut = describeLeftOut(writes);
   return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
 /** What the run covered and what it did not, a sentence a line. */
 export function coverage({ results, notes, checked, unexercised = [] }: RaceReport, shown: Shown): readonly string[] {
-  const passed = checked.unchecked ? [] : results.filter(({ status }) => status === 'passed');
+  const passed = results.filter(({ status }) => status === 'passed');
   const accepted = results.filter(({ accepted: kinds, status }) => kinds.length > 0 && status !== 'failed');
   const kinds = [...new Set(accepted.flatMap((result) => result.accepted))].sort();
   const undone = (status: Status, title: string) =>

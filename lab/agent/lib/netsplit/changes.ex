@@ -108,12 +108,6 @@ defmodule Netsplit.Changes do
     {if(changed?, do: Enum.sort(tables)), %{result | messages: others}}
   end
 
-  def take(results, sql) when is_list(results) do
-    {tables, results} = results |> Enum.map(&take(&1, sql)) |> Enum.unzip()
-    tables = Enum.reject(tables, &is_nil/1)
-    {if(tables != [], do: Enum.uniq(Enum.concat(tables))), results}
-  end
-
   def take(reply, sql) when elem(reply, 0) in [:ok, :cont, :halt] and tuple_size(reply) > 2 do
     index = tuple_size(reply) - 2
     {tables, result} = take(elem(reply, index), sql)

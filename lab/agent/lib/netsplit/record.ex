@@ -25,7 +25,7 @@ defmodule Netsplit.Record do
     Patch.wrap(DBConnection.Holder, [handle: 4], {Calls, :statement})
 
     if Patch.exists?(Ecto.Adapters.SQL),
-      do: Patch.wrap(Ecto.Adapters.SQL, [query: 4, query_many: 4], {Calls, :adapter})
+      do: Patch.wrap(Ecto.Adapters.SQL, [query: 4], {Calls, :adapter})
 
     for repo <- repos do
       functions = Enum.filter(repo.__info__(:functions), &Modules.query?(elem(&1, 0)))

@@ -82,14 +82,14 @@ defmodule Netsplit.Record.Writes do
   end
 
   @doc "The library that called the recorded function, if one did."
-  @spec calling_library() :: atom
+  @spec calling_library() :: String.t() | nil
   def calling_library do
     with {:library, name} <- Enum.find_value(stack(), &List.first(classify(&1))),
          do: name,
          else: (_ -> nil)
   end
 
-  defp through({:library, name}), do: %{reason: :library, library: Atom.to_string(name)}
+  defp through({:library, name}), do: %{reason: :library, library: name}
 
   defp stack do
     :erlang.system_flag(:backtrace_depth, @depth)
@@ -105,7 +105,7 @@ defmodule Netsplit.Record.Writes do
     %{kinds: kinds, called: called} = :persistent_term.get(__MODULE__)
 
     cond do
-      kinds[module] == :vendored -> [{:library, :vendor}]
+      kinds[module] == :vendored -> [{:library, "vendored code"}]
       kind = kinds[module] -> [{kind, frame}]
       :lists.suffix(~c".exs", at[:file] || []) -> [{:test, frame}]
       true -> Log.once({:library, module}, fn -> library(module, called) end)
@@ -117,7 +117,7 @@ defmodule Netsplit.Record.Writes do
     with {:ok, name} when name not in @carriers <- :application.get_application(module),
          false <- module in :persistent_term.get(__MODULE__).repos,
          true <- Enum.any?(Application.spec(name, :modules), &(&1 in called)) do
-      [{:library, name}]
+      [{:library, Macro.camelize(Atom.to_string(name))}]
     else
       _ -> []
     end
