@@ -63,7 +63,7 @@ test('a silent link holds bytes, a close and a new connection, and blocks the se
 
 test('real nodes stay connected through a cut of 2 s, and every message arrives in order', async () => {
   const lab = await openTestLab(writeProject({ 'mix.exs': mixExs('shop') }));
-  const group = await lab.openGroup(1, []);
+  const group = await lab.openGroup(1, [], 2);
   try {
     const names = new Map(['a', 'b'].map((label) => [label, `${label}@127.0.0.1`]));
     const nodes = await Promise.all([...names].map(([label, name]) => group.boot(label, name, true)));
