@@ -12,12 +12,14 @@ defmodule Postgrex do
   def start_link(options), do: GenServer.start_link(Pool, options, Keyword.take(options, [:name]))
 
   def query!(pool, sql, values, options \\ []),
-    do: Pool.checkout(pool, options, &execute!(&1, sql, values))
+    do: Pool.checkout(pool, options, &execute!(&1, sql, values, options))
 
   def connect(options), do: Postgrex.Protocol.connect(Postgrex.Utils.default_opts(options))
 
-  def execute!(connection, sql, values),
-    do: DBConnection.execute(connection, %{statement: sql}, values)
+  def execute!(connection, sql, values, options \\ []) do
+    query = %{statement: sql, name: Keyword.get(options, :cache_statement, "")}
+    DBConnection.execute(connection, query, values)
+  end
 end
 
 defmodule Postgrex.Utils do
@@ -46,9 +48,12 @@ defmodule DBConnection do
 end
 
 defmodule DBConnection.Holder do
-  defp execute!(to, sql, values), do: Postgrex.Protocol.execute!(to, sql, values)
+  defp execute!(to, sql, values, name \\ ""),
+    do: Postgrex.Protocol.execute!(to, sql, values, name)
 
-  def handle(to, :handle_execute, [query, values], _), do: execute!(to, query.statement, values)
+  def handle(to, :handle_execute, [query, values], _),
+    do: execute!(to, query.statement, values, query.name)
+
   def handle(to, :handle_begin, [], _options), do: execute!(to, "BEGIN", [])
   def handle(to, :handle_commit, [], _options), do: execute!(to, "COMMIT", [])
   def handle(to, :handle_rollback, [], _options), do: execute!(to, "ROLLBACK", [])
@@ -72,18 +77,30 @@ defmodule Postgrex.Protocol do
   end
 
   # The server says which type each parameter has, and only a value of that type is accepted.
-  def execute!(connection, sql, values) do
-    {:ok, _status, types, _columns} = call!(connection, {:prepare, {"", sql}})
+  def execute!(connection, sql, values, name) do
+    {:ok, _status, types, _columns} = prepare!(connection, name, sql)
     if length(types) != length(values), do: raise(ArgumentError, "wrong number of parameters")
     encoded = Enum.zip_with(types, values, &Types.encode/2)
 
-    case call!(connection, {:execute, {"", encoded}}) do
+    case call!(connection, {:execute, {name, encoded}}) do
       {:ok, {{tag, messages}, rows}} ->
         result(tag, messages, Enum.map(rows, fn row -> Enum.map(row, &Types.decode/1) end))
 
       {:ok, {:nyi, {tag, messages}}} ->
         result(tag, messages, nil)
     end
+  end
+
+  defp prepare!(connection, "", sql), do: call!(connection, {:prepare, {"", sql}})
+
+  # As with `:cache_statement`, a connection prepares a named statement once.
+  defp prepare!({driver, _deadline} = connection, name, sql) do
+    with nil <- :persistent_term.get({driver, name}, nil),
+         do:
+           tap(
+             call!(connection, {:prepare, {name, sql}}),
+             &:persistent_term.put({driver, name}, &1)
+           )
   end
 
   defp result(tag, messages, rows) do

@@ -38,7 +38,7 @@ defmodule Ecto.Repo do
   def query!(repo, sql, values, options) do
     case Process.get({:transaction, repo}) do
       nil -> Postgrex.query!(pool!(repo), sql, values, options)
-      connection -> Postgrex.execute!(connection, sql, values)
+      connection -> Postgrex.execute!(connection, sql, values, options)
     end
   end
 
