@@ -298,7 +298,7 @@ test('crashes of a child do not add up over the schedules, so the application do
   assert.equal(status, 1, stderr);
   assert.deepEqual(
     report.findings.map(({ race: failure }: { race: Record<string, unknown> }) => [failure.line, failure.differences]),
-    [[21, ['items.stock: 4; in a serial order: 3']]],
+    [[20, ['items.stock: 4; in a serial order: 3']]],
   );
   assert.equal(readFileSync(starts, 'utf8'), 'ab');
 });
