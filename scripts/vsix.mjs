@@ -36,6 +36,9 @@ export async function packageExtension(file) {
   rmSync(stage, { recursive: true, force: true });
   for (const part of shipped) cpSync(path.join(root, part), path.join(stage, part), { recursive: true });
   for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
+  // VS Code cannot follow a link into the repository.
+  const changes = path.join(stage, 'CHANGELOG.md');
+  writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
   await rewordPages(path.join(stage, 'docs/rules'));
   cpSync(path.join(root, page), path.join(stage, 'README.md'));
   writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
