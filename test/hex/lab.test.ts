@@ -122,7 +122,8 @@ test('a call that needs an expectation of Mox is skipped with its reason, and is
 test('writes through the actions of Ash are left out with their reason, and are no pass', async () => {
   const result = await fromTests(project('ash-actions'), 2);
   assert.ok(!statuses(result).includes('passed'), result.text);
-  assert.match(result.text, /\bAsh\b/);
+  assert.match(result.text, /Left out \(2\).*\bAsh\b.*test\/stock_test\.exs/);
+  assert.doesNotMatch(result.text, /\b[1-9]\d* passed/);
 });
 
 test('a drill keeps the rows that a Repo acknowledged through a kill and a rolling restart', async () => {
