@@ -19,7 +19,9 @@ export interface Layout {
   readonly directory: string;
   /** What the mirror has copies of. */
   readonly roots: readonly string[];
-  /** Of those, what a node copies only when it uses it: the dependencies and the build. */
+  /** An absolute path into these leads to the copy: the roots and their repository. */
+  readonly guarded: readonly string[];
+  /** Of the roots, what a node copies only when it uses it: the dependencies and the build. */
   readonly lazy: readonly string[];
   /** What is not the project's, even inside its directory. */
   readonly real: readonly string[];
@@ -38,15 +40,16 @@ export function layoutOf(mirror: Mirror, root: string, build: string, repository
   const git = repository && path.join(repository, '.git');
   const roots = [...listing.roots, ...(git && existsSync(tree + git) ? [git] : [])];
   const real = foreign.filter((directory) => !roots.some((each) => isWithin(directory, each)));
-  return { mirror: tree, directory: root, roots, lazy: [build, sources.deps, resolved(sources.deps)], real };
+  // A repository of dotfiles is not the project's.
+  const guarded = [...roots, ...(repository && !isWithin(repository, resolved(homedir())) ? [repository] : [])];
+  return { mirror: tree, directory: root, roots, guarded, lazy: [build, sources.deps, resolved(sources.deps)], real };
 }
 
 /** The variables of a VM that runs in `tree`, which is the mirror or a node's copy. */
-export function variablesOf(layout: Layout, tree: string, { MIX_DEPS_PATH }: Environment): Environment {
+export function variablesOf(layout: Layout, tree: string): Environment {
   const lazy = tree === layout.mirror ? [] : layout.lazy;
   return {
     ...withoutRepository,
     NETSPLIT_FILES: encodeTerm({ ...layout, lazy, tree, large }).toString('base64'),
-    MIX_DEPS_PATH: MIX_DEPS_PATH && path.isAbsolute(MIX_DEPS_PATH) ? tree + MIX_DEPS_PATH : MIX_DEPS_PATH,
   };
 }

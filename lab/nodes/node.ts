@@ -79,7 +79,7 @@ export async function prepareVm(
     trees: [copy.tree, layout.mirror],
     env: {
       ...run.env,
-      ...variablesOf(layout, copy.tree, run.env),
+      ...variablesOf(layout, copy.tree),
       // These can carry the name and the cookie of a real cluster.
       ERL_FLAGS: undefined,
       ERL_AFLAGS: undefined,

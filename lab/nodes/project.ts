@@ -91,7 +91,7 @@ export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }:
     trees: [layout.mirror],
     env: {
       ...run.env,
-      ...variablesOf(layout, layout.mirror, run.env),
+      ...variablesOf(layout, layout.mirror),
       MIX_ENV: mixEnv,
       MIX_BUILD_PATH: build,
       ERL_CRASH_DUMP_SECONDS: '0',

@@ -45,6 +45,8 @@ const paths = {
   'priv_dir at run time': 'Application.app_dir(:shop, "priv/late.txt")',
   'an Erlang module': ':helper.file()',
   'a variable': 'System.fetch_env!("SHOP_FILE")',
+  'an absolute path through a link': '"#{System.fetch_env!("CHECKOUT")}/data/absolute.txt" |> String.trim_leading(":")',
+  'the same, above the project': '"#{System.fetch_env!("CHECKOUT")}/../shared/absolute.txt" |> String.trim_leading(":")',
   'above the project': '"../shared/above.txt"',
   'above the project at compile time': '@above',
   'a link to a file elsewhere': '"linked.txt"',
@@ -58,7 +60,7 @@ const paths = {
 
 const seeded =
   `data/relative.txt data/dir.txt data/joined.txt data/chars.txt data/cwd.txt data/configured.txt data/erlang.txt data/variable.txt
-  data/program.txt priv/early.txt priv/late.txt ../shared/above.txt ../shared/early.txt assets/node_modules/left/index.js ../sibling/data.txt
+  data/absolute.txt ../shared/absolute.txt data/program.txt priv/early.txt priv/late.txt ../shared/above.txt ../shared/early.txt assets/node_modules/left/index.js ../sibling/data.txt
   vendor/vendored/priv/data.txt .env`.split(/\s+/);
 
 const many = (directory: string) => Object.fromEntries(Array.from({ length: 1001 }, (_, index) => [`${directory}/${index}`, '']));
@@ -105,6 +107,10 @@ const repository = {
         def read, do: Enum.map_join(files(), " ", &File.read!/1)
         def write(text), do: Enum.each(files(), &File.write!(&1, text))
         def shell(command), do: elem(System.cmd("sh", ["-c", "#{command} #{@data}/program.txt"]), 0)
+        def programs do
+          :os.cmd(~c"printf x >> $SHOP_FILE")
+          {_, 0} = System.cmd("touch", [String.trim_leading(System.fetch_env!("CHECKOUT"), ":") <> "/data/touched.txt"])
+        end
         def closure, do: fn -> @data end
       end`,
       'test/test_helper.exs': 'ExUnit.start()',
@@ -114,6 +120,7 @@ const repository = {
         test "writes" do
           Shop.write("test")
           Shop.shell("echo test >")
+          Shop.programs()
           File.write!("../left.txt", "test")
           File.write!("data/left.txt", "test")
         end
@@ -140,7 +147,11 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   const TMPDIR = path.join(temporaryDirectory(), 'x'.repeat(60)).slice(0, 56);
   mkdirSync(TMPDIR);
   const COMPILATIONS = path.join(temporaryDirectory(), 'log');
-  const env = { PATH, TMPDIR, COMPILATIONS, HOME: writeProject({ '.shop_key': 'key' }), SHOP_FILE: path.join(root, 'data/variable.txt') };
+  const checkout = path.join(temporaryDirectory(), 'link');
+  symlinkSync(root, checkout);
+  // With the colon it is no path, and stays as it is, like a literal in the code.
+  const variables = { SHOP_FILE: path.join(checkout, 'data/variable.txt'), CHECKOUT: `:${checkout}` };
+  const env = { PATH, TMPDIR, COMPILATIONS, HOME: writeProject({ '.shop_key': 'key' }), ...variables };
   execFileSync('mix', ['do', 'deps.get,', 'compile'], { cwd: root, env: { ...labEnv, ...env, MIX_ENV: 'test' }, stdio: 'pipe' });
   for (const generated of ['priv/generated.txt', 'src/words.erl']) rmSync(path.join(root, generated));
   rmSync(COMPILATIONS);
@@ -159,9 +170,14 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
     await assertReads(b, 'seed');
     assert.deepEqual([await a.eval('Shop.shell("cat")'), await b.eval('Shop.shell("cat")')], ['"a"', '"seed"']);
     await a.eval('File.write!(".env", "a"); File.write!("../new.txt", "a"); File.rm!("../VERSION"); File.rm_rf!("deps")');
+    await a.eval('Shop.programs()');
+    assert.equal(await a.eval('Enum.map(["data/variable.txt", "data/touched.txt"], &File.read!/1)'), '["ax", ""]');
     await a.eval('{_, 0} = System.cmd("git", ["tag", "v8"])');
     assert.equal(await a.eval('{File.exists?("../VERSION"), File.exists?("deps/plain/mix.exs")}'), '{false, false}');
-    assert.equal(await b.eval('{File.ls!("../shared") |> Enum.sort(), File.read!(".env")}'), '{["above.txt", "early.txt"], "seed"}');
+    assert.equal(
+      await b.eval('{File.ls!("../shared") |> Enum.sort(), File.read!(".env")}'),
+      '{["above.txt", "absolute.txt", "early.txt"], "seed"}',
+    );
   });
 
   await t.test('they run the same code, so a closure can cross', async () => {

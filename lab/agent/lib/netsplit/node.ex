@@ -101,7 +101,7 @@ defmodule Netsplit.Node do
   @doc "The CLI has removed the files that the node created."
   @spec files_removed(map) :: nil
   def files_removed(_) do
-    Netsplit.Files.forget()
+    Netsplit.Files.Copy.forget()
     nil
   end
 

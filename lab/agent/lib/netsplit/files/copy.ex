@@ -1,0 +1,112 @@
+defmodule Netsplit.Files.Copy do
+  @moduledoc """
+  Copies a file into this VM's tree when it is first used: from the mirror if the layout calls it
+  `lazy`, and the real one if it is outside the `roots`. Paths are real ones.
+  """
+
+  import Netsplit.Files, only: [layout: 0, real: 1, within?: 2]
+
+  @doc "The calling process must live as long as the VM."
+  @spec start() :: term
+  def start, do: :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
+
+  @doc "Call it when the copies have been removed."
+  @spec forget() :: true
+  def forget, do: :ets.delete_all_objects(__MODULE__)
+
+  # Where a file is that was not copied in advance.
+  defp source(path) do
+    cond do
+      within?(path, layout().lazy) -> layout().mirror <> path
+      within?(path, layout().roots) -> nil
+      true -> path
+    end
+  end
+
+  @doc "Copies a file or creates a directory, once. Returns its real path after links."
+  @spec fetch(Path.t()) :: Path.t()
+  def fetch(path) do
+    if path == "/" or source(path) == nil do
+      path
+    else
+      path = Path.join(fetch(Path.dirname(path)), Path.basename(path))
+
+      case :ets.lookup(__MODULE__, path) do
+        [{_, known}] -> known
+        [] -> remember(path, copy(path, source(path), layout().tree <> path))
+      end
+    end
+  end
+
+  defp remember(path, resolved) do
+    :ets.insert(__MODULE__, {path, resolved})
+    resolved
+  end
+
+  defp copy(path, nil, _target), do: path
+
+  defp copy(path, source, target) do
+    case {stat(source), stat(target)} do
+      {%{type: :symlink}, _} ->
+        {:ok, link} = :prim_file.read_link_all(source)
+        linked = real(Path.expand(IO.chardata_to_string(link), Path.dirname(path)))
+        :prim_file.make_symlink(layout().tree <> linked, target)
+        # This ends a circle of links.
+        remember(path, path)
+        fetch(linked)
+
+      {%{type: :directory}, nil} ->
+        :prim_file.make_dir(target)
+        path
+
+      {%{type: :regular} = stat, nil} ->
+        copy_file(source, target, stat)
+        path
+
+      _ ->
+        path
+    end
+  end
+
+  # Another process may be copying or reading the same file.
+  defp copy_file(source, target, stat) do
+    partial = "#{target}.#{:erlang.unique_integer([:positive])}"
+
+    with {:ok, from} <- :prim_file.open(source, [:read, :binary]),
+         {:ok, to} <- :prim_file.open(partial, [:write, :binary]) do
+      :file.copy(from, to)
+      Enum.each([from, to], &:prim_file.close/1)
+      info = File.Stat.to_record(%{stat(partial) | mode: stat.mode, mtime: stat.mtime})
+      :prim_file.write_file_info(partial, info, time: :posix)
+      if stat(target), do: :prim_file.delete(partial), else: :prim_file.rename(partial, target)
+    end
+  end
+
+  @doc "Fetches what a directory holds, unless that is large and outside the project."
+  @spec fetch_entries(Path.t()) :: term
+  def fetch_entries(path) do
+    directory = fetch(path)
+
+    with source when is_binary(source) <- source(directory),
+         {:ok, names} <- :prim_file.list_dir(source) do
+      if source == directory and large?(source, names),
+        do: Netsplit.Control.emit(:left_out, directory),
+        else: Enum.each(names, &fetch(Path.join(directory, &1)))
+    end
+  end
+
+  defp large?(directory, names) do
+    %{files: files, bytes: bytes} = layout().large
+    size = &(stat(Path.join(directory, &1)) || %{size: 0}).size
+    length(names) > files or names |> Enum.map(size) |> Enum.sum() > bytes
+  end
+
+  @doc "Of the file that the path names, which is not led into the copy."
+  @spec stat(Path.t()) :: File.Stat.t() | nil
+  def stat(path) do
+    case :prim_file.read_link_info(path, time: :posix) do
+      {:ok, info} -> File.Stat.from_record(info)
+      {:error, _} -> nil
+    end
+  end
+end
