@@ -704,6 +704,19 @@ test('discovery on a node without distribution is a cause for doctor, unless it 
   );
 });
 
+test('distribution that is off by default is a cause unless a file sets it, and a cited file is not left out', () => {
+  const offByDefault = { ...base, ...gossip, ...script('export RELEASE_DISTRIBUTION=$' + '{RELEASE_DISTRIBUTION:-none}') };
+  const causesIn = (files: Files) => diagnoseProject({ findings: [], formation: formationIn(files) }).causes.map(({ id }) => id);
+  assert.deepEqual(causesIn(offByDefault), ['node-not-distributed']);
+  assert.deepEqual(causesIn({ ...offByDefault, 'main.tf': 'env = { RELEASE_DISTRIBUTION = "name" }\n' }), []);
+  const started = { 'mix.exs': mix(), ...gossip, Procfile: 'web: MIX_ENV=prod mix phx.server\n' };
+  assert.deepEqual(causesIn(started), ['node-not-distributed']);
+  assert.deepEqual(
+    formationIn(started).deployments.map(({ leftOut }) => leftOut),
+    [undefined],
+  );
+});
+
 test('a diagnosis of a project says how much it checked', () => {
   const checkedIn = (files: Files) => diagnoseProject({ findings: [], formation: formationIn(files) }).checked;
   assert.equal(checkedIn({ 'mix.exs': mix() })?.isNothing, true);

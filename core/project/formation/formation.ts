@@ -68,10 +68,13 @@ export const formationOf = onceFor((project: ProjectFacts): Formation => {
   };
   const indexes = (some: readonly Node[]): readonly number[] => some.map((node) => nodes.indexOf(node));
   const samples = nodes.some(({ container }) => container?.isSure) ? [] : samplesOf(project);
+  const cited = new Set(
+    nodes.flatMap(({ mixStart, distribution, name }) => [mixStart, distribution.place, name.place].map((place) => place?.path)),
+  );
   const leftOut = leftOutOf(
     project.deploymentFiles,
     [...nodes, ...samples].flatMap(({ container }) => container ?? []),
-  );
+  ).filter(({ path }) => !cited.has(path));
   return {
     deployments: nodes.map((node) => ({ ...deploymentOf(node, nodes, locate), ...(leftOut.length > 0 && { leftOut }) })),
     ...(samples.length > 0 && { samples: samples.map((node) => deploymentOf(node, samples, locate)) }),

@@ -129,14 +129,22 @@ function notDistributed(subject: Subject): readonly Doubt[] {
   const { distribution, container, mixStart } = node;
   // A worker may be meant to stay alone, beside nodes that have names.
   const isBesideNamed = peers.some((peer) => peer.distribution.place && /^(?:long|short)$/.test(peer.distribution.value ?? ''));
-  if (distribution.value !== 'none' || isBesideNamed || isOneOff(container)) return [];
+  const setsIt = ({ path, text }: TextFile) =>
+    path !== distribution.place?.path && !isForTrial(path) && text.includes('RELEASE_DISTRIBUTION');
+  const isOffByDefault = distribution.isOffByDefault && !subject.project.deploymentFiles.some(setsIt);
+  if ((distribution.value !== 'none' && !isOffByDefault) || isBesideNamed || isOneOff(container)) return [];
   const dialer = node.dialers.find(
     (each) => (configured.includes(each) || each.finder.library === 'dns_cluster') && isWanted(subject, each),
   );
   if (!dialer) return [];
   const [cause, remedy] = mixStart
     ? ['Mix starts the node without a name', 'Start it with `elixir --name app@<address> -S mix …`, or as a release.']
-    : ['`RELEASE_DISTRIBUTION=none` turns it off', 'Set it to `name`, and `RELEASE_NODE` to `app@<address>`.'];
+    : [
+        isOffByDefault
+          ? '`RELEASE_DISTRIBUTION` defaults to `none` and no deployment file sets it'
+          : '`RELEASE_DISTRIBUTION=none` turns it off',
+        'Set it to `name`, and `RELEASE_NODE` to `app@<address>`.',
+      ];
   return [
     {
       id: 'not-distributed',

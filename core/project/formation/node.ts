@@ -40,7 +40,8 @@ export interface Node extends Launch {
   readonly name: Setting<Name>;
   /** No platform that the files do not show can override the name. */
   readonly isNameCertain: boolean;
-  readonly distribution: Setting<'long' | 'short' | 'none'>;
+  /** `isOffByDefault`: it is unknown, because the platform may override a default of `none`. */
+  readonly distribution: Setting<'long' | 'short' | 'none'> & { readonly isOffByDefault?: true };
   readonly family: Setting<'ipv4' | 'ipv6'>;
   readonly cookie: Setting<CookieSource>;
   /** Never leaves this folder. */
@@ -183,7 +184,9 @@ function distributionOf(project: ProjectFacts, launch: Launch): Node['distributi
   if (started) return { reason: 'the code starts distribution itself', place: started };
   const isDefault = holesIn(launch.start.lookUp('RELEASE_DISTRIBUTION')).some((hole) => hole.fallback);
   // A script that lets the platform choose long names is written for a platform that does.
-  return isDefault && setting.value !== 'long' ? { reason: 'the platform may set `RELEASE_DISTRIBUTION`', place: given.place } : setting;
+  if (!isDefault || setting.value === 'long') return setting;
+  const open = { reason: 'the platform may set `RELEASE_DISTRIBUTION`', place: given.place };
+  return setting.value === 'none' ? { ...open, isOffByDefault: true } : open;
 }
 
 function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distribution']): Node['name'] {
