@@ -5,7 +5,20 @@ const hidden = '***';
 const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
 const value = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
 
+/** Words that also name harmless things, as in `auth: true`, so only a quoted value counts. */
+const loginWord = '(?<![a-z])(?:(?:basic|proxy|o)?auth|user_?info|pass|salt)';
+const quoted = String.raw`(?:~c)?(?:"(?:[^"\\]|\\.){0,4096}"?|'[^']{0,4096}'?)`;
+const strings = String.raw`${quoted}(?:,\s{0,8}${quoted}){0,3}`;
+const assigned = String.raw`["']?\s{0,8}(?:=>|[=:])\s{0,8}`;
+const tuple = String.raw`\{(?::\w{1,40},\s{0,8}\{?)?`;
+
 const secrets: readonly RegExp[] = [
+  // `basic_auth: {"user", "x"}`, `auth: {:basic, "user:x"}`, `userinfo: "user:x"`, `credentials: {"user", "x"}`
+  new RegExp(String.raw`(${loginWord}${assigned}(?:${tuple})?|${secretWord}\w{0,40}${assigned}${tuple})${strings}`, 'gi'),
+  // `{:basic, "user", "x"}`, `{:bearer, "x"}`, `{:proxy_auth, {"user", "x"}}`
+  new RegExp(String.raw`(\{:?(?:basic|bearer|digest|(?:\w{1,40}_)?auth|userinfo),\s{0,8}\{?)${strings}`, 'g'),
+  // `BASIC_AUTH=user:x`
+  new RegExp(String.raw`(${loginWord}=)(?=[^\s:"']{1,256}:)${value}`, 'gi'),
   // `RELEASE_COOKIE=x`, `password: "x"`, `"token" => "x"`, and JSON in a string: `\"token\":\"x\"`
   new RegExp(String.raw`(${secretWord}[\w-]{0,40}\\?["']?\s{0,8}(?:=>|[=:])\s{0,8})${value}`, 'gi'),
   // `{cookie, x}`

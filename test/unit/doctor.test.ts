@@ -111,9 +111,23 @@ test('secrets are masked', () => {
     'ecto://shop:hunter2@db/shop',
     'https://hunter2@example.com',
     'ghp_hunter2hunter2',
+    'basic_auth: {"admin", "hunter2"}',
+    'auth: {:basic, "admin:hunter2"}',
+    'auth: {:basic, {~c"admin", ~c"hunter2"}}',
+    '[{:proxy_auth, {"admin", "hunter2"}}]',
+    '{:bearer, "hunter2"}',
+    'credentials: {"admin", "hunter2"}',
+    '%URI{userinfo: "admin:hunter2"}',
+    '%{"smtp_pass" => "hunter2"}',
+    'BASIC_AUTH=admin:hunter2',
   ];
   for (const text of texts) assert.doesNotMatch(mask(text), /hunter2/, text);
-  for (const text of ['connect to :"shop@fdaa:0:1::2"', '{:bad_type, :t, :disc_copies, :a@b}', 'Bad cookie in table definition'])
+  for (const text of [
+    'connect to :"shop@fdaa:0:1::2"',
+    '{:bad_type, :t, :disc_copies, :a@b}',
+    'Bad cookie in table definition',
+    'auth: true, author: "Ann", bypass: "x"',
+  ])
     assert.equal(mask(text), text);
 });
 
