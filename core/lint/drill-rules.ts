@@ -15,7 +15,7 @@ export const drillRules: readonly LabRule[] = [
       During \`netsplit drill\` an application exited, or its node halted. In a release that stops the node, and if all nodes react alike, the cluster.
 
       Usually a process crashes on a cluster event, crashes again when it restarts, and exceeds its supervisor's restart limit. The finding points at
-      that process, and its steps go back to the first crash, which may be in a linked process or a dependency. Handle the failure there: a higher \`max_restarts\` only delays the exit.`,
+      the first crash in your code, or else at that process. Its steps go back to the first crash of all, which may be in a dependency. Handle the failure there: a higher \`max_restarts\` only delays the exit.`,
     whyNoEdit,
     examples: [
       {
@@ -347,7 +347,7 @@ export const drillRules: readonly LabRule[] = [
     severity: 'error',
     rationale: `
       \`write\` returned success, but once the cluster had settled, \`observe\` did not return its counter on one node or on any. A write that failed or
-      timed out may be stored or not.
+      timed out may be stored or not. A write that comes back when its node restarts is not lost.
 
       Typically both sides of a partition accept writes and one copy is discarded, or a node replies before the write has left it. Acknowledge a write
       only once a database or a majority has it, or merge both copies when the partition heals.`,

@@ -11,6 +11,8 @@ export interface Prepared {
   readonly landmarks: DrillHistory['landmarks'];
   /** The user's function that each expression calls. */
   readonly targets: Readonly<Partial<Record<'setup' | 'observe' | 'write', Place>>>;
+  /** The expressions that have no target, but reach the user's code in another way. */
+  readonly own: readonly ('setup' | 'observe' | 'write')[];
   readonly invariants: readonly Invariant[];
 }
 

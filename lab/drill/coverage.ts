@@ -8,7 +8,7 @@ import type { Examination } from '../oracles/drill/index';
 import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
-import { ownCodeOf } from '../oracles/drill/own-code';
+import { ownCodeOf, reachesOwnCode } from '../oracles/drill/own-code';
 import { isRole, stateOf } from '../oracles/drill/state';
 import { listOf } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
@@ -50,13 +50,22 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const ownCode = ownCodeOf(history, baseline, looks);
   const judged = records.filter((record) => record.registry !== 'role' && (record.isLasting || isRole(record)));
   const lasting = unique([...judged.map(subjectOf), ...baseline.singletons.keys()]);
+  const data = [expressions.write, expressions.observe].flatMap((each) => each ?? []);
+  // A table that is read directly holds the user's state if their code filled it.
+  const isOwnData = data.some(reachesOwnCode) || (survives && reachesOwnCode(expressions.setup));
+  const ownInvariants = invariants.filter((invariant) =>
+    invariant.kind === 'unique-name'
+      ? records.some((record) => isAbout(invariant, record) && ownCode.isName(record))
+      : reachesOwnCode(invariant),
+  );
+  const notOwn = [
+    ...(isOwnData ? [] : data.map(({ text }) => text)),
+    ...invariants.filter((each) => each.kind !== 'unique-name' && !ownInvariants.includes(each)).map(({ name }) => `"${name}"`),
+  ];
   const own = {
     names: unique([...judged.filter(ownCode.isName).map(subjectOf), ...baseline.singletons.keys()]),
     views: unique(allViews.filter((view) => isShared(view) && ownCode.isView(view)).map(viewText)),
-    expressions: [
-      ...(wasRead ? [expressions.write, expressions.observe].flatMap((each) => each?.text ?? []) : []),
-      ...invariants.map(({ name }) => name),
-    ],
+    expressions: [...(wasRead && isOwnData ? data.map(({ text }) => text) : []), ...ownInvariants.map(({ name }) => name)],
   };
   const foreign = [...lasting.filter((name) => !own.names.includes(name)), ...views.filter((view) => !own.views.includes(view))];
   const amounts = [
@@ -104,6 +113,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     views.length > 0 && `Compared across nodes: ${some(views)}.`,
     foreign.length > 0 &&
       `Of these, ${foreign.length === 1 ? 'one belongs' : `${foreign.length} belong`} to dependencies: ${some(foreign)}.`,
+    notOwn.length > 0 && `Not counted as your own code: ${some(notOwn)}. An expression counts if it calls or names one of your modules.`,
     constant?.length && `Checked at every look: ${some(constant)}.`,
     eventual?.length && `Checked whenever the cluster had settled: ${some(eventual)}.`,
     expressions.write && attempts.length > 0 && writesText(writes),

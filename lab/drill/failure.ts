@@ -5,7 +5,7 @@ import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Tim
 import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
 import type { Problem, Sighting } from '../oracles/drill/index';
-import { cascadeMs, isUnusual } from '../oracles/drill/lifecycle';
+import { cascadeMs, gaveUpText, isUnusual } from '../oracles/drill/lifecycle';
 import { nodesText } from '../oracles/drill/text';
 import type { DrillFailure, DrillStep } from './result';
 
@@ -21,7 +21,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   // A library's process may hold the name for the user's process below it.
   const below = kind === 'no-holder' ? cause.consequences.find(({ problem }) => problem.kind === 'runs-nowhere') : undefined;
   const place = first.problem.place ?? below?.problem.place ?? history.landmarks.application;
-  const details = [...new Set(all.flatMap(({ problem }) => problem.details))];
+  const details = withCrashesOnce([...new Set(all.flatMap(({ problem }) => problem.details))]);
   const sameKind = problems.filter((problem) => problem.kind === kind);
   const nodes = [...new Set(sameKind.flatMap(({ nodes }) => nodes))].sort();
   return {
@@ -32,12 +32,24 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     scenario: first.scenario,
     at: first.at,
     nodes,
-    steps: stepsOf(timeline, cause, baselineOf(history)),
+    steps: stepsOf(timeline, cause, baselineOf(history), details.slice(0, mostDetails - 1)),
     details: [
       ...(details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details),
       ...waitOf(timeline, first),
     ],
   };
+}
+
+/** One line for a crash that several nodes have, or that is both a cause and a consequence. */
+function withCrashesOnce(details: readonly string[]): readonly string[] {
+  const lines = new Map<string, { readonly nodes: Set<string>; text(nodes: string): string }>();
+  for (const line of details) {
+    const [, what, first = '', node, reason = ''] = /^(\S+ (?:crashed|exited))( first)? on node (\w+): (.*)$/s.exec(line) ?? [];
+    const key = what ? `${what} ${reason.replace(/#(?:PID|Reference|Port)<[^>]*>/g, '')}` : line;
+    if (!lines.has(key)) lines.set(key, { nodes: new Set(), text: (nodes) => (what ? `${what}${first} on ${nodes}: ${reason}` : line) });
+    if (node) lines.get(key)?.nodes.add(node);
+  }
+  return [...lines.values()].map(({ nodes, text }) => text(nodesText([...nodes].sort())));
 }
 
 /** A problem that outlasted the wait may still end later. */
@@ -128,6 +140,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
     case 'views-differ':
       return `Nodes disagree about ${subject}${many ? ` and ${subjects - 1} more` : ''} ${occasion}, and do not converge.`;
     case 'write-lost':
+      if (dead.length > 0) return `${writes} missing ${occasion}: no running node has ${count === 1 ? 'it' : 'them'}.`;
       return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
     case 'write-missing':
       return `${writes} missing on ${on} ${occasion}: the replicas do not converge.`;
@@ -153,7 +166,12 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
 }
 
 /** What the drill did up to the failure, and the reports that belong to it. */
-function stepsOf({ events }: Timeline, { sightings, consequences }: Cause, baseline: Baseline): readonly DrillStep[] {
+function stepsOf(
+  { events }: Timeline,
+  { sightings, consequences }: Cause,
+  baseline: Baseline,
+  details: readonly string[],
+): readonly DrillStep[] {
   const [first] = sightings;
   const related = [...sightings, ...consequences].map(({ problem }) => problem);
   const past = events.filter(({ at }) => at <= first.at);
@@ -170,7 +188,7 @@ function stepsOf({ events }: Timeline, { sightings, consequences }: Cause, basel
   for (const event of past) {
     if (event.type !== 'report' || !belongs(event)) continue;
     const place = 'place' in event.report ? event.report.place : undefined;
-    const step = { at: event.at, text: reportText(event.report), node: event.node, ...(place && { place }) };
+    const step = { at: event.at, text: reportText(event.report, details), node: event.node, ...(place && { place }) };
     const key = `${event.node} ${event.report.kind === 'crash' || event.report.kind === 'child-exit' ? event.report.module : step.text}`;
     if (!reports.has(key)) reports.set(key, step);
   }
@@ -181,14 +199,15 @@ function stepsOf({ events }: Timeline, { sightings, consequences }: Cause, basel
   return [...done, ...new Set([...earliest, ...all.slice(-mostReports)])].sort((one, other) => one.at - other.at);
 }
 
-function reportText(report: Report): string {
+function reportText(report: Report, details: readonly string[]): string {
+  const brief = (reason: string) => shortened(reason, details.some((line) => line.includes(reason.slice(0, 200))) ? 80 : 200);
   switch (report.kind) {
     case 'crash':
-      return `${report.module} crashes: ${shortened(report.reason, 200)}`;
+      return `${report.module} crashes: ${brief(report.reason)}`;
     case 'child-exit':
-      return `${report.module} exits: ${shortened(report.reason, 200)}`;
+      return `${report.module} exits: ${brief(report.reason)}`;
     case 'supervisor-gave-up':
-      return `${report.supervisor} shuts down after too many restarts of ${report.module}`;
+      return gaveUpText(report);
     case 'application-exit':
       return `application ${report.application} exits`;
     case 'mnesia-inconsistent':

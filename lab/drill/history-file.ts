@@ -62,7 +62,7 @@ const look: Check<Look> = object({
 const report = tagged<Report, 'kind'>('kind', {
   crash: object({ module: string, reason: string, place: somewhere }),
   'child-exit': object({ module: string, reason: string, place: somewhere }),
-  'supervisor-gave-up': object({ supervisor: string, module: string, place: somewhere }),
+  'supervisor-gave-up': object({ supervisor: string, child: optional(string), module: string, place: somewhere }),
   'application-exit': object({ application: string, reason: string, place: somewhere }),
   'mnesia-inconsistent': object({}),
   'holder-down': object({ pid: string, reason: string }),
@@ -103,8 +103,9 @@ const invariant: Check<Invariant> = object({
   name: string,
   place: somewhere,
   target: somewhere,
+  own: optional(boolean),
 });
-const expression = optional(object({ text: string, target: somewhere }));
+const expression = optional(object({ text: string, target: somewhere, own: optional(boolean) }));
 
 const outline: Check<Outline> = object({
   id: string,

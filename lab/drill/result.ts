@@ -3,7 +3,7 @@ import type { Severity } from '../../core/lint/rule';
 import type { DrillHistory, Label, Outline, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
 
-/** `survived`: nothing failed, but there was no invariant, observation or workload to check, and no name or view of the user's own. */
+/** `survived`: nothing failed, but there was no expression, name or view of the user's own. */
 export type DrillStatus = 'failed' | 'passed' | 'survived' | 'inconclusive' | 'not-run';
 
 export interface DrillStep {
@@ -61,7 +61,7 @@ export interface DrillResult {
   readonly watched: {
     readonly names: readonly string[];
     readonly views: readonly string[];
-    /** Those of them that are the user's own, and the drill's expressions. With none of the three, a scenario only survives. */
+    /** Those of them that are the user's own, and the expressions that reach their code. With none of the three, a scenario only survives. */
     readonly own?: Readonly<Record<'names' | 'views' | 'expressions', readonly string[]>>;
     /** `unchecked`: acknowledged, but not read back after the last fault. `lost` says nothing about those. */
     readonly writes?: Readonly<Record<'acknowledged' | 'indeterminate' | 'lost' | 'duplicated' | 'unchecked', number>>;

@@ -160,7 +160,7 @@ export class Runner {
       .catch((error) => Promise.reject(error instanceof AgentError ? new ExpressionError(error.message) : error));
     const expressions = (['setup', 'observe', 'write'] as const).flatMap((key) => {
       const [expression, target] = [history.drill.expressions[key], prepared.targets[key]];
-      return expression ? [[key, { ...expression, ...(target && { target }) }]] : [];
+      return expression ? [[key, { ...expression, ...(target && { target }), ...(prepared.own.includes(key) && { own: true }) }]] : [];
     });
     history.landmarks = prepared.landmarks;
     history.drill = { ...history.drill, invariants: prepared.invariants, expressions: Object.fromEntries(expressions) };

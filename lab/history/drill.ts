@@ -100,8 +100,14 @@ export type Report =
   | { readonly kind: 'crash'; readonly module: string; readonly reason: string; readonly place?: Place }
   /** A supervised process ended without a crash of its own: through a link, by a kill, or because it stopped. */
   | { readonly kind: 'child-exit'; readonly module: string; readonly reason: string; readonly place?: Place }
-  /** `module` and `place` are those of the child whose restarts exhausted the supervisor. */
-  | { readonly kind: 'supervisor-gave-up'; readonly supervisor: string; readonly module: string; readonly place?: Place }
+  /** `module` and `place` are those of the child whose restarts exhausted the supervisor. If that is a supervisor, it is `child`, and they are of the process below it. */
+  | {
+      readonly kind: 'supervisor-gave-up';
+      readonly supervisor: string;
+      readonly child?: string;
+      readonly module: string;
+      readonly place?: Place;
+    }
   | { readonly kind: 'application-exit'; readonly application: string; readonly reason: string; readonly place?: Place }
   | { readonly kind: 'mnesia-inconsistent' }
   /** A process that held a name has ended. `reason` is `:normal` if it finished its work. */
@@ -181,6 +187,12 @@ export interface Invariant {
   readonly place?: Place;
   /** The user's function that it calls. */
   readonly target?: Place;
+  /** It has no target, but reaches the user's code through a helper function, or by a name, as in `GenServer.call(Shop.Stock, :count)`. */
+  readonly own?: boolean;
+}
+
+export interface ExpressionOutline extends Pick<Invariant, 'target' | 'own'> {
+  readonly text: string;
 }
 
 /** A drill without its code. */
@@ -195,7 +207,7 @@ export interface Outline {
   readonly repeat: number;
   readonly invariants: readonly Invariant[];
   /** Which expressions it has, as source text, each with the user's function that it calls. */
-  readonly expressions: Readonly<Partial<Record<'setup' | 'observe' | 'write', { readonly text: string; readonly target?: Place }>>>;
+  readonly expressions: Readonly<Partial<Record<'setup' | 'observe' | 'write', ExpressionOutline>>>;
 }
 
 export interface DrillHistory {

@@ -428,7 +428,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
         assert.deepEqual(reports, [
           { kind: 'crash', ...culprit, reason: '(KeyError) key :missing not found in: %{nil: 1}' },
           { kind: 'supervisor-gave-up', supervisor: 'Shop.Inner', ...culprit },
-          { kind: 'supervisor-gave-up', supervisor: 'Supervisor.Default', ...culprit },
+          { kind: 'supervisor-gave-up', supervisor: 'Supervisor.Default', child: ':inner', ...culprit },
           { kind: 'application-exit', application: 'shop', reason: 'shutdown', place: culprit.place },
         ]);
       });
@@ -452,6 +452,17 @@ describe('the agent of a drill', { concurrency: true }, () => {
         const isExit = ({ kind }: Report) => kind === 'application-exit';
         const report = (await reportsOf(b, () => assert.rejects(b.call(start, {})), isExit)).at(-1);
         assert.match(report && 'reason' in report ? report.reason : '', /:the_cause\}$/);
+      });
+
+      await t.test("an expression is the user's own if it names their module, also through a helper", async () => {
+        const { own } = await prepare(b, {
+          prelude: { text: 'defp state, do: :sys.get_state(Shop.Worker)' },
+          setup: { text: 'length(Node.list())' },
+          observe: { text: 'state()' },
+          write: { text: 'GenServer.call(Shop.Worker, i)' },
+          invariants: [],
+        });
+        assert.deepEqual([...own].sort(), ['observe', 'write']);
       });
     });
 });

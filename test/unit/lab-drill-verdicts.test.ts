@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { judge } from '../../lab/drill/judge';
 import type { DrillEvent, DrillHistory, Look, ObservedValue, Process, View } from '../../lab/history/drill';
+import { isDamaged } from '../../lab/oracles/drill/index';
 import { type Cluster, type Design, historyOf, listsEveryNode, type Plant, placeOf, processOf } from '../support/drill-model';
 
 const plain: Design = { nodes: 3, scenarios: ['kill'], registry: 'global', delay: 1, data: 'none', dice: [5] };
@@ -170,4 +171,70 @@ test("an application's exit leads back to the first crash, however many follow",
   const [failure] = judge(historyOf(plain, [{ act }])).failures;
   assert.equal(failure?.steps.find(({ node }) => node === 'c')?.text, 'Roster crashes: (RuntimeError) no entry');
   assert.equal(failure.details[0], 'Roster crashed first on node c: (RuntimeError) no entry');
+});
+
+test('an exit points at the first crash, not at the failed restart, and prints its reason once', () => {
+  const reason = `(KeyError) key :region not found in: ${'x'.repeat(200)}`;
+  const failureAfter = (module: string) => {
+    const act = (cluster: Cluster) => {
+      for (const node of ['b', 'c']) {
+        const restart = { module: 'Invoices', place: { ...placeOf('Invoices'), line: 20 } };
+        cluster.report(node, { kind: 'crash', module, reason, place: placeOf(module) });
+        cluster.report(node, { kind: 'crash', reason: 'already open', ...restart });
+        cluster.report(node, { kind: 'supervisor-gave-up', supervisor: 'Inner', ...restart });
+        cluster.report(node, { kind: 'supervisor-gave-up', supervisor: 'Supervisor.Default', child: 'Inner', ...restart });
+        cluster.leave(node, 'exited');
+      }
+    };
+    return judge(historyOf({ ...plain, nodes: 4 }, [{ act }])).failures[0];
+  };
+  assert.deepEqual(failureAfter('Rates')?.place, placeOf('Rates'));
+  const failure = failureAfter('Invoices');
+  assert.deepEqual(failure?.place, placeOf('Invoices'));
+  const lines = [...failure.steps.map(({ text }) => text), ...failure.details];
+  assert.deepEqual(
+    lines.filter((line) => line.includes('x'.repeat(100))),
+    [`Invoices crashed first on nodes b and c: ${reason}`],
+  );
+  assert.ok(lines.includes('an unnamed supervisor shuts down after too many restarts of Inner'));
+});
+
+test("only an expression that reaches the user's code makes a pass", () => {
+  const history = historyOf({ ...plain, data: 'state' }, [{ throughout: (look) => ({ ...look, names: [], views: [], processes: {} }) }]);
+  const control = { repetition: 1, events: history.control.events.filter(({ type }) => type === 'report') };
+  const resultOf = (drill: Partial<DrillHistory['drill']>) =>
+    judge(withDrill({ ...history, control }, { invariants: [], expressions: {}, ...drill }));
+  const observe = { text: 'length(Node.list())' };
+  const statuses = [
+    resultOf({ expressions: { observe } }),
+    resultOf({ expressions: { observe, setup: { text: 'Mailer.clear()' } } }),
+    resultOf({ invariants: [{ kind: 'eventually', name: 'boxes' }] }),
+    resultOf({ expressions: { observe: { ...observe, own: true } } }),
+    resultOf({ expressions: { observe, setup: { text: 'seed()', target: placeOf('Seed') } } }),
+    resultOf({ invariants: [{ kind: 'eventually', name: 'ready', target: placeOf('Shop') }] }),
+  ].map(({ status }) => status);
+  assert.deepEqual(statuses, [...Array(3).fill('survived'), ...Array(3).fill('passed')]);
+  assert.match(resultOf({ expressions: { observe } }).coverage.join('\n'), /Not counted as your own code: length\(Node/);
+});
+
+test('a write that only a stopped node had is lost only if its restart does not bring it back', () => {
+  const historyWith = (fate: 'on disk' | 'in memory' | 'no restart') => {
+    const act = (cluster: Cluster) => {
+      const taken = cluster.stored.splice(0, 1);
+      cluster.settle();
+      if (fate === 'no restart') return;
+      if (fate === 'on disk') cluster.stored.push(...taken);
+      cluster.boot('a');
+    };
+    return writing('rolling', act);
+  };
+  const outcomes = (['on disk', 'in memory', 'no restart'] as const).map((fate) => {
+    const history = historyWith(fate);
+    return [summaryOf(history), judge(history).watched.writes?.lost, history.clusters.some((timeline) => isDamaged(history, timeline))];
+  });
+  assert.deepEqual(outcomes, [
+    ['1 acknowledged write could not be read until node a had restarted.', 0, false],
+    ['error: 1 acknowledged write of add(i) is lost after node a stops gracefully: no node has it.', 1, true],
+    ['error: 1 acknowledged write of add(i) is missing after node a stops gracefully: no running node has it.', 1, false],
+  ]);
 });

@@ -1,9 +1,11 @@
 /** A stretch of a cluster's life as lanes: its faults, its crashes, the names that matter most, and its writes. */
+
 import type { Cut, Lane, Mark, Row, Scene, Stretch } from '../../../core/picture/types';
 import { shortened } from '../../../core/text/words';
 import type { DrillEvent, Label, NodeState, Report } from '../../history/drill';
 import { causesOf } from '../../oracles/drill/causes';
 import type { Sighting } from '../../oracles/drill/index';
+import { gaveUpText } from '../../oracles/drill/lifecycle';
 import { lookMs, showsAt, withBlame } from './blame';
 import { type Change, isAlarming, slotOf, spansIn, type Track, thinned, type Value } from './spans';
 import { type Write, writeSpans } from './writes';
@@ -162,7 +164,7 @@ function describeReport(report: Report): string | undefined {
     case 'crash':
       return `${report.module} crashed: ${report.reason}`;
     case 'supervisor-gave-up':
-      return `${report.supervisor} gave up restarting ${report.module}`;
+      return gaveUpText(report);
     case 'application-exit':
       return `application ${report.application} exited: ${report.reason}`;
     case 'mnesia-inconsistent':

@@ -8,7 +8,7 @@ import type { Moment, Problem } from './problem';
 const clusterReason = /noconnection|nodedown|badrpc|erpc|already_started/;
 
 /** The loser of a name conflict exits, and so does a watcher that returns `{:stop, reason, state}` in order to be restarted. */
-const deliberate = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
+export const deliberate = /name_conflict|syn_resolve_kill|^\(exit\) (?:no connection$|killed$|:\w+$|\{:nodedown,)/;
 
 export function crashProblem({ baseline, state }: Moment, node: Label, crash: Crash): Problem | undefined {
   const { module, place, reason } = crash;

@@ -1,5 +1,6 @@
 /** The oracles of a drill: what is wrong with a cluster now, and what went wrong over its life. */
-import { consoleLabel, type DrillHistory, type ScenarioName, type Timeline } from '../../history/drill';
+import { counted } from '../../../core/text/words';
+import { consoleLabel, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
 import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
 import type { ClusterState } from './cluster-state';
@@ -53,7 +54,17 @@ function awaitedRoles({ history: { drill }, state }: Moment): readonly Problem[]
 export function isDamaged(history: DrillHistory, timeline: Timeline): boolean {
   if ([...stateOf(timeline).nodes].some(([label, state]) => label !== consoleLabel && isBroken(state))) return true;
   if (!timeline.events.some((event) => event.type === 'judged' && !event.settled)) return false;
-  return examine(history, timeline).sightings.some(({ lasting }) => lasting);
+  return examine(history, timeline).sightings.some(({ lasting, problem }) => lasting && !awaitsRestart(problem));
+}
+
+/** Whether writes are lost shows only when the node that may have them on its disk is back. */
+const awaitsRestart = ({ kind, dead }: Problem): boolean => kind === 'write-lost' && dead !== undefined;
+
+function whileDown(problem: Problem, down: ReadonlySet<Label>): Problem {
+  if (problem.kind !== 'write-lost' || down.size === 0) return problem;
+  const dead = [...down].sort();
+  const details = problem.details.map((line) => line.replace('no node has', 'no running node has'));
+  return { ...problem, dead, details: [...details, `They may be on the disk of ${nodesText(dead)}, which was not read again.`] };
 }
 
 /** A problem that counts, with when and how it came about. */
@@ -88,6 +99,9 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   const noted = new Set<string>();
   const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
   const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
+  /** The nodes that will restart with their files, and the writes that no other node had meanwhile. */
+  const down = new Set<Label>();
+  let absent: { readonly key: string; readonly values: readonly number[] } | undefined;
   let found: readonly number[] = [];
   let looks: (readonly Problem[])[] = [];
 
@@ -104,6 +118,10 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     };
 
     if (event === state.fault) found = [];
+    if (event.type === 'node' && event.node !== consoleLabel && scenario !== 'replace') {
+      if (event.state === 'stopped' || event.state === 'killed') down.add(event.node);
+      if (event.state === 'up') down.delete(event.node);
+    }
     if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
     if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
@@ -124,12 +142,29 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     }
     if (event.type === 'judged') {
       const lasting = event.settled ? [] : lastingOf(looks.length > 0 ? looks : [problemsAt(moment)]);
-      for (const problem of lasting) sight(problem, true);
+      for (const problem of lasting) sight(whileDown(problem, down), true);
       if (!event.settled && lasting.length === 0) sight(unrest(looks.at(-1) ?? []));
       for (const text of deadNodeNotes(moment).slice(0, 1)) note('dead-node', text);
       const has = (kind: Problem['kind']) => lasting.some((problem) => problem.kind === kind);
       const check = checkWrites(state);
       found = check?.found ?? [];
+      const earlier = absent && down.size === 0 ? sightings.get(absent.key) : undefined;
+      if (absent && earlier) {
+        const stored = new Set(found);
+        const still = lasting.find(({ kind }) => kind === 'write-lost');
+        for (const value of absent.values) if (stored.has(value)) lost.delete(value);
+        if (absent.values.every((value) => stored.has(value))) {
+          sightings.delete(absent.key);
+          const away = nodesText(earlier.problem.dead ?? []);
+          note(`absent ${away}`, `${counted(absent.values.length, 'acknowledged write')} could not be read until ${away} had restarted.`);
+          sight(still, true);
+          absent = undefined;
+        } else if (still) {
+          sightings.set(absent.key, { ...earlier, problem: still, at: event.at });
+          absent = undefined;
+        }
+      }
+      if (check && has('write-lost') && down.size > 0) absent = { key: `${scenario} write-lost`, values: check.lost };
       if (check && has('write-lost')) for (const value of check.lost) lost.add(value);
       if (check && has('write-missing')) for (const value of valuesIn(check.missing)) lost.add(value);
       if (check && has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);

@@ -1,8 +1,9 @@
 /** Each node boots, keeps its applications running, and stops when it is asked to. */
 
 import { shortened } from '../../../core/text/words';
-import { consoleLabel, type DrillEvent, type Label, type NodeState, type Report } from '../../history/drill';
-import type { Baseline } from './baseline';
+import { consoleLabel, type DrillEvent, type EventOf, type Label, type NodeState, type Report } from '../../history/drill';
+import type { Baseline, Crash } from './baseline';
+import { deliberate } from './crashes';
 import type { Problem, ProblemKind } from './problem';
 
 const kinds: Readonly<Partial<Record<NodeState, ProblemKind>>> = {
@@ -19,16 +20,26 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   if (event.type !== 'node' || event.node === consoleLabel) return undefined;
   const kind = kinds[event.state];
   if (!kind) return undefined;
-  const reports = kind === 'stop-hangs' ? [] : recentReports(event.node, event.at, before);
+  const recent = kind === 'stop-hangs' ? [] : recentReports(event.node, event.at, before);
+  const reports = recent.map(({ report }) => report);
   const exit = reports.find((report) => report.kind === 'application-exit');
   // The exit only says `:shutdown`. The innermost supervisor gives up first, and names the culprit.
   const gaveUp = reports.filter((report) => report.kind === 'supervisor-gave-up');
   const culprit = gaveUp.find(({ place }) => place) ?? gaveUp[0];
   const crashes = reports.filter((report) => report.kind === 'crash').reverse();
   const crash = crashes.find(({ module, place }) => place && (culprit ? module === culprit.module : kind === 'boot-fails'));
+  const judgedAt = before.filter(({ type }) => type === 'judged').at(-1)?.at ?? 0;
+  const origin =
+    kind === 'application-exits'
+      ? originOf(
+          recent.filter(({ at }) => at >= judgedAt),
+          culprit?.module,
+          baseline,
+        )
+      : undefined;
   const first = reports
     .filter((report) => report.kind === 'crash' || report.kind === 'child-exit')
-    .find((each) => isUnusual(each, baseline));
+    .find((each) => each === origin || (isUnusual(each, baseline) && !(origin && deliberate.test(each.reason))));
   const isRepeated = first?.module === crash?.module && first?.reason === crash?.reason;
   const reason = event.reason ?? exit?.reason;
   return {
@@ -36,7 +47,7 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
     key: `${kind} ${event.node}`,
     subject: exit ? `:${exit.application.replace(/^:/, '')}` : '',
     module: culprit?.module ?? crash?.module ?? [...(reason ?? '').matchAll(/failed to start child: ([A-Z][\w.]*)/g)].at(-1)?.[1],
-    place: crash?.place ?? culprit?.place ?? event.place ?? exit?.place,
+    place: origin?.place ?? crash?.place ?? culprit?.place ?? event.place ?? exit?.place,
     nodes: [event.node],
     details: [
       ...(first && !isRepeated
@@ -48,12 +59,36 @@ export function lifecycleProblem(event: DrillEvent, before: readonly DrillEvent[
   };
 }
 
+/** A crash of another process belongs to a cascade if the culprit's first failure follows within this time. */
+const knockOnMs = 500;
+
+/** The crash in the user's code that began the cascade. The later ones are often restarts that find the remains of the first. */
+function originOf(recent: readonly EventOf<'report'>[], culprit: string | undefined, baseline: Baseline): Crash | undefined {
+  const began = recent.find(
+    ({ report }) =>
+      'module' in report && report.module === culprit && (report.kind === 'supervisor-gave-up' || isUnusual(report, baseline)),
+  );
+  return recent
+    .flatMap(({ at, report }) => (began && at >= began.at - knockOnMs && report.kind === 'crash' ? [{ at, report }] : []))
+    .find(
+      ({ at, report }) =>
+        report.place &&
+        isUnusual(report, baseline) &&
+        (report.module === culprit || (at <= (began?.at ?? 0) && !deliberate.test(report.reason))),
+    )?.report;
+}
+
 /** Whether a process ends in a way that it does not on one node alone. */
 export function isUnusual(
   { module, place }: Extract<Report, { kind: 'crash' | 'child-exit' }>,
   { controlCrashes, controlExits }: Baseline,
 ): boolean {
   return ![...controlCrashes, ...controlExits].some((other) => other.module === module && other.place?.line === place?.line);
+}
+
+/** OTP reports a supervisor that has neither a name nor a module as `Supervisor.Default`. */
+export function gaveUpText({ supervisor, child, module }: Extract<Report, { kind: 'supervisor-gave-up' }>): string {
+  return `${supervisor === 'Supervisor.Default' ? 'an unnamed supervisor' : supervisor} shuts down after too many restarts of ${child ?? module}`;
 }
 
 /** The cause comes last, so a long reason loses the supervisors above the child that failed. */
@@ -65,11 +100,11 @@ function causeOf(reason: string): string {
 /** A supervisor counts restarts for five seconds by default, and its tree then needs time to shut down. */
 export const cascadeMs = 15_000;
 
-function recentReports(node: Label, at: number, events: readonly DrillEvent[]): readonly Report[] {
-  let reports: Report[] = [];
+function recentReports(node: Label, at: number, events: readonly DrillEvent[]): readonly EventOf<'report'>[] {
+  let reports: EventOf<'report'>[] = [];
   for (const event of events) {
     if (event.type === 'node' && event.node === node && event.state === 'booting') reports = [];
-    if (event.type === 'report' && event.node === node && at - event.at <= cascadeMs) reports.push(event.report);
+    if (event.type === 'report' && event.node === node && at - event.at <= cascadeMs) reports.push(event);
   }
   return reports;
 }

@@ -1,5 +1,5 @@
 /** What of all that a drill watched is the user's own. A dependency's mailbox or group says nothing about their code. */
-import type { DrillHistory, Look, Process, View } from '../../history/drill';
+import type { DrillHistory, Invariant, Look, Process, View } from '../../history/drill';
 import type { Baseline } from './baseline';
 import type { NameRecord } from './cluster-state';
 
@@ -11,6 +11,9 @@ export interface OwnCode {
 }
 
 const isOwn = (process: Process | undefined): boolean => process?.place !== undefined || process?.own === true;
+
+export const reachesOwnCode = (expression: Pick<Invariant, 'target' | 'own'> | undefined): boolean =>
+  expression?.target !== undefined || expression?.own === true;
 
 /** A presence is its topic and key, then its process. */
 const pidOf = (member: string): string => member.slice(member.lastIndexOf(' ') + 1);

@@ -53,7 +53,7 @@ export interface Problem {
   readonly writes?: readonly number[];
   readonly since?: number;
   readonly until?: number;
-  /** The nodes that a value names although they are gone. */
+  /** The nodes that a value names although they are gone. For lost writes, the nodes that are down and may have them on disk. */
   readonly dead?: readonly Label[];
   readonly details: readonly string[];
   /** The process that held a lost name is still running. */

@@ -25,9 +25,11 @@ defmodule Netsplit.Drill.Program do
 
     names = for %{kind: "unique-name", key: key} <- invariants, do: key
     beam = if parts != [], do: build(program[:prelude], parts, names)
-    calls = if beam, do: calls(beam), else: %{}
+    {expanded, helpers} = if beam, do: expanded(beam), else: {[], []}
+    calls = Map.new(expanded, fn {key, code} -> {key, calls(code)} end)
     for {key, source} <- parts, call <- calls[key] || [], do: check(call, source)
     targets = Map.new(calls, fn {key, calls} -> {key, target(calls)} end)
+    own = for {key, code} <- expanded, !targets[key], reaches_own?(code, helpers), do: key
 
     code = beam && Clock.rewritten(beam)
     if code != beam, do: load(code)
@@ -37,7 +39,8 @@ defmodule Netsplit.Drill.Program do
 
     %{
       targets: Map.filter(targets, fn {key, place} -> is_atom(key) and place != nil end),
-      invariants: Enum.map(invariants, &describe(&1, targets[&1.key]))
+      own: Enum.filter(own, &is_atom/1),
+      invariants: Enum.map(invariants, &describe(&1, targets[&1.key], &1.key in own))
     }
   end
 
@@ -82,16 +85,41 @@ defmodule Netsplit.Drill.Program do
   defp at(path, line) when line in [nil, 0], do: "#{path}: "
   defp at(path, line), do: "#{path}:#{line}: "
 
-  # The remote calls of each part, the outermost first.
-  defp calls(beam) do
+  # The expanded code of each part, and of the helper functions of its file.
+  defp expanded(beam) do
     definitions = (Outline.elixir(beam) || %{})[:definitions] || []
 
-    for {{:__drill__, 0}, _, _, [{_, _, _, body}]} <- definitions,
-        {{:%{}, _, closures}, setup} = List.pop_at(Source.forms(body), -1),
-        {key, code} <- [{:setup, setup} | closures],
-        into: %{},
-        do: {key, for({{:call, m, f, arity}, _} <- Outline.facts(code, 0), do: {m, f, arity})}
+    bodies =
+      for {{name, _}, _, _, clauses} <- definitions, {_, _, _, body} <- clauses, do: {name, body}
+
+    {drill, helpers} = Keyword.split(bodies, [:__drill__])
+
+    parts =
+      for {_, body} <- drill,
+          {{:%{}, _, closures}, setup} = List.pop_at(Source.forms(body), -1),
+          part <- [{:setup, setup} | closures],
+          do: part
+
+    {parts, helpers}
   end
+
+  # The remote calls, the outermost first.
+  defp calls(code),
+    do: for({{:call, m, f, arity}, _} <- Outline.facts(code, 0), do: {m, f, arity})
+
+  defp reaches_own?(code, helpers) do
+    names = for {name, _, _} <- Macro.prewalker(code), is_atom(name), do: name
+    {called, others} = Keyword.split(helpers, names)
+
+    Enum.any?(Outline.facts(code, 0), fn {fact, _line} -> own?(fact) end) or
+      (called != [] and reaches_own?(Keyword.values(called), others))
+  end
+
+  defp own?({:call, module, _name, _arity}), do: Places.own?(module)
+
+  # One of the user's modules, or a name that their supervisor gives to a process.
+  defp own?({:atom, atom}),
+    do: Places.own?(atom) or (Places.listed?(atom) and not Code.ensure_loaded?(atom))
 
   # `and` and `or` may expand to operators of `:erlang`, which are not functions.
   defp check({module, name, arity}, source) do
@@ -105,13 +133,14 @@ defmodule Netsplit.Drill.Program do
   defp target(calls),
     do: Enum.find_value(calls, fn {m, f, arity} -> Places.function(m, f, arity) end)
 
-  defp describe(%{kind: kind, key: key, expression: expression} = invariant, target) do
+  defp describe(%{kind: kind, key: key, expression: expression} = invariant, target, own?) do
     name =
       if kind == "unique-name",
         do: registered(apply(@module, :__names__, [])[key]),
         else: invariant.name
 
-    %{kind: kind, name: name} |> Places.put(expression[:place]) |> Places.put(:target, target)
+    described = if own?, do: %{kind: kind, name: name, own: true}, else: %{kind: kind, name: name}
+    described |> Places.put(expression[:place]) |> Places.put(:target, target)
   end
 
   defp registered({:global, name}), do: Text.name(name)

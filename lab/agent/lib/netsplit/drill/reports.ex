@@ -139,8 +139,8 @@ defmodule Netsplit.Drill.Reports do
 
     if report.errorContext == :shutdown do
       name = supervisor(report.supervisor)
-      report = %{kind: "supervisor-gave-up", supervisor: name, module: inspect(module)}
-      emit(state, Places.put(report, place))
+      gave_up = %{kind: "supervisor-gave-up", supervisor: name, module: inspect(module)}
+      emit(state, gave_up |> Map.merge(subtree(report.offender)) |> Places.put(place))
     else
       state
     end
@@ -173,6 +173,12 @@ defmodule Netsplit.Drill.Reports do
        stack}
 
   defp unwrap(kind, reason, stack), do: {kind, reason, stack}
+
+  defp subtree(offender) do
+    {module, _, _} = offender[:mfargs] || offender[:mfa]
+    id = if offender[:id] in [nil, :undefined], do: module, else: offender[:id]
+    if offender[:child_type] == :supervisor, do: %{child: Text.name(id)}, else: %{}
+  end
 
   defp supervisor({:via, _registry, name}), do: Text.name(name)
   defp supervisor({_pid_or_scope, name}), do: Text.name(name)
