@@ -70,7 +70,8 @@ export const raceRules: readonly LabRule[] = [
       The finding stands at the read or check that went stale, and the write is among its related places. If that read loads an argument of the call,
       the finding stands where your code uses the argument: load the row again under a lock, or make the write conditional on the value.
 
-      If only the answers differ, and not because both calls succeed, this is a warning. The run does not prove that the calls can overlap in production:
+      If only the answers differ, and not because both calls succeed, this is a warning. Under \`--from-tests\`, two successes are
+      information if nothing shows whether a success grants something. The run does not prove that the calls can overlap in production:
       a function that only one process ever calls fails when it is called directly, so race the entry points.`,
     whyNoEdit,
     examples: [

@@ -1,5 +1,6 @@
 /** Which failures are counted but not reported. */
 import { type Change, isNumber, isValueChange } from '../oracles/race/changes';
+import { enumeration } from '../oracles/race/handout';
 import { isOrdering } from '../oracles/race/harm';
 import type { Failed, FailureKind } from '../oracles/race/verdict';
 import type { Call, Scenario } from './scenario';
@@ -9,22 +10,35 @@ export function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): re
   return accept ?? (a.kind === 'recorded' ? ['hangs', 'raises', 'answers'] : []);
 }
 
-/**
- * Two calls that both succeed may leave the same rows as one does. That matters if they are different requests, or if each gets what only one
- * may have, and then only an explicit `accept` hides it. One request that sets a status twice, as in a double cancel, stays accepted.
- */
-export function isAccepted(scenario: Pick<Scenario, 'accept' | 'a' | 'b'>, { kind, bothSucceed, written }: Failed): boolean {
-  const { accept, a, b } = scenario;
-  if (!acceptedKinds(scenario).includes(kind)) return false;
-  if (accept !== undefined || kind !== 'answers' || !bothSucceed || a.kind !== 'recorded') return true;
-  return !(bothSucceed.isWinnerStored || differ(a, b) || isUsedUp(a.function, written, bothSucceed.refusals));
+type Calls = Pick<Scenario, 'accept' | 'a' | 'b'>;
+
+export function isAccepted(scenario: Calls, failed: Failed): boolean {
+  return acceptedKinds(scenario).includes(failed.kind) && twoSuccesses(scenario, failed) !== 'harmful';
 }
 
-/** `%{row | field: …}` in the arguments is a preload or a virtual field, in which two structs of one row may differ. */
-function differ(a: Call, b: Call): boolean {
-  const nameOf = (call: Call) => call.kind === 'recorded' && `${call.module}.${call.function}`;
-  const areComparable = [a, b].every(({ text }) => text !== undefined && !text.includes(') | '));
-  return nameOf(a) !== nameOf(b) || (areComparable && a.text !== b.text);
+/**
+ * Two recorded calls that both succeed may leave the same rows as one does. That is harmful if they are different requests, or if each gets what
+ * only one may have. It is harmless if one request plainly sets a status twice, as in a double cancel. A prize that is collected twice looks like
+ * that in its rows, so the rest is unclear. Undefined for other failures, and with an explicit `accept`.
+ */
+export function twoSuccesses(
+  { accept, a, b }: Calls,
+  { kind, bothSucceed, written }: Failed,
+): 'harmful' | 'unclear' | 'harmless' | undefined {
+  if (accept !== undefined || kind !== 'answers' || !bothSucceed || a.kind !== 'recorded' || b.kind !== 'recorded') return undefined;
+  const { isWinnerStored, handsOut, refusals } = bothSucceed;
+  if (isWinnerStored || a.module !== b.module || a.function !== b.function || isUsedUp(a.function, written, refusals)) return 'harmful';
+  if (managing.test(a.function) || marking.test(a.function)) return handsOut ? 'unclear' : 'harmless';
+  return handsOut || differInArguments(a, b) ? 'harmful' : 'unclear';
+}
+
+/**
+ * Options that leave no trace in the rows, such as a request id, make no other request. Nor does `%{row | field: …}`: it is a preload or a virtual
+ * field, in which two structs of one row may differ.
+ */
+function differInArguments(a: Call, b: Call): boolean {
+  const [x, y] = [a, b].map(({ text }) => (text?.includes(') | ') ? undefined : text?.replace(/, \[(?:\w+: [^[\]]*)?\]\)$/, ')')));
+  return x !== undefined && y !== undefined && x !== y;
 }
 
 const words = (alternatives: string): RegExp => new RegExp(`(?<![a-z])(?:${alternatives})(?![a-z])`, 'i');
@@ -34,9 +48,12 @@ const singleUse = words('tokens?|vouchers?|coupons?|otps?|nonces?|codes?|magic_l
 const secretOfRow = words('token|otp|nonce');
 /** Doing one of these twice gives nobody anything. */
 const managing = words(
-  'delete|remove|destroy|revoke|discard|cancel|purge|prune|clear|release|expire|invalidate|archive|(?:de)?activate|enable|disable|suspend|pause|publish|approve|log_?out|sign_?out',
+  'delete|remove|destroy|revoke|discard|cancel|close|purge|prune|clear|release|expire|invalidate|archive|(?:de)?activate|enable|disable|suspend|pause|publish|approve|log_?out|sign_?out',
 );
-const enumeration = /(?:^|_)(?:id|at|status|state|stage|phase|role|kind|type|version|priority|visibility)$/;
+/** These only set or undo a status, unless they use something up, as `mark_used` does. */
+const marking = words(
+  'mark|set|confirm|complete|finish|resolve|reject|decline|dismiss|hide|lock|block|ban|reopen|restore|un(?!lock|i)[a-z]+',
+);
 
 /** Whether the calls take from an amount, or consume something that works once. Only names tell the latter from a status. */
 function isUsedUp(name: string, written: readonly Change[], refusals: readonly string[]): boolean {

@@ -29,6 +29,12 @@ export function coverageOf(plan: Plan, writers: Code['writers'], examined: Exami
   };
 }
 
+/** A function that its test only saw refused may still have written in a scenario. */
+export function unexercisedOf({ unexercised }: Plan, { functions }: Coverage): Pick<Plan, 'unexercised'> {
+  const raced = new Set(functions.map(withoutArity));
+  return unexercised ? { unexercised: unexercised.filter(({ name }) => !raced.has(withoutArity(name))) } : {};
+}
+
 function writesOf(groups: readonly WriteGroup[], results: readonly ScenarioResult[]): Writes {
   const byId = new Map(results.map((result) => [result.scenario.id, result]));
   const rest = groups.flatMap(({ scenarios = [], ...group }): WriteGroup[] => {

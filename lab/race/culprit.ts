@@ -69,6 +69,10 @@ export function staleReadOf(steps: readonly Step[]): StaleRead | undefined {
   return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };
 }
 
+export function runsTransaction({ path, line }: Frame, steps: readonly Step[]): boolean {
+  return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);
+}
+
 function overlap(x: Step, y: Step): boolean {
   if (x.store !== y.store) return false;
   if (x.tables && y.tables) return x.tables.some((table) => y.tables?.includes(table));

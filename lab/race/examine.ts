@@ -6,8 +6,8 @@ import { outcomesOf, sides } from '../oracles/race/outcome';
 import { createHider } from '../oracles/race/secrets';
 import { serializable } from '../oracles/race/serializable';
 import type { Failed, FailureKind, Verdict } from '../oracles/race/verdict';
-import { isAccepted } from './accepted';
-import { describeFailure, describeTie } from './failure';
+import { isAccepted, twoSuccesses } from './accepted';
+import { describeFailure, describeTie, describeUnclear } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { type RunRequest, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
@@ -234,6 +234,7 @@ export class Examination {
     if (verdict.status === 'fail' && verdict.kind === 'state' && this.#ignoreTies(verdict)) verdict = await this.#judge(run);
     if (verdict.status === 'pass' && verdict.because === 'details')
       this.#notes.add('In some schedules the answers differ in their details.');
+    if (verdict.status === 'fail') this.#noteUnclear(verdict);
     const isWorse = ({ harm }: Failed) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
     const confirmed = await this.#confirm(run);
@@ -242,6 +243,12 @@ export class Examination {
     this.#worst = { ...confirmed, reported: describeFailure('schedule', confirmed, this.scenario, this.stage.names) };
     this.failures.push(this.#worst.reported);
     this.failures.sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
+  }
+
+  #noteUnclear(failed: Failed): void {
+    if (twoSuccesses(this.scenario, failed) !== 'unclear') return;
+    const unclear = describeUnclear(failed, this.scenario, this.stage.names);
+    if (!this.failures.some(({ rule }) => rule === unclear.rule)) this.failures.push(unclear);
   }
 
   /** Returns whether there was a tie. */

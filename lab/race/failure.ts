@@ -7,7 +7,7 @@ import { sides } from '../oracles/race/outcome';
 import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
 import { acceptedKinds } from './accepted';
-import { type Cause, causeOf, localWritesFirst, type StaleRead, staleReadOf, writesFirst } from './culprit';
+import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
 import { raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
@@ -46,6 +46,20 @@ export function describeTie({ table, column, value }: Tie, failed: Failed, scena
   };
 }
 
+/** Two successes that may or may not matter. It has no race file, since the scenario passes. */
+export function describeUnclear(failed: Failed, scenario: Scenario, names: Names): RaceFailure {
+  const { cause, ...evidence } = evidenceOf('schedule', failed, scenario, names);
+  const { rule, message } = scheduleProblem(failed, evidence.calls);
+  return {
+    rule,
+    severity: 'info',
+    message: `${message} The rows are as after one call, so this is a bug only if a success grants something, such as a payout or an entry.${cause}`,
+    rank: 0,
+    ...evidence,
+    differences: failed.differences,
+  };
+}
+
 function evidenceOf(oracle: Oracle, { run, kind, written }: Failed, scenario: Scenario, names: Names) {
   const steps = run.steps.filter(isOperation);
   const isRecorded = scenario.a.kind === 'recorded';
@@ -61,17 +75,19 @@ function evidenceOf(oracle: Oracle, { run, kind, written }: Failed, scenario: Sc
     kind,
     place,
     ...((place.path !== write.path || place.line !== write.line) && { write }),
-    cause: stale && cause ? ` ${causeText(stale, cause, isRecorded)}` : '',
+    cause: stale && cause ? ` ${causeText(stale, cause, steps, isRecorded)}` : '',
     nodes: run.nodes,
     calls: { a: maskSource(names.a), b: maskSource(names.b) },
     steps: steps.map(shownStep),
   };
 }
 
-function causeText({ read, write }: StaleRead, { argument }: Cause, isRecorded: boolean): string {
+function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps: readonly Step[], isRecorded: boolean): string {
   const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
   if (!argument && read.effect !== 'read')
     return `The other call runs between \`${read.label}\` here and ${write ? `\`${write.label}\`` : 'the next step'}.`;
+  // The steps of an `Ecto.Multi` have only the line that runs it.
+  if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
   if (!argument) return `What is read here is stale ${when}.`;
   const loader = isRecorded ? 'Netsplit loads it before the call, as a caller would' : 'it is loaded before the call';
   return `This line uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;

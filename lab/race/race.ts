@@ -7,7 +7,7 @@ import type { LabNode } from '../nodes/node';
 import { isInShard, type Shard } from '../shard';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import { watchChanges } from './changes';
-import { coverageOf } from './coverage';
+import { coverageOf, unexercisedOf } from './coverage';
 import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NothingShared } from './examine';
 import { functionCalled, functionsIn, readCode } from './own-code';
@@ -42,13 +42,12 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const plan = await planner({ lab, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
     const scenarios = plan.scenarios.filter(({ id }) => isInShard(id, options.shard)).map((scenario) => withOptions(scenario, options));
     const { root } = lab.project;
-    const known = { root, ...(plan.unexercised && { unexercised: plan.unexercised }) };
     options.onEvent?.({ type: 'planned', root, scenarios });
     const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
     const functionsOf = (id: string) => [...(ran.get(id) ?? [])];
     if (scenarios.length === 0) {
       const checked = coverageOf(plan, plan.code?.writers ?? [], { results: [], functionsOf });
-      return { ...known, results: [], notes: [...(plan.notes ?? []), ...lab.notices], checked };
+      return { root, ...unexercisedOf(plan, checked), results: [], notes: [...(plan.notes ?? []), ...lab.notices], checked };
     }
 
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
@@ -69,7 +68,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const results = examined.results.map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );
-    return { ...known, notes, ...examined, results, checked };
+    return { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked };
   } finally {
     await lab.close();
   }

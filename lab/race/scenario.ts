@@ -139,7 +139,7 @@ export interface Plan {
   /** Both from a recording. */
   readonly code?: Code;
   readonly writes?: readonly WriteGroup[];
-  /** Functions that write but that no scenario calls, for the summary. */
+  /** Functions that can write but changed no row in the tests, for the summary. */
   readonly unexercised?: readonly (Place & { readonly name: string })[];
   /** More sentences for the summary, on what was and was not covered. */
   readonly notes?: readonly string[];

@@ -142,7 +142,7 @@ test('each statement that changed rows is raced or left out with its reason, and
   assert.match(stdout, /; 8 of 14 writes were not raced\.\nRaced 6 of the application's 14 functions that write\./);
   assert.deepEqual(
     report.unexercised.map(({ name }: Record<string, string>) => name),
-    ['start/2', 'nothing/0', 'untested/1', 'crash/0', 'attempt/0', 'job/0', 'Controller.action/2'].map((name) => `Shop.${name}`),
+    ['nothing/0', 'untested/1'].map((name) => `Shop.${name}`),
   );
 
   const file = 'test/netsplit/shop_accept.race.exs';

@@ -117,11 +117,7 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
       ['race-nodes-differ', 'apps/shop/lib/shop.ex'],
     ].sort(),
   );
-  assert.deepEqual(unexercised, [
-    { name: 'Shop.retire/1', path: 'apps/shop/lib/shop.ex', line: 12 },
-    { name: 'Shop.restock/2', path: 'apps/shop/lib/shop.ex', line: 18 },
-    { name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 },
-  ]);
+  assert.deepEqual(unexercised, [{ name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 }]);
   assert.match(
     coverage.join('\n'),
     /Left out \(1\), because an argument holds a pid.*Shop\.restock\/2.*10 writing calls in 6 tests, of which 1 failed\./s,

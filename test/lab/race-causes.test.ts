@@ -41,6 +41,11 @@ const root = writeProject({
     test "bill", %{job: job}, do: Shop.bill(%{job: job})
     test "cancel", %{job: job}, do: Shop.cancel(job)
     test "assign", %{job: job}, do: {Shop.assign(job.id, "ann"), Shop.assign(job.id, "bob")}
+    defp reload(job), do: Shop.Repo.get_by(Shop.Job, id: job.id)
+    test "adopt", %{job: job}, do: {Shop.adopt(job, "ann"), Shop.adopt(reload(job), "bob")}
+    test "award", %{job: job}, do: {Shop.award(job, "ann"), Shop.award(reload(job), "bob")}
+    test "rent", %{job: job}, do: {Shop.rent(job, "ann"), assert_raise(RuntimeError, fn -> Shop.rent(reload(job), "bob") end)}
+    test "collect", %{job: job}, do: Shop.collect(job)
     test "log in" do
       Shop.Repo.query!("INSERT INTO logins_tokens VALUES (1, '${secret}')")
       Shop.log_in(1)
@@ -83,8 +88,10 @@ test('failures are ranked, placed and worded', async (t) => {
   });
 
   await t.test('two successes are an error if the calls differ or use something up', () => {
-    for (const name of ['assign', 'log_in']) assert.match(`${at(name).severity} ${at(name).message}`, /^error .* both calls succeed/);
+    for (const name of ['assign', 'adopt', 'award', 'rent', 'log_in'])
+      assert.match(`${at(name).severity} ${at(name).message}`, /^error .* both calls succeed/);
     assert.deepEqual([statusOf('cancel/1'), statusOf('assign/2')], ['passed', 'passed']);
+    assert.deepEqual([at('collect').severity, statusOf('collect/1')], ['info', 'passed']);
   });
 
   await t.test('a tie is information, and nothing harmless hides a lost update', () => {
@@ -95,7 +102,7 @@ test('failures are ranked, placed and worded', async (t) => {
     for (const name of ['add_counted_step', 'toggle_and_count'])
       assert.match(at(name).message, /one of two updates of `counts\.parts` is lost/);
     assert.match(`${at('invoice').severity} ${at('invoice').message}`, /^error .* two `invoices` rows get `number` \d/);
-    assert.equal(findings.length, 9);
+    assert.equal(findings.length, 13);
   });
 
   await t.test('comments, strings, CTEs and functions do not hide what a statement does', () => {

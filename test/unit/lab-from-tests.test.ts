@@ -1,7 +1,7 @@
 /** From the log of a recording to scenarios, and from recorded rows to the setup of a race file. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { coverageOf } from '../../lab/race/coverage';
+import { coverageOf, unexercisedOf } from '../../lab/race/coverage';
 import { selectPairs } from '../../lab/race/from-tests/pairs';
 import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recording';
 import { type Context, planOf } from '../../lab/race/from-tests/scenarios';
@@ -69,6 +69,14 @@ test('each refusal after a write is paired with that write, once for each reason
   ]);
 });
 
+test('a call that decides on its struct, returns false or raises is paired if its function can write', async () => {
+  const declined = (name: string, loads = ['items']) => call(name, [], { refusal: 'false', mayBeReader: true, arguments: 'bob', loads });
+  assert.deepEqual(await pairsOf(buy(), declined('buy')), ['buy refused buy', 'buy']);
+  assert.deepEqual(await pairsOf(buy(), declined('buy', ['users']), declined('get')), ['buy']);
+  const { pairs } = await selectPairs([...prelude, buy(), declined('retire')], String, ['Shop.retire']);
+  assert.equal(pairs[0]?.b.function, 'retire');
+});
+
 test('calls that did the same are one scenario, with the fewest rows', async () => {
   const looped = call('buy', ['readItem', 'updateItem', 'readItem', 'updateItem'], { test: 'b', rows: 'few' });
   const { pairs, writingCalls } = await select(buy({ test: 'a', rows: 'many rows' }), looped, buy({ test: 'c', rows: 'more rows' }));
@@ -110,7 +118,7 @@ const context: Context = {
   fileOf: String,
 };
 
-test('the plan counts what it skips, and lists the writing functions that no scenario runs', async () => {
+test('the plan counts what it skips, and lists the writing functions that changed no row', async () => {
   const selection = await select(
     buy({ writers: ['Shop.buy', 'Shop.take'], place: { path: 'test/shop_test.exs', line: 7 } }),
     buy({ test: 'b', skipped: 'process-argument' }),
@@ -120,7 +128,7 @@ test('the plan counts what it skips, and lists the writing functions that no sce
     { type: 'suite', total: 5, failures: 1, excluded: 1, skipped: 0 },
     { type: 'suite', total: 2, failures: 0, excluded: 0, skipped: 0 },
   );
-  const functions = ['buy', 'take', 'import', 'price'].map(
+  const functions = ['buy', 'take', 'import', 'price', 'sell'].map(
     (name, index): PublicFunction => ({
       name: `Shop.${name}`,
       arity: 1,
@@ -137,10 +145,10 @@ test('the plan counts what it skips, and lists the writing functions that no sce
       ['Shop.mail/1 with itself', undefined, undefined, undefined],
     ],
   );
-  assert.deepEqual(plan.unexercised, [{ name: 'Shop.import/1', path: 'lib/shop.ex', line: 3 }]);
+  assert.deepEqual(plan.unexercised, [{ name: 'Shop.sell/1', path: 'lib/shop.ex', line: 5 }]);
   assert.deepEqual(plan.notes, ['Recorded 5 writing calls in 6 tests, of which 1 failed.']);
   const { writes, writers } = covered(plan, 'passed', 'passed');
-  assert.deepEqual(writers, { raced: 2, total: 3 });
+  assert.deepEqual(writers, { raced: 2, total: 4 });
   assert.deepEqual(
     writes?.leftOut.map(({ reason, name, place }) => [reason, name, place?.line]),
     [
@@ -148,6 +156,20 @@ test('the plan counts what it skips, and lists the writing functions that no sce
       ['too-many-statements', 'Shop.import/1', 3],
     ],
   );
+});
+
+test('a function that wrote, in a scenario or in a server, is not listed as never exercised', async () => {
+  const functions = ['retire', 'handle_call'].map((name, line) => ({
+    name: `Shop.${name}`,
+    arity: 1,
+    path: 'lib/shop.ex',
+    line,
+    writes: true,
+  }));
+  const writes = [{ reason: 'process', name: 'Shop.handle_call/1', statements: 1, tables: [] }] as const;
+  const plan = planOf(await select(buy(), call('retire', ['readItem'], { refusal: ':sold' })), { ...context, functions, writes });
+  const namesAfter = (status: Status) => unexercisedOf(plan, covered(plan, status, 'passed')).unexercised?.map(({ name }) => name);
+  assert.deepEqual([namesAfter('failed'), namesAfter('skipped')], [[], ['Shop.retire/1']]);
 });
 
 /** A scenario without a status is in another shard. */

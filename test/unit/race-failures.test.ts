@@ -1,12 +1,12 @@
 /** How a failure of `netsplit race` is judged, ranked, placed and worded, on histories. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Answer, Frame, History, Rows, Run, Side, Step } from '../../lab/history/race';
+import type { Answer, Frame, History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
 import { tiesOf } from '../../lab/oracles/race/harm';
 import { maskSource } from '../../lab/oracles/race/secrets';
 import { serializable } from '../../lab/oracles/race/serializable';
 import type { Failed } from '../../lab/oracles/race/verdict';
-import { isAccepted } from '../../lab/race/accepted';
+import { isAccepted, twoSuccesses } from '../../lab/race/accepted';
 import { causeOf, staleReadOf } from '../../lab/race/culprit';
 import { describeFailure } from '../../lab/race/failure';
 import type { Scenario } from '../../lab/race/scenario';
@@ -97,9 +97,31 @@ test('two successes of different requests matter', () => {
   const close = recorded('close', 'Repo.get_by!(Offer, [id: 1])');
   const preloaded = recorded('close', '%{Repo.get_by!(Offer, [id: 1]) | buyer: nil}');
   assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf(story)), false);
-  assert.equal(isAccepted(scenarioOf(close, recorded('close', '1, "bob"')), failureOf(story)), false);
+  const verdictOf = (name: string, x: string, y: string) =>
+    twoSuccesses(scenarioOf(recorded(name, x), recorded(name, y)), failureOf(story));
+  assert.equal(verdictOf('accept', '1, "ann"', '1, "bob"'), 'harmful');
+  assert.equal(verdictOf('accept', '1, [request_id: "1"]', '1, [request_id: "2"]'), 'unclear');
+  assert.equal(verdictOf('close', '1, [request_id: "1"]', '1, [request_id: "2"]'), 'harmless');
   assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf(story)), true);
   assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf({ ...story, reversed: table('offers', { state: 'lost' }) })), false);
+});
+
+test('two successes of one request are harmless only if they plainly set a status, and harmful if they hand something out', () => {
+  const prize = (status: string) => table('prizes', { status, amount: '50' });
+  const verdictOf = (name: string, given: Term) => {
+    const [history, run] = historyOf({ before: prize('won'), serial: prize('over'), actual: prize('over'), second: error('over') });
+    const answer: Answer = { value: { tuple: [{ atom: ':ok' }, given] } };
+    const giving = (one: Run): Run => ({
+      ...one,
+      answers: Object.fromEntries(Object.entries(one.answers).map(([side, old]) => [side, old === ok ? answer : old])),
+    });
+    return twoSuccesses(scenarioOf(recorded(name)), serializable({ ...history, runs: history.runs.map(giving) }, giving(run)) as Failed);
+  };
+  const row: Term = { struct: 'Shop.Prize', map: [[{ atom: ':amount' }, 50]] };
+  for (const name of ['cancel', 'close', 'publish', 'archive', 'mark_read', 'unfollow'])
+    assert.equal(verdictOf(name, row), 'harmless', name);
+  for (const given of [row, 1, 'over', [700_000_001, 50]]) assert.equal(verdictOf('collect', given), 'unclear');
+  assert.deepEqual([verdictOf('collect', 50), verdictOf('cancel', 50)], ['harmful', 'unclear']);
 });
 
 const votes = (count: number) => table('polls', { votes: `${count}` });
@@ -245,6 +267,18 @@ test('the stale read is the one before the switch, or one that the other call ov
   assert.equal(staleIn('a INSERT lines, b SELECT lines, b SELECT users, b INSERT parts, b COMMIT, a COMMIT'), 1);
   assert.equal(staleIn('a DELETE parts, b DELETE parts, b INSERT parts, a INSERT parts'), 0);
   assert.equal(staleIn('a SELECT users, a UPDATE items, b UPDATE items, b UPDATE bins, a UPDATE bins'), undefined);
+});
+
+test('a line that runs a whole transaction is not said to read', () => {
+  const messageOf = (read: string) => {
+    const steps = ['a', 'b'].flatMap((side) => [step(`${side} SELECT polls`, read)]);
+    steps.push(...['b', 'a'].flatMap((side) => [step(`${side} UPDATE polls`, 'vote:9'), step(`${side} COMMIT`, 'vote:9')]));
+    const failed = failureOf(lostVote);
+    const call = { kind: 'source', text: 'vote()' };
+    return describeFailure('schedule', { ...failed, run: { ...failed.run, steps } }, scenarioOf(call), { a: 'vote', b: 'vote' }).message;
+  };
+  assert.match(messageOf('vote:9'), /This line runs a transaction whose `SELECT polls` is stale by the time of `UPDATE polls`\.$/);
+  assert.match(messageOf('vote:5'), /What is read here is stale/);
 });
 
 test('a finding stands in the function that acts on the read, not in a getter or a caller', () => {

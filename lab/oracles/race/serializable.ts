@@ -3,6 +3,7 @@ import type { History, Run, Side } from '../../history/race';
 import { changesOf, writtenIn } from './changes';
 import { type Comparison, differences, observedText } from './differences';
 import { effectOf } from './effect';
+import { handsOut } from './handout';
 import { harmOf } from './harm';
 import { outcomesOf, sameKinds, sides } from './outcome';
 import { createHider } from './secrets';
@@ -50,7 +51,9 @@ export function serializable(history: History, run: Run): Verdict {
       harm: nearest.harm,
       ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
-      ...(bothSucceed && { bothSucceed: { refusals: refusals.flat(), isWinnerStored: ab[0]?.state !== ba[0]?.state } }),
+      ...(bothSucceed && {
+        bothSucceed: { refusals: refusals.flat(), isWinnerStored: ab[0]?.state !== ba[0]?.state, handsOut: handsOut(run, history) },
+      }),
     };
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');

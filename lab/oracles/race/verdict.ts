@@ -23,6 +23,8 @@ export interface Failed {
     readonly refusals: readonly string[];
     /** Whether the state shows which call came first. */
     readonly isWinnerStored: boolean;
+    /** Whether an answer is something that the changed row held, such as a code or an amount, rather than the row or its status. */
+    readonly handsOut: boolean;
   };
 }
 

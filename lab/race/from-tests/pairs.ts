@@ -4,7 +4,7 @@ import type { CallEvent, RecordedEvent } from './recording';
 
 /**
  * - `self`: a writing call, twice.
- * - `refused`: a writing call, and the test's next call, which returned an error.
+ * - `refused`: a writing call, and the test's next call, which was refused.
  * - `next`: a writing call, and the test's next writing call.
  */
 export type PairKind = 'self' | 'refused' | 'next';
@@ -39,7 +39,9 @@ interface Access {
   readonly tables: readonly string[];
 }
 
-export const nameOf = (call: CallEvent): string => `${call.module}.${call.function}/${call.arity}`;
+export const functionOf = (call: CallEvent): string => `${call.module}.${call.function}`;
+
+export const nameOf = (call: CallEvent): string => `${functionOf(call)}/${call.arity}`;
 
 export const titleOf = (call: CallEvent): string =>
   call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : nameOf(call);
@@ -54,10 +56,11 @@ function accessOf(sql: string): Access {
 const isRefused = (call: CallEvent) => typeof call.refusal === 'string';
 const skipReason = (call: CallEvent) => call.skipped ?? (call.statementCount > maxStatements ? 'too-many-statements' : undefined);
 
-/** `read` returns the content of a file of the recording. */
+/** `read` returns the content of a file of the recording. `knownWriters` are the functions whose code writes: `Shop.buy`. */
 export async function selectPairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
   read: (file: string) => string,
+  knownWriters: readonly string[] = [],
 ): Promise<Selection> {
   const statements = new Map<number, Access>();
   const lastWrites = new Map<string, CallEvent>();
@@ -77,7 +80,10 @@ export async function selectPairs(
 
   const touchesWrittenTable = (a: CallEvent, b: CallEvent) => {
     const written = accesses(a).flatMap(({ wrote, tables }) => (wrote ? tables : []));
-    return accesses(b).some(({ tables }) => tables.some((table) => written.includes(table)));
+    // A call that is refused by its struct has run no statement on that table.
+    const loaded = isRefused(b) ? (b.loads ?? []).map((name) => name.toLowerCase()) : [];
+    const touched = [...accesses(b).flatMap(({ tables }) => tables), ...loaded];
+    return touched.some((table) => written.includes(table));
   };
 
   /** Both calls start from the rows that `a` saw, so `b` must not name a row that was inserted later. */
@@ -113,7 +119,8 @@ export async function selectPairs(
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
     if (skipReason(a) || skipReason(b) || (nameOf(a) === nameOf(b) && a.arguments === b.arguments)) return;
     const kind = isRefused(b) ? 'refused' : 'next';
-    const key = `${kind} ${nameOf(a)} ${nameOf(b)} ${b.refusal ?? ''}`;
+    // Invalid input is refused without a statement too, and must not displace a refusal by the rows.
+    const key = `${kind} ${nameOf(a)} ${nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
     if (isSmallest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };
 
@@ -138,7 +145,9 @@ export async function selectPairs(
     const promise = kind === 'refused' ? 0 : (readsFirst ? 1 : 3) + (kind === 'self' ? 0 : 1);
     return Math.max(a.statementCount, b.statementCount) > manyStatements ? promise + 5 : promise;
   };
-  const ranked = [...best.values()].map((pair) => ({ pair, rank: rank(pair) }));
+  const canWrite = new Set([...writers, ...knownWriters]);
+  const candidates = [...best.values()].filter(({ b }) => !b.mayBeReader || canWrite.has(functionOf(b)));
+  const ranked = candidates.map((pair) => ({ pair, rank: rank(pair) }));
   ranked.sort((x, y) => x.rank - y.rank || (x.pair.key < y.pair.key ? -1 : 1));
 
   const pairs = ranked.map(({ pair }) => pair);

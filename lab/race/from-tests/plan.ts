@@ -34,7 +34,8 @@ export function planFromTests(testFiles: readonly string[], cwd: string): Planne
     progress('Recording the calls of mix test');
     const began = performance.now();
     const { output, columns, ...found } = await record(lab, database, recording, args);
-    const selection = await selectPairs(recording.events(), (name) => recording.read(name));
+    const writers = found.functions.flatMap(({ name, writes }) => (writes ? [name] : []));
+    const selection = await selectPairs(recording.events(), (name) => recording.read(name), writers);
     if (selection.tests === 0) throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
     progress(
       `Recorded ${selection.tests} ${selection.tests === 1 ? 'test' : 'tests'} in ${((performance.now() - began) / 1000).toFixed(1)} s`,

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Place } from '../../history/place';
 import type { SkipReason } from '../scenario';
 
-/** An outermost call of the application that changed rows or returned an error. */
+/** An outermost call of the application that changed rows or was refused. */
 export interface CallEvent {
   readonly type: 'call';
   /** The same for all calls of one test. */
@@ -17,8 +17,10 @@ export interface CallEvent {
   readonly arity: number;
   /** The library that made the call, as Ash calls a change. */
   readonly caller?: string | null;
-  /** The reason of an `{:error, reason}` result. */
+  /** The reason of an `{:error, reason}` result. Without a write also `false`, `raised`, or `no write` for a repeat of the last writing function. */
   readonly refusal?: string | null;
+  /** A getter or a validation would have ended like this too, so it is a refusal only if the function can write. */
+  readonly mayBeReader?: boolean;
   /** The first statements that it ran, whether each changed a row, and in which tables. */
   readonly statements: readonly { readonly id: number; readonly wrote: boolean; readonly tables?: readonly string[] | null }[];
   readonly statementCount: number;
@@ -40,6 +42,8 @@ export interface CallEvent {
   } | null;
   /** The integers and UUIDs among the arguments. */
   readonly identifiers: readonly string[];
+  /** The tables of the structs among the arguments. */
+  readonly loads?: readonly string[];
   /** The rows before the call: a file for each scratch database. */
   readonly snapshot: Readonly<Record<string, string>>;
   readonly size: number;

@@ -3,7 +3,7 @@ import { counted } from '../../../core/text/words';
 import type { Place } from '../../history/place';
 import { listed, type PublicFunction } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
-import { nameOf, type Pair, type Selection, titleOf } from './pairs';
+import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent } from './recording';
 import { clock, hasTimes, relativeTimes } from './times';
 
@@ -73,11 +73,13 @@ export function planOf(selection: Selection, { functions, writes: outside, table
     limits,
     optional: true,
     requiresWrite: kind !== 'self',
-    functions: [...new Set([...a.writers, ...b.writers])].map((name) => arities.get(name) ?? name),
+    // A call that its test refused writes here, or the scenario is skipped.
+    functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
+      (name) => arities.get(name) ?? (name === functionOf(b) ? nameOf(b) : name),
+    ),
   });
 
-  const exercised = new Set(selection.pairs.flatMap(({ a, b }) => [...a.writers, ...b.writers]));
-  const unexercised = listed(functions.filter(({ name, writes }) => writes && !exercised.has(name)));
+  const unexercised = listed(functions.filter(({ name, writes }) => writes && !seen.has(name)));
 
   // The name of a tenant's table starts with its schema.
   const isOwn = (table: string) => tables.includes(table.slice(table.indexOf('.') + 1));

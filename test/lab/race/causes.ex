@@ -1,6 +1,7 @@
 # Races that `--from-tests` must explain. A comment names the function whose finding stands at its line.
 defmodule Shop.Job do
   defstruct [:id, :name, :state, __meta__: %{state: :loaded, prefix: nil}]
+  def __schema__(:source), do: "jobs"
   def __schema__(:primary_key), do: [:id]
   def __schema__(:query_fields), do: [:id, :name, :state]
 
@@ -57,6 +58,12 @@ defmodule Shop do
       _ -> {:error, :assigned}
     end
   end
+
+  def adopt(job, name), do: if(job.name == "nobody", do: rename(job, name), else: {:error, :assigned}) # adopt
+  def award(job, name), do: job.name == "nobody" and match?({:ok, _}, rename(job, name)) # award
+  def rent(job, name), do: if(job.name == "nobody", do: rename(job, name), else: raise("rented")) # rent
+  def collect(job), do: if(job.state == "open", do: close(job), else: {:error, :closed}) # collect
+  defp rename(job, name), do: {:ok, one("UPDATE jobs SET name = $2 WHERE id = $1 RETURNING id", [job.id, name])}
 
   def log_in(id) do
     if token = one("SELECT token FROM logins_tokens WHERE id = $1", [id]) do # log_in

@@ -38,6 +38,20 @@ defmodule Netsplit.Record.Arguments do
 
   defp row(struct, _repo), do: struct
 
+  @doc "The tables from which detached arguments are loaded."
+  @spec tables(term) :: [String.t()]
+  def tables(%Row{schema: schema, options: options}) do
+    [Enum.join(List.wrap(options[:prefix]) ++ [schema.__schema__(:source)], ".")]
+  rescue
+    # The schema is not Ecto's.
+    _ -> []
+  end
+
+  def tables(%{} = map), do: tables(Map.values(map))
+  def tables([head | tail]), do: Enum.uniq(tables(head) ++ tables(tail))
+  def tables(tuple) when is_tuple(tuple), do: tables(Tuple.to_list(tuple))
+  def tables(_leaf), do: []
+
   @doc "Whether the arguments mean the same on another node: no process, port or table."
   @spec portable?(term) :: boolean
   def portable?(args), do: not Enum.any?(leaves(args, []), &(is_pid(&1) or opaque?(&1)))

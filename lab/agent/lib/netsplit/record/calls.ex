@@ -12,6 +12,7 @@ defmodule Netsplit.Record.Calls do
   alias Netsplit.Replay.Checked
 
   @key :netsplit_recorded_call
+  @last_write :netsplit_last_write
   @connections [Plug.Conn, Phoenix.LiveView.Socket, Phoenix.Socket, Absinthe.Resolution]
   @max_statements 200
 
@@ -82,15 +83,44 @@ defmodule Netsplit.Record.Calls do
 
     try do
       apply(body, args)
+    catch
+      :error, reason ->
+        with %{writers: []} = call <- Process.get(@key), do: declined(call, "raised")
+        :erlang.raise(:error, reason, __STACKTRACE__)
     else
       result ->
         call = Process.get(@key)
-        finish(call, refusal(result))
+        returned(call, result)
         Check.note(call, result)
         result
     after
       Process.delete(@key)
     end
+  end
+
+  defp returned(%{writers: []} = call, result) do
+    reason = refusal(result)
+
+    cond do
+      reason && call.repo -> finish(call, reason)
+      reason -> declined(call, reason)
+      result == false -> declined(call, "false")
+      Process.get(@last_write)[:function] == call.function -> declined(call, "no write")
+      true -> :ok
+    end
+  end
+
+  defp returned(call, result) do
+    if call.repo, do: Process.put(@last_write, Map.take(call, [:function, :repo]))
+    finish(call, refusal(result))
+  end
+
+  # It may be a refusal, or the answer of a getter. It matters only after a write, whose Repo
+  # serves if the call has decided on its arguments alone.
+  defp declined(%{function: {_, name}} = call, reason) do
+    with %{repo: repo} <- Process.get(@last_write),
+         false <- String.ends_with?(Atom.to_string(name), "?"),
+         do: finish(Map.merge(call, %{repo: call.repo || repo, unsure: true}), reason)
   end
 
   defp refusal(:error), do: "error"
@@ -194,8 +224,7 @@ defmodule Netsplit.Record.Calls do
 
   defp update(fun), do: with(%{} = call <- Process.get(@key), do: Process.put(@key, fun.(call)))
 
-  defp finish(%{writers: writers, repo: repo} = call, refusal)
-       when writers != [] or (refusal != nil and repo != nil) do
+  defp finish(call, refusal) do
     %{function: {module, name}, args: args} = call = save(call)
     check = call.check || %{statements: [], count: 0}
 
@@ -206,6 +235,7 @@ defmodule Netsplit.Record.Calls do
       function: Atom.to_string(name),
       arity: length(args),
       refusal: refusal,
+      mayBeReader: Map.has_key?(call, :unsure),
       caller: Writes.calling_library(),
       statements: Enum.reverse(call.statements ++ check.statements),
       statementCount: call.count + check.count,
@@ -218,8 +248,6 @@ defmodule Netsplit.Record.Calls do
     Enum.each(call.writers, &Log.note_called(elem(&1, 0)))
     Writes.finished(call.writes)
   end
-
-  defp finish(_call, _refusal), do: :ok
 
   defp arguments(args, check) do
     all = [args, check[:args]]
@@ -236,6 +264,7 @@ defmodule Netsplit.Record.Calls do
         %{
           arguments: Log.store(:erlang.term_to_binary(checked(args, check))),
           identifiers: Arguments.identifiers(all),
+          loads: Arguments.tables(args),
           argumentsText: Arguments.source(args),
           check: check && describe(check)
         }
