@@ -18,7 +18,10 @@ const [a, b, c, d] = ['a', 'b', 'c', 'd'].map(nodeName);
 function diagnose(output: string): Diagnosis & { readonly ids: readonly string[] } {
   assert.doesNotMatch(output, new RegExp(`${cookie}|cookie_of_the_cut|api-key|warning:`));
   const { status, stdout, stderr } = netsplit(['-', '--no-project', '--format', 'json'], output);
-  assert.match(stderr, /^netsplit: (?:No cause found in the running cluster|.*\d causes?)\.\n$/);
+  assert.match(
+    stderr,
+    /^netsplit: (?:No cause found in the running cluster\. Checked \d of \d nodes? that the probe saw.*|.*\d causes?)\.\n$/,
+  );
   const diagnosis: Diagnosis = JSON.parse(stdout);
   assert.equal(status, diagnosis.causes.length > 0 ? 1 : 0);
   return { ...diagnosis, ids: diagnosis.causes.filter(({ likelihood }) => likelihood !== 'possible').map(({ id }) => id) };

@@ -107,8 +107,9 @@ test('SQL', async (t) => {
   });
 
   const insertUniqueJob = async (lock: string) => {
-    writeProject({ 'deps/ecto_sql/lib/oban.ex': oban(lock) }, root);
-    return netsplit(root, ['race', '--call', 'Oban.insert(Shop.Repo, "k")'], { env });
+    const jobs = 'defmodule Jobs do def add(key), do: Oban.insert(Shop.Repo, key) end';
+    writeProject({ 'deps/ecto_sql/lib/oban.ex': oban(lock), 'lib/jobs.ex': jobs }, root);
+    return netsplit(root, ['race', '--call', 'Jobs.add("k")'], { env });
   };
 
   await t.test('Oban takes the lock of a unique job in testing mode', async () => {

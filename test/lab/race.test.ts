@@ -104,7 +104,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
     assert.equal(fixed.status, 0, fixed.stderr);
     assert.match(
       fixed.stdout,
-      /^No findings\. 1 scenario, \d+ schedules: 1 passed\.\nCovered .* 2 forced switches, on two nodes and on one node\.\nNot covered: /,
+      /^No findings\. 1 scenario, \d+ schedules: 1 passed\.\nRaced 1 of the application's 3 functions that write\.\nCovered .* 2 forced switches, on two nodes and on one node\.\nNot covered: /,
     );
     writeProject({ 'lib/bank.ex': bank(lostUpdate) }, root);
   });
