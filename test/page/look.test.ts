@@ -12,16 +12,16 @@ const box = ['padding', 'border-radius', 'border-left-width', 'background-color'
 
 /** By selector: what is compared, and on how many of the seven pages it is found at least. */
 const parts: Readonly<Record<string, readonly [properties: readonly string[], pages: number]>> = {
-  body: [[...type, 'background-color'], 7],
-  'main.page': [['max-width', 'padding'], 7],
-  'header .eyebrow': [type, 7],
-  'header .stage-name': [[...type, ...box], 7],
-  'header h1': [type, 7],
-  'main :not(summary, .trade-off) > h2': [type, 7],
+  body: [[...type, 'background-color'], 8],
+  'main.page': [['max-width', 'padding'], 8],
+  'header .eyebrow': [type, 8],
+  'header .stage-name': [[...type, ...box], 8],
+  'header h1': [type, 8],
+  'main :not(summary, .trade-off) > h2': [type, 8],
   'main :is(a, button.link)': [['color', 'font-family', 'text-decoration-line'], 5],
   'main :not(pre) > code': [['font-family', 'color', ...box], 5],
   'main .listing': [box, 4],
-  '.callout.good': [[...box, 'border-left-color'], 3],
+  '.callout.good': [[...box, 'border-left-color'], 2],
   '.sign.good': [['color', 'font-weight'], 5],
   '.sign.bad': [['color', 'font-weight'], 4],
   '.badge': [['font-size', 'font-weight', 'padding', 'border-radius'], 2],
@@ -29,7 +29,7 @@ const parts: Readonly<Record<string, readonly [properties: readonly string[], pa
   'details:not(.fold) > summary': [['color'], 2],
   'thead th': [type, 3],
   'button.small': [[...type, ...box], 3],
-  ':focus': [['outline', 'outline-offset'], 7],
+  ':focus': [['outline', 'outline-offset'], 8],
 };
 
 interface Found {

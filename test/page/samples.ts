@@ -84,6 +84,7 @@ export const samples = {
   review: (opening) => openStatic(reviewHtml(reviewOf('examples/election')), opening),
   diagnosis: scripted('diagnosis', { format: diagnosisFormat, investigation, root: 'file:///shop', logs: { '': 'file:///app.log' } }),
   race: scripted('race', { ...shownRace, outdated }),
+  'passed race': scripted('race', passedRace),
   drill: scripted('drill', { format: drillFormat, root: 'file:///shop', item: 'drill', picture, outdated }),
   'drill file': (opening) =>
     openStatic(
