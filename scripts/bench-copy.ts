@@ -7,11 +7,11 @@ import { labEnv, mixExs, writeProject } from '../test/support/lab';
 import { timedNetsplit } from './timed';
 
 const limit = 1.3;
-const rounds = 3;
 
+/** `rounds` follow the first run. A drill is long, and mostly waits. */
 const commands = {
-  race: ['race', '--call', 'Shop.add()', '--observe', 'Shop.count()'],
-  drill: ['drill', '--scenario', 'replace'],
+  race: { args: ['race', '--call', 'Shop.add()', '--observe', 'Shop.count()'], rounds: 3 },
+  drill: { args: ['drill', '--scenario', 'replace'], rounds: 1 },
 };
 
 /** `ignored` is a line of `.gitignore`. */
@@ -36,7 +36,9 @@ function project(ignored: string, count: number, bytes: number, fileOf: (index: 
 
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 
-export async function measureCopies(print: (line: string) => void): Promise<boolean> {
+/** `only` names one of the commands. */
+export async function measureCopies(only: string | undefined, print: (line: string) => void): Promise<boolean> {
+  assert.ok(only === undefined || only in commands, 'Name race or drill.');
   const projects = Object.entries({
     nothing: project('', 0, 0, String),
     '40,000 files in 400 folders': project('/venv', 40_000, 200, (index) => `venv/${index % 400}/${index}.py`),
@@ -45,7 +47,8 @@ export async function measureCopies(print: (line: string) => void): Promise<bool
   });
   let isWithinLimit = true;
   print(`| Command | Ignored | First run | Later runs |\n${'| --- '.repeat(4)}|`);
-  for (const [name, args] of Object.entries(commands)) {
+  for (const [name, { args, rounds }] of Object.entries(commands)) {
+    if (only !== undefined && only !== name) continue;
     const seconds = async (cwd: string) => {
       const run = await timedNetsplit(args, cwd, labEnv);
       assert.ok(run.status === 0 || run.status === 1, run.stderr);
