@@ -155,8 +155,12 @@ const products = [
   { entry: 'cli/src/check/main.ts', outfile: 'dist/check.js', options: script, bytecode: true },
   { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: script },
   { entry: 'lab/index.ts', outfile: 'dist/lab.js', options: commonjs },
-  { entry: 'cli/src/parser-thread.ts', outfile: 'dist/parser-thread.js', options: script },
-  { entry: 'cli/src/server.ts', outfile: 'dist/server.js', options: { ...everywhere, format: 'iife', supported: script.supported } },
+  { entry: 'cli/src/lint/parser-thread-main.ts', outfile: 'dist/parser-thread.js', options: script },
+  {
+    entry: 'cli/src/start-for-editors.ts',
+    outfile: 'dist/server.js',
+    options: { ...everywhere, format: 'iife', supported: script.supported },
+  },
   { entry: 'client/src/main.ts', outfile: 'dist/client.js', options: { ...everywhere, external: ['vscode'] } },
   { entry: 'client/webview/main.ts', outfile: 'dist/webview.js', options: { ...browser, format: 'iife' } },
 ];
@@ -174,7 +178,7 @@ export async function buildProducts() {
     }),
   );
   writeFileSync(path.join(root, licenses), licensesOf(inputs.flat()));
-  const { writeBytecode } = await importTypeScript('cli/src/bytecode.ts');
+  const { writeBytecode } = await importTypeScript('cli/src/process/bytecode.ts');
   const compiled = present.flatMap(({ outfile, bytecode }) =>
     bytecode ? path.relative(root, writeBytecode(path.join(root, outfile))) : [],
   );

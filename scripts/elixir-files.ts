@@ -4,7 +4,7 @@ import { isElixir } from '../core/project/manifests';
 import { createAround } from '../core/workspace/around';
 import { textOf } from '../core/workspace/files';
 import { walk } from '../core/workspace/walk';
-import { disk, slashed } from '../server/src/disk.node';
+import { disk, slashed } from '../host/disk';
 
 export interface ElixirFile {
   /** Relative to the place. */

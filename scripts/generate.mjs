@@ -35,7 +35,7 @@ const files = new Map([
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', `# Rules\n\n${table()}\n\n${['race', 'drill'].map(reportedBy).join('')}Retired: ${links(retiredRules)}.\n`],
   ['docs/cli.md', cliPage()],
-  ['cli/src/names.ts', formatted('names.ts', namesSource())],
+  ['cli/src/options/known-names.ts', formatted('names.ts', namesSource())],
   ['docs/recipes.md', recipesPage()],
   ['docs/snippets.md', snippetsPage(snippets)],
   ['snippets/elixir.code-snippets', formatted('snippets.json', JSON.stringify(snippets))],

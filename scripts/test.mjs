@@ -69,7 +69,7 @@ if (chosen.some((suite) => suite.needsExtension)) {
 // A whole run starts hundreds of processes from these bundles, and each would compile its own. For a few files it does not pay.
 const usesBytecode = filters.length === 0;
 if (usesBytecode) {
-  const { writeBytecode } = await importTypeScript('cli/src/bytecode.ts');
+  const { writeBytecode } = await importTypeScript('cli/src/process/bytecode.ts');
   const written = ['dist/commands.js', 'dist/server.js'].map((bundle) => writeBytecode(path.join(root, bundle)));
   // Users do not get these, so a benchmark must not find them.
   process.on('exit', () => {
@@ -99,7 +99,7 @@ async function run(some, concurrency) {
   const limits = [`--test-timeout=${minutes * 60_000}`, `--test-concurrency=${concurrency}`];
   // V8's helper threads can keep a process from ending that has passed all its tests: https://github.com/nodejs/node/issues/54918.
   const flags = ['--single-threaded'];
-  // As in cli/src/v8-flags.ts, but more so: most of these processes end before optimised code is worth its price.
+  // As in cli/src/process/v8-flags.ts, but more so: most of these processes end before optimised code is worth its price.
   const node = Number.parseInt(process.versions.node, 10);
   const optimiseLate = node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000';
   if (node <= 24) flags.push('--wasm-tiering-budget=2000000000', '--no-turbo-inlining', optimiseLate);

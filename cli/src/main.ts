@@ -3,10 +3,10 @@ import { didYouMean } from '../../core/text/nearest';
 import type { Command } from './commands/command';
 import { commands, help } from './commands/index';
 import { Failure } from './failure';
-import type { ExitStatus, Host } from './host';
-import { runAsProcess } from './process';
-import { readTool } from './tool';
-import { tuneForCommands } from './v8-flags';
+import { readTool } from './output/tool-info';
+import { runAsProcess } from './process/run-command';
+import { tuneForCommands } from './process/v8-flags';
+import type { ExitStatus, Host } from './terminal/host';
 
 /** What other tools call a command. */
 const usualNames: ReadonlyMap<string, string> = new Map([

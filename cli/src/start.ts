@@ -1,7 +1,7 @@
 /** Where the command line starts. `check` has a bundle of its own, which loads faster. */
 import path from 'node:path';
-import { runBundle } from './bytecode';
-import { restartUnderLimit } from './memory-limit';
+import { runBundle } from './process/bytecode';
+import { restartUnderLimit } from './process/memory-limit';
 
 // A reader that has seen enough, such as `head`, is no failure.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {

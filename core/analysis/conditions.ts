@@ -2,13 +2,13 @@
 
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
-import { type Code, onceInCode } from './code';
-import { type Answer, does, keyOf, onEveryWayTo, placeOf, type Spot, stepAt } from './linking';
-import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './local-caches';
-import { isRunByOneServer } from './one-writer';
-import { isLockedByCallers } from './protection';
-import { isAskedByNoRequest } from './request-state';
-import { isBeside } from './role';
+import { type Answer, does, keyOf, onEveryWayTo, placeOf, type Spot, stepAt } from './calls/call-graph';
+import { isLockedByCallers } from './processes/mutual-exclusion';
+import { isBeside } from './sources/file-role';
+import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
+import { isAskedByNoRequest } from './stores/request-state';
+import { isRunByOneServer } from './stores/single-writer';
+import { type Code, onceInCode } from './summaries/project-code';
 
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }

@@ -1,8 +1,8 @@
 /** From the triggers of all rules: which rules can speak about a text, before it is parsed. */
 
-import { depth } from '../analysis/linking';
-import { functionsIn, withoutProse } from '../analysis/outline';
-import type { SourceFile } from '../analysis/sources';
+import { depth } from '../analysis/calls/call-graph';
+import type { SourceFile } from '../analysis/sources/project-sources';
+import { functionsIn, withoutProse } from '../analysis/sources/text-outline';
 import { onceFor } from '../elixir/facts';
 import type { ProjectFacts } from '../project/project';
 import type { Rule, Unparsed } from './rule';

@@ -13,8 +13,8 @@
  * Nothing else lowers a finding. In particular it does not matter whether anything calls the function: code is written before it is called.
  */
 
-import { isLocalLock } from '../analysis/otp-locks';
-import { roleOf } from '../analysis/role';
+import { roleOf } from '../analysis/sources/file-role';
+import { isLocalLock } from '../analysis/values/lock-arguments';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';

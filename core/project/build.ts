@@ -1,8 +1,8 @@
 /** Texts and facts of a project's files → what its cluster is. */
 
-import { type Code, codeOf } from '../analysis/code';
-import { defineSearch, wholeText } from '../analysis/questions';
-import type { Recorder, Sources } from '../analysis/source-file';
+import { defineSearch, wholeText } from '../analysis/sources/file-queries';
+import type { Recorder, Sources } from '../analysis/sources/source-file';
+import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
 import { readLock } from '../libraries/versions';

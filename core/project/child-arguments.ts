@@ -1,6 +1,6 @@
 /** What supervisors pass to their children. */
 
-import { acrossFiles, type Makeup, makeupOf, merged } from '../analysis/makeup';
+import { acrossFiles, type Makeup, makeupOf, merged } from '../analysis/calls/value-composition';
 import { exprsAt, type FileFacts } from '../elixir/facts';
 import { childrenIn } from './children';
 import type { ProjectFacts } from './project';

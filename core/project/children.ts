@@ -1,6 +1,6 @@
 /** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
 
-import { branchEndsOf, definitionsOf } from '../analysis/values';
+import { branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
 import { type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
 import { keywordValue, pairsOf } from '../elixir/ir';

@@ -1,8 +1,8 @@
 /** `config/*.exs` → settings in the order in which Mix applies them. */
 
-import { evaluate } from '../analysis/evaluation/evaluate';
-import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/evaluation/value';
-import type { SourceFile } from '../analysis/sources';
+import type { SourceFile } from '../analysis/sources/project-sources';
+import { evaluate } from '../analysis/values/evaluation/evaluate';
+import { type Entry, entriesOf, environmentMark, keyOf, optionsOf, templateOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, type FileFacts, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { directoryOf, normalisePath } from '../text/paths';

@@ -1,11 +1,11 @@
 /** What the code of a project says of its cluster, gathered from the files that have the words for it. */
 
-import { type Code, onceForName } from '../analysis/code';
-import { evaluate } from '../analysis/evaluation/evaluate';
-import { textOf } from '../analysis/evaluation/value';
-import { isExempt, isLocalLock } from '../analysis/otp-locks';
-import { isBeside } from '../analysis/role';
-import { lastPart } from '../analysis/sources';
+import { isBeside } from '../analysis/sources/file-role';
+import { lastPart } from '../analysis/sources/project-sources';
+import { type Code, onceForName } from '../analysis/summaries/project-code';
+import { evaluate } from '../analysis/values/evaluation/evaluate';
+import { textOf } from '../analysis/values/evaluation/value';
+import { isExempt, isLocalLock } from '../analysis/values/lock-arguments';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
 import { functionsThat, namesOf, splitName } from '../libraries/functions';
 import { contains, type Place, type Range } from '../text/positions';

@@ -1,8 +1,8 @@
 /** Mix's environments: which of them an expression can run in, by the branches around it and the name of its file. */
 
-import { evaluate } from '../analysis/evaluation/evaluate';
-import { optionsOf, textOf } from '../analysis/evaluation/value';
-import { roleOf } from '../analysis/role';
+import { roleOf } from '../analysis/sources/file-role';
+import { evaluate } from '../analysis/values/evaluation/evaluate';
+import { optionsOf, textOf } from '../analysis/values/evaluation/value';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
 import type { Case, Clause, Cond, Expr } from '../elixir/ir';
 import type { Environment } from './project';

@@ -1,6 +1,6 @@
 /** Files that say what a project is: which they are, and those that are not Elixir as files that findings may stand in. */
 import { Lexer } from 'yaml';
-import { isFetchedOrBuilt } from '../analysis/role';
+import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import type { Comment, FileFacts } from '../elixir/facts';
 
 const notDeployed =

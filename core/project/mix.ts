@@ -1,8 +1,8 @@
 /** `mix.exs` and `mix.lock` → the application, its dependencies with locked versions, its releases. */
 
-import { evaluate } from '../analysis/evaluation/evaluate';
-import { type Entry, entriesOf, lookUp, optionsOf, textOf, type Value } from '../analysis/evaluation/value';
-import { branchEndsOf, clausesCalledBy, definitionsOf, reachedFrom } from '../analysis/values';
+import { branchEndsOf, clausesCalledBy, definitionsOf, reachedFrom } from '../analysis/values/data-flow';
+import { evaluate } from '../analysis/values/evaluation/evaluate';
+import { type Entry, entriesOf, lookUp, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
 import type { FileFacts, FunctionDef, ModuleDef } from '../elixir/facts';
 import { groupBy } from '../elixir/facts';
 import { children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';

@@ -1,6 +1,6 @@
 /** What the configured node names say about how many nodes run a project. */
 
-import { textOf } from '../analysis/evaluation/value';
+import { textOf } from '../analysis/values/evaluation/value';
 import type { ProjectFacts } from './project';
 
 const baseNameOf = (node: string | undefined): string | undefined => node?.split('@')[0];

@@ -1,8 +1,8 @@
 /** Processes that a supervisor starts on demand: the children of `start_child`. */
 
-import type { Code } from '../analysis/code';
-import { parameterOf } from '../analysis/summary';
-import { definitionOf, resultsOf } from '../analysis/values';
+import type { Code } from '../analysis/summaries/project-code';
+import { parameterOf } from '../analysis/summaries/summary';
+import { definitionOf, resultsOf } from '../analysis/values/data-flow';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { keywordValue } from '../elixir/ir';

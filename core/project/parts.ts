@@ -1,8 +1,8 @@
 /** Finds the distributed parts of a project in the ways that the files of the libraries name. The review and the hover both ask here. */
 
-import { type Code, partsOf } from '../analysis/code';
-import { isLocalLock } from '../analysis/otp-locks';
-import { roleOf } from '../analysis/role';
+import { roleOf } from '../analysis/sources/file-role';
+import { type Code, partsOf } from '../analysis/summaries/project-code';
+import { isLocalLock } from '../analysis/values/lock-arguments';
 import { callsTo, collect, type FileFacts } from '../elixir/facts';
 import { type Expr, isAtom } from '../elixir/ir';
 import { libraryFunctionOf, splitName } from '../libraries/functions';

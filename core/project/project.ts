@@ -1,7 +1,7 @@
 /** What is known of a project beyond one file: types. Built by `build.ts` from texts and facts. */
 
-import type { Code } from '../analysis/code';
-import type { Value } from '../analysis/evaluation/value';
+import type { Code } from '../analysis/summaries/project-code';
+import type { Value } from '../analysis/values/evaluation/value';
 import type { Expr } from '../elixir/ir';
 import type { Read } from '../incremental/reads';
 import { compareVersions } from '../libraries/versions';

@@ -1,11 +1,11 @@
 /** Places where code starts or uses a module, with what they give it. */
 
-import { type Find, partsOf, type Words } from '../analysis/code';
-import { optionsIn } from '../analysis/evaluation/evaluate';
-import { originsOf } from '../analysis/origins';
-import { sourceOf } from '../analysis/sources';
-import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values';
-import { visibleNodesBehind } from '../analysis/visible-nodes';
+import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
+import { sourceOf } from '../analysis/sources/project-sources';
+import { type Find, partsOf, type Words } from '../analysis/summaries/project-code';
+import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/data-flow';
+import { optionsIn } from '../analysis/values/evaluation/evaluate';
+import { originsOf } from '../analysis/values/origins';
 import { collect, type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
 import { type Expr, isAtom, keywordValue, pairsOf } from '../elixir/ir';
 import { cacheStart } from '../libraries/cachex';

@@ -1,6 +1,6 @@
 /** The files of a project that are not Elixir, each read by the parser of its format. */
 
-import type { Recorder } from '../analysis/source-file';
+import type { Recorder } from '../analysis/sources/source-file';
 import { withLazy } from '../incremental/reads';
 import { lockError } from './lock-syntax';
 import { kindOf, type ManifestKind } from './manifests';

@@ -1,8 +1,8 @@
 /** libcluster's topologies in one file, wherever they stand: configuration, a variable, an attribute, a child of a supervisor. */
 
-import { evaluate } from '../analysis/evaluation/evaluate';
-import { entriesOf, type ListValue, optionsOf, type Value } from '../analysis/evaluation/value';
-import { roleOf } from '../analysis/role';
+import { roleOf } from '../analysis/sources/file-role';
+import { evaluate } from '../analysis/values/evaluation/evaluate';
+import { entriesOf, type ListValue, optionsOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';

@@ -1,6 +1,6 @@
 /** What the files of a project and of its path dependencies say about its cluster. */
 
-import { roleOf } from '../analysis/role';
+import { roleOf } from '../analysis/sources/file-role';
 import type { FileFacts } from '../elixir/facts';
 import { stringValue } from '../elixir/ir';
 import { fullMeshLimit, meshConnections } from '../libraries/erlang';

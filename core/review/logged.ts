@@ -1,6 +1,6 @@
 /** Values that only go into logs and metrics, so that a wrong one changes nothing that the nodes do. */
 
-import { bindingAt, usesOf } from '../analysis/bindings';
+import { bindingAt, usesOf } from '../analysis/values/bindings';
 import { ancestorsOf, type FileFacts } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { contains, type Place } from '../text/positions';

@@ -1,8 +1,8 @@
 /** Components that hold nothing in production, as far as the files show. In doubt, a component counts as used. */
 
-import { type Code, partsOf } from '../analysis/code';
-import { roleOf } from '../analysis/role';
-import { lastPart } from '../analysis/sources';
+import { roleOf } from '../analysis/sources/file-role';
+import { lastPart } from '../analysis/sources/project-sources';
+import { type Code, partsOf } from '../analysis/summaries/project-code';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../elixir/facts';
 import { type Alias, type Call, type Expr, isAtom, keywordValue } from '../elixir/ir';
 import { splitName } from '../libraries/functions';

@@ -1,7 +1,7 @@
 /** Calls and names that reach across nodes: which primitive of distributed Elixir stands at a place. */
 
-import { definitionOf } from '../analysis/values';
-import { countOf } from '../analysis/visible-nodes';
+import { countOf } from '../analysis/nodes/visible-nodes';
+import { definitionOf } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Call, Expr, Tuple } from '../elixir/ir';
 import { argumentOf, isUsed, splitName } from '../libraries/functions';

@@ -1,10 +1,10 @@
 /** A quorum where it is computed or compared with: what it takes for each size of the cluster, and what that tolerates. */
 
-import { countsAbsent, decidesForNodes } from '../analysis/counted-nodes';
-import { numberOf } from '../analysis/evaluation/evaluate';
-import { actualTotal, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/quorum';
-import type { HalfBased, Need } from '../analysis/quorum-comparison';
-import { visibleNodesOf } from '../analysis/visible-nodes';
+import { countsAbsent, decidesForNodes } from '../analysis/nodes/counted-nodes';
+import { actualTotal, namedQuorumsIn, needsOnly, quorumComparisonsIn, shortName } from '../analysis/nodes/quorum';
+import type { HalfBased, Need } from '../analysis/nodes/quorum-comparison';
+import { visibleNodesOf } from '../analysis/nodes/visible-nodes';
+import { numberOf } from '../analysis/values/evaluation/evaluate';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { isSize, type QuorumRow, quorumTable, visibleNodesCaveat } from '../libraries/quorum';

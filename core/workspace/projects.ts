@@ -1,8 +1,8 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
-import { isFetchedOrBuilt } from '../analysis/role';
-import type { Recorder } from '../analysis/source-file';
-import { noSources, type SourceFile, type Sources } from '../analysis/sources';
+import { isFetchedOrBuilt } from '../analysis/sources/file-role';
+import { noSources, type SourceFile, type Sources } from '../analysis/sources/project-sources';
+import type { Recorder } from '../analysis/sources/source-file';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
 import { isElixir, isProjectFile, kindOf } from '../project/manifests';

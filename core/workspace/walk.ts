@@ -1,5 +1,5 @@
 /** Which files below a folder are the user's own: neither fetched nor built, nor left out by a `.gitignore`. */
-import { isFetchedOrBuilt } from '../analysis/role';
+import { isFetchedOrBuilt } from '../analysis/sources/file-role';
 import { onceFor } from '../elixir/facts';
 import { ignoreFileMatcher, type Matcher } from '../text/globs';
 import type { Around } from './around';

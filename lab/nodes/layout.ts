@@ -2,10 +2,11 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
+import { isWithin } from '../../host/paths';
 import type { Environment } from './child';
 import { large } from './listing';
 import type { Mirror } from './mirror';
-import { isWithin, resolved } from './paths';
+import { resolved } from './paths';
 import { encodeTerm } from './protocol';
 import { withoutRepository } from './repository';
 import type { Run } from './run';

@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { createMatcher, ignoreFileMatcher, type Matcher } from '../../core/text/globs';
-import { ancestorsOf, isWithin } from './paths';
+import { isWithin, upwards } from '../../host/paths';
 
 export type Entry =
   | { readonly kind: 'directory' }
@@ -98,7 +98,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
   }
 
   for (const root of roots) {
-    for (const directory of ancestorsOf(root).reverse()) entries.set(directory, { kind: 'directory' });
+    for (const directory of upwards(root).slice(1).reverse()) entries.set(directory, { kind: 'directory' });
     // What a link leads to is not part of the repository.
     const isHeavy = linked.includes(root) && !selection.isWhole(root) && isLarge(weigh(root));
     if (isHeavy) leftOut.add(root);
@@ -134,7 +134,7 @@ function rulesIn(directory: string, file: string): readonly Rules[] {
 
 /** The innermost first. Those that ignore the root itself do not apply inside it. */
 function rulesAbove(root: string): readonly Rules[] {
-  const directories = [root, ...ancestorsOf(root)];
+  const directories = upwards(root);
   const top = directories.findIndex((directory) => existsSync(path.join(directory, '.git')));
   const files = directories.slice(1, top + 1).flatMap((directory) => rulesIn(directory, '.gitignore'));
   const all = [...files, ...rulesIn(directories[top] ?? root, '.git/info/exclude'), usualRules];

@@ -4,10 +4,11 @@
  */
 import { existsSync, lstatSync, mkdirSync, readFileSync, readlinkSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { isWithin } from '../../host/paths';
 import { copyEntries } from './copy';
 import { digest, entriesOf, remove } from './directories';
 import { type Entry, type Listing, listFiles } from './listing';
-import { isWithin, outOf, resolved } from './paths';
+import { outOf, resolved } from './paths';
 
 /** What a project is compiled from. Paths are real. */
 export interface Sources {

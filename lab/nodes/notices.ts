@@ -1,9 +1,10 @@
 /** Tells the user what the nodes' copies lack, and why copying is slow. */
 import path from 'node:path';
 import { enumerated } from '../../core/text/words';
+import { isWithin } from '../../host/paths';
 import { large } from './listing';
 import type { Mirror } from './mirror';
-import { isWithin, resolved } from './paths';
+import { resolved } from './paths';
 import { event } from './protocol';
 import type { Run } from './run';
 import type { Vm } from './vm';

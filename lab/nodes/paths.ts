@@ -1,16 +1,7 @@
 /** Absolute paths, and their counterparts in a tree: a directory that has files under their whole real paths. */
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-
-export function isWithin(directory: string, file: string): boolean {
-  return file === directory || file.startsWith(directory === '/' ? '/' : `${directory}/`);
-}
-
-/** The innermost first. */
-export function ancestorsOf(file: string): string[] {
-  const parent = path.dirname(file);
-  return parent === file ? [] : [parent, ...ancestorsOf(parent)];
-}
+import { isWithin } from '../../host/paths';
 
 /** The real path that a path in the tree stands for. Another path stays as it is. */
 export function outOf(tree: string, file: string): string {

@@ -1,14 +1,14 @@
 /** The user's git repository: `mix.exs` and the configuration often ask it for a version. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { upwards } from '../../host/paths';
 import { digest, remove } from './directories';
 import type { Mirror } from './mirror';
-import { ancestorsOf } from './paths';
 import type { Run } from './run';
 
 /** The top directory of the repository that holds `directory`. */
 export function repositoryOf(directory: string): string | undefined {
-  return [directory, ...ancestorsOf(directory)].find((each) => existsSync(path.join(each, '.git')));
+  return upwards(directory).find((each) => existsSync(path.join(each, '.git')));
 }
 
 /** Set inside a git hook, they would lead git from a copy to the user's repository. */

@@ -2,10 +2,11 @@
 import { existsSync, statSync } from 'node:fs';
 import { mkdtemp, readdir, symlink } from 'node:fs/promises';
 import path from 'node:path';
+import { isWithin, upwards } from '../../host/paths';
 import { copyEntries } from './copy';
 import { entriesOf, remove } from './directories';
 import { type Entry, listFiles } from './listing';
-import { ancestorsOf, isWithin, outOf } from './paths';
+import { outOf } from './paths';
 import type { Project } from './project';
 import type { Run } from './run';
 
@@ -65,7 +66,7 @@ async function entriesFor({ signal }: Run, { layout, whole, applications }: Proj
   // `:code.priv_dir/1` is the sibling of `ebin`, and a NIF or another program must find the node's own there too.
   for (const { directory, ebin } of applications) {
     const library = path.dirname(outOf(mirror, ebin));
-    for (const each of [library, ...ancestorsOf(library)].reverse()) entries.set(each, { kind: 'directory' });
+    for (const each of upwards(library).reverse()) entries.set(each, { kind: 'directory' });
     const priv = path.join(directory, 'priv');
     if (existsSync(mirror + priv)) entries.set(path.join(library, 'priv'), { kind: 'link', target: priv });
   }

@@ -1,4 +1,4 @@
-/** cli/src/names.ts: what `check` knows of the other commands, whose code is not in its bundle. */
+/** cli/src/options/known-names.ts: what `check` knows of the other commands, whose code is not in its bundle. */
 import { commands } from '../../cli/src/commands/index';
 import { hypotheses } from '../../design/investigate/causes';
 

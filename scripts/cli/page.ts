@@ -1,8 +1,8 @@
 /** docs/cli.md: what the commands share, from `shared.md`, then the help of each. */
 import { readFileSync } from 'node:fs';
 import { commands, help } from '../../cli/src/commands/index';
-import { flagsAndStatus, sharedFlags } from '../../cli/src/flags';
 import { formatNames } from '../../cli/src/format/formats';
+import { flagsAndStatus, sharedFlags } from '../../cli/src/options/shared-flags';
 
 /** It stands once on the page, with the defaults of all four commands. */
 const sharedPart = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+\n\n/m;

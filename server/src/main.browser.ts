@@ -1,7 +1,7 @@
 /** The server as a Web Worker. */
 import { BrowserMessageReader, BrowserMessageWriter, createConnection } from 'vscode-languageserver/browser';
+import { refusingAfterShutdown } from './protocol/shutdown';
 import { startServer } from './server';
-import { refusingAfterShutdown } from './shutdown';
 
 declare const self: ConstructorParameters<typeof BrowserMessageReader>[0];
 

@@ -1,9 +1,9 @@
 /** The server as a process: `--stdio` for any editor (also without an argument), `--node-ipc` from VS Code, `--socket=N`, `--pipe=NAME`. */
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
 import { URI, Utils } from 'vscode-uri';
-import { disk } from './disk.node';
+import { disk } from '../../host/disk';
+import { refusingAfterShutdown } from './protocol/shutdown';
 import { startServer } from './server';
-import { refusingAfterShutdown } from './shutdown';
 
 if (!process.argv.some((argument) => /^--(stdio|node-ipc|socket|pipe)(=|$)/.test(argument))) process.argv.push('--stdio');
 

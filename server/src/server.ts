@@ -17,7 +17,7 @@ import {
 } from 'vscode-languageserver';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
-import { isFetchedOrBuilt } from '../../core/analysis/role';
+import { isFetchedOrBuilt } from '../../core/analysis/sources/file-role';
 import { createExtractor, type Extract } from '../../core/elixir/extract';
 import { isElixir as isElixirFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules/index';
@@ -42,24 +42,24 @@ import {
   type WorkspaceSummary,
 } from '../../core/workspace/protocol';
 import { createWorkspace } from '../../core/workspace/workspace';
-import { createAnswers, isElixir } from './answers';
-import { clusterFactsAt } from './cluster-facts';
-import { createConfigurationErrors } from './configuration-errors';
-import * as convert from './convert';
-import { createDiagnostics } from './diagnostics';
-import { createEvidence } from './evidence';
-import { detailOf, guard } from './failures';
-import { createFiles } from './files';
-import { drillsIn, racesIn } from './lab-files';
-import { createLinting } from './linting';
-import { createPullOffer, pullOptions } from './pull-offer';
-import { reviewAt } from './review';
-import { semanticTokensOf } from './semantic-tokens';
-import { askedSettings, givenSettings, parseSettings } from './settings';
-import { afterShutdown } from './shutdown';
-import { supportOf } from './support';
-import { placeOf, uriOf } from './uris';
-import { createWorkspaceFiles } from './workspace-files';
+import { createConfigurationErrors } from './diagnostics/configuration-errors';
+import { createDiagnostics } from './diagnostics/open-documents';
+import { createPullOffer, pullOptions } from './diagnostics/pull-offer';
+import { createLinting } from './document/linting';
+import { createAnswers, isElixir } from './document/requests';
+import { semanticTokensOf } from './document/semantic-tokens';
+import * as convert from './document/to-protocol';
+import { createFiles } from './files/open-files';
+import { createWorkspaceFiles } from './files/workspace-files';
+import { drillsIn, racesIn } from './lab-files/test-items';
+import { clusterFactsAt } from './project/cluster-facts';
+import { reviewAt } from './project/review';
+import { createEvidence } from './project/rule-evidence';
+import { supportOf } from './protocol/client-capabilities';
+import { detailOf, guard } from './protocol/logged-failures';
+import { askedSettings, givenSettings, parseSettings } from './protocol/settings';
+import { afterShutdown } from './protocol/shutdown';
+import { placeOf, uriOf } from './protocol/uris';
 
 /** The version of the manifest, which the bundler puts in. */
 declare const NETSPLIT_VERSION: string;

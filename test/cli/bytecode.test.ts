@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { writeBytecode } from '../../cli/src/bytecode';
+import { writeBytecode } from '../../cli/src/process/bytecode';
 import { directory, netsplit } from './netsplit';
 
 // A run would hide it if V8 refused it: it would only be slower.

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync 
 import path from 'node:path';
 import test from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
-import { writeFile } from '../../cli/src/write';
+import { writeFile } from '../../cli/src/files/atomic-write';
 import { rules } from '../../core/rules/index';
 import { mostAsked } from '../../design/decide/decide';
 import type { Decision } from '../../design/decide/types';

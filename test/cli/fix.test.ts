@@ -4,7 +4,7 @@ import { chmodSync, lstatSync, readdirSync, readFileSync, statSync, symlinkSync 
 import path from 'node:path';
 import test from 'node:test';
 import { check } from '../../cli/src/commands/check';
-import { writeFixed } from '../../cli/src/fix';
+import { writeFixed } from '../../cli/src/files/write-fixed';
 import { clean, directory, elapsed, elapsedFixed, fixture, inProcess, netsplit, read, write } from './netsplit';
 import { nobody } from './unprivileged';
 

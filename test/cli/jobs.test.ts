@@ -5,7 +5,7 @@ import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { type Batch, done } from '../../cli/src/threads';
+import { type Batch, done } from '../../cli/src/lint/parser-threads';
 import { loadParser } from '../../core/elixir/parser';
 import { directory, elapsed, mix, netsplit, write } from './netsplit';
 

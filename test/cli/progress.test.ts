@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import test from 'node:test';
-import { openStatusLine } from '../../cli/src/status-line';
+import { openStatusLine } from '../../cli/src/terminal/status-line';
 import { bundle, directory, elapsed, outcomeOf } from './netsplit';
 
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;

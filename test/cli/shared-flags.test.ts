@@ -5,7 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { commands } from '../../cli/src/commands/index';
 import { formatNames } from '../../cli/src/format/formats';
-import { commandOfRule } from '../../cli/src/rule-commands';
+import { commandOfRule } from '../../cli/src/options/rule-commands';
 import { retiredRules } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
 import { directory, elapsed, fixtures, inProcess, read, write } from './netsplit';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
-import { unknownFunctions } from '../../core/rules/library/shared/exports';
+import { unknownFunctions } from '../../core/rules/library/analysis/exports';
 
 const extract = await createExtractor();
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { mixProjectAt } from '../../cli/src/mix-project';
+import { mixProjectAt } from '../../cli/src/design/mix-project';
 import { codeOf } from '../../design/code/code';
 import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { createFingerprints } from '../../cli/src/format/fingerprint';
-import { documentOf, lineRange } from '../../cli/src/report';
+import { documentOf, lineRange } from '../../cli/src/output/report';
 import type { LintFinding } from '../../core/lint/linter';
 import { mixExs, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration } from '../support/lab-database';

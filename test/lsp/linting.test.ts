@@ -4,9 +4,9 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
 import { createWorkspace } from '../../core/workspace/workspace';
-import { noFiles } from '../../server/src/client-files';
-import { createLinting } from '../../server/src/linting';
-import { parseSettings } from '../../server/src/settings';
+import { createLinting } from '../../server/src/document/linting';
+import { noFiles } from '../../server/src/files/client-files';
+import { parseSettings } from '../../server/src/protocol/settings';
 import { rule } from '../support/rules';
 import { election, quorum } from './texts';
 

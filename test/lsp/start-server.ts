@@ -1,7 +1,7 @@
 /** Runs dist/server.js from the bytecode that scripts/test.mjs writes beside it. Its arguments are V8's flags, then the server's. */
 import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { runBundle } from '../../cli/src/bytecode';
+import { runBundle } from '../../cli/src/process/bytecode';
 
 const flags = process.argv.splice(2, process.argv.indexOf('--stdio') - 2);
 runBundle(path.resolve('dist/server.js'));

@@ -2,9 +2,9 @@
 import path from 'node:path';
 import { openCacheFiles } from '../../cli/src/cache/files';
 import { openCache } from '../../cli/src/cache/index';
-import { findTargets } from '../../cli/src/files';
-import { lintTargets } from '../../cli/src/lint';
-import { openWorkspace } from '../../cli/src/workspace';
+import { findTargets } from '../../cli/src/lint/find-targets';
+import { lintTargets } from '../../cli/src/lint/lint-targets';
+import { openWorkspace } from '../../cli/src/lint/open-workspace';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
 

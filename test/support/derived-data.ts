@@ -1,6 +1,6 @@
 /** Holds every rule to what the cache needs of derived data. */
 import assert from 'node:assert/strict';
-import type { Recorder } from '../../core/analysis/source-file';
+import type { Recorder } from '../../core/analysis/sources/source-file';
 
 const bySource = new Map<string, unknown>();
 

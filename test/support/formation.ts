@@ -1,13 +1,13 @@
 /** Small projects for the tests of how nodes meet, with their model and what the suggestions make of them. */
 import assert from 'node:assert/strict';
-import { noSources } from '../../core/analysis/sources';
+import { noSources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { onceFor } from '../../core/elixir/facts';
 import { buildProject } from '../../core/project/build';
 import { formationOf } from '../../core/project/formation/formation';
 import type { ContradictionId } from '../../core/project/formation/model';
 import { isElixir, isProjectFile } from '../../core/project/manifests';
-import { formationFindings } from '../../core/rules/configuration/shared/formation-findings';
+import { formationFindings } from '../../core/rules/configuration/analysis/formation-findings';
 import { applyEdits } from '../../core/text/positions';
 
 export type Files = Readonly<Record<string, string>>;

@@ -1,6 +1,6 @@
 /** Everything that must hold for a rule and its examples. A rule's author writes none of it. */
 
-import { noSources, type Sources } from '../../core/analysis/sources';
+import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';

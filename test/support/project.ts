@@ -1,5 +1,5 @@
 /** Projects of files that a test has parsed already. */
-import { noSources } from '../../core/analysis/sources';
+import { noSources } from '../../core/analysis/sources/project-sources';
 import type { FileFacts } from '../../core/elixir/facts';
 import { buildProject } from '../../core/project/build';
 import type { ProjectFacts } from '../../core/project/project';

@@ -12,7 +12,7 @@ import type { OptionId } from '../../design/decide/ids';
 import { documentMarkdown } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { scenarios } from '../../lab/drill/scenarios/index';
-import { drillsIn } from '../../server/src/lab-files';
+import { drillsIn } from '../../server/src/lab-files/test-items';
 
 const extract = await createExtractor();
 const shop = { app: 'shop', dependencies: [], files: new Map() };

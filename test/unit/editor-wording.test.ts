@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { flagsOfCommands } from '../../cli/src/names';
+import { flagsOfCommands } from '../../cli/src/options/known-names';
 import { inEditorWords } from '../../client/src/lab/events';
 import { settingsOf } from '../../client/src/lab/settings';
 import { inEditor, type Run, ways } from '../../client/webview/wording';

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { codeOf } from '../../core/analysis/code';
-import { summaryChanges } from '../../core/analysis/last-good';
-import { noSources, type Sources } from '../../core/analysis/sources';
+import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
+import { summaryChanges } from '../../core/analysis/summaries/last-good-summary';
+import { codeOf } from '../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
 import { lint } from '../../core/lint/linter';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { compareVersions } from '../../core/libraries/versions';
-import { unknownFunctions } from '../../core/rules/library/shared/exports';
+import { unknownFunctions } from '../../core/rules/library/analysis/exports';
 import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();

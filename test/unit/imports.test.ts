@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
 
-const files = readSources(['core', 'design', 'lab', 'server', 'cli', 'client', 'scripts']);
-const isLocal = (from: string): boolean => /^(?:core|design|lab|server|cli|client|scripts|test)\//.test(from);
+const files = readSources(['core', 'design', 'host', 'lab', 'server', 'cli', 'client', 'scripts']);
+const isLocal = (from: string): boolean => /^(?:core|design|host|lab|server|cli|client|scripts|test)\//.test(from);
 
 interface Border {
   readonly name: string;
@@ -67,9 +67,15 @@ const borders: readonly Border[] = [
       'rules',
     ]),
     refuses: [
-      ['core/analysis/values', 'core/project/project'],
+      ['core/analysis/values/origins', 'core/project/project'],
       ['core/unlisted/file', 'core/text/data'],
     ],
+  },
+  {
+    name: 'no folder of the analysis imports one that stands above or beside it',
+    files: /^core\/analysis\//,
+    allows: layers('core/analysis', ['values sources', 'summaries', 'calls nodes', 'processes', 'stores', 'conditions']),
+    refuses: [['core/analysis/values/origins', 'core/analysis/calls/call-graph']],
   },
   {
     name: 'only the parser, the lowering, the layout and the highlighter know the tree',
@@ -79,13 +85,13 @@ const borders: readonly Border[] = [
       (from !== 'web-tree-sitter' && !tree.test(from)) ||
       from === 'core/elixir/layout/layout' ||
       (file === 'core/elixir/extract' && /^core\/elixir\/(?:parser|read|lower)$/.test(from)),
-    refuses: [['core/analysis/values', 'core/elixir/node']],
+    refuses: [['core/analysis/values/origins', 'core/elixir/node']],
   },
   {
-    name: 'rules see facts, the project, libraries, edits and what their family shares, and no other rule',
+    name: 'rules see facts, the project, libraries, edits and the folders of their family, and no other rule',
     files: /^core\/rules\/(?!index$)/,
-    allows: ({ from }, file) => forRules.test(from) || from.startsWith(`core/rules/${file.split('/')[2]}/shared/`),
-    refuses: [['core/rules/rpc/one', 'core/rules/clock/shared/time-flow']],
+    allows: ({ from }, file) => forRules.test(from) || new RegExp(`^core/rules/${file.split('/')[2]}/(?:analysis|edits)/`).test(from),
+    refuses: [['core/rules/rpc/one', 'core/rules/clock/analysis/time-flow']],
   },
   {
     name: 'the design knows no host, no tree, no analysis and no rules',
@@ -110,10 +116,11 @@ const borders: readonly Border[] = [
     name: 'the lab knows of core only text, libraries, the picture and what a severity is',
     files: /^lab\//,
     allows: ({ from, isType }) =>
-      /^(?:lab\/|node:|netsplit:agent$|core\/(?:text|libraries|picture)\/)/.test(from) || (from === 'core/lint/rule' && isType),
+      /^(?:lab\/|host\/paths$|node:|netsplit:agent$|core\/(?:text|libraries|picture)\/)/.test(from) ||
+      (from === 'core/lint/rule' && isType),
     refuses: [
       ['lab/race/race', 'core/lint/linter'],
-      ['lab/race/race', 'cli/src/report'],
+      ['lab/race/race', 'cli/src/output/report'],
     ],
   },
   {
@@ -158,16 +165,23 @@ const borders: readonly Border[] = [
     ],
   },
   {
-    name: 'the server and the client import no other host',
-    files: /^(?:server|client)\//,
-    allows: ({ from }, file) => !isLocal(from) || ['core', 'design', file.split('/')[0]].includes(from.split('/')[0]),
-    refuses: [['client/src/main', 'server/src/server']],
+    name: 'the host knows of core only text and what a file system is',
+    files: /^host\//,
+    allows: only(/^(?:host\/|node:|core\/text\/|core\/workspace\/files$)/),
+    refuses: [['host/disk', 'cli/src/failure']],
   },
   {
-    name: 'the command line takes from the server only its entry, the disk and the names of a project',
-    files: /^cli\//,
-    allows: ({ from }) => !isLocal(from) || /^(?:(?:cli|core|design|lab)\/|server\/src\/(?:main|disk\.node|own-names)$)/.test(from),
-    refuses: [['cli/src/main', 'client/src/files']],
+    name: 'a front end imports no other front end, except to start it',
+    files: /^(?:server|cli|client)\//,
+    allows: ({ from }, file) =>
+      !isLocal(from) ||
+      ['core', 'design', 'host', 'lab', file.split('/')[0]].includes(from.split('/')[0]) ||
+      (file === 'cli/src/start-for-editors' && from === 'server/src/main'),
+    refuses: [
+      ['client/src/main', 'server/src/server'],
+      ['cli/src/main', 'server/src/main'],
+      ['cli/src/start-for-editors', 'server/src/server'],
+    ],
   },
 ];
 

@@ -8,9 +8,9 @@ import { createExtractor } from '../../core/elixir/extract';
 import { rules } from '../../core/rules';
 import { ignoreFilter, ignoreFilterAdviceFor } from '../../core/text/ignore-filter';
 import { drillMixEnv } from '../../lab/drill/drill';
-import { draftDrillFile, drafters } from '../../server/src/drill-draft';
-import { drillsIn, racesIn } from '../../server/src/lab-files';
-import { draftRaceFile, shapes } from '../../server/src/race-draft';
+import { draftDrillFile, drafters } from '../../server/src/lab-files/drill-draft';
+import { draftRaceFile, shapes } from '../../server/src/lab-files/race-draft';
+import { drillsIn, racesIn } from '../../server/src/lab-files/test-items';
 import { marksIn } from '../support/carets';
 
 const extract = await createExtractor();

@@ -6,7 +6,7 @@ import { shownProgress } from '../../cli/src/lab/progress';
 import { checkedLines, jsonChecked } from '../../cli/src/race/checked';
 import { raceNarration } from '../../cli/src/race/progress';
 import { coverage } from '../../cli/src/race/text';
-import { openStatusLine } from '../../cli/src/status-line';
+import { openStatusLine } from '../../cli/src/terminal/status-line';
 import type { Coverage } from '../../lab/race/result';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
-import { noSources } from '../../core/analysis/sources';
+import { noSources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { functionsWhere, libraryFunctionOf, packageOf } from '../../core/libraries/functions';
 import { hasQuorum, majority, quorumTable, recommendedVoters, toleratedFailures } from '../../core/libraries/quorum';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { createTimings } from '../../cli/src/timings';
-import { quorumComparisonsIn } from '../../core/analysis/quorum';
+import { createTimings } from '../../cli/src/lint/timings';
+import { quorumComparisonsIn } from '../../core/analysis/nodes/quorum';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo } from '../../core/elixir/facts';
 import { step, withBudget } from '../../core/elixir/step-budget';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Code } from '../../core/analysis/code';
-import { callersOf, does, isRunBy, searchFor, stepAt } from '../../core/analysis/linking';
+import { callersOf, does, isRunBy, searchFor, stepAt } from '../../core/analysis/calls/call-graph';
+import type { Code } from '../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { parsedProject } from '../support/project';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { fieldWrites } from '../../core/analysis/field-writes';
-import { type Origin, originsOf } from '../../core/analysis/origins';
-import { hasRealRequester } from '../../core/analysis/otp-locks';
-import { protectionOf } from '../../core/analysis/protection';
-import { definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values';
+import { protectionOf } from '../../core/analysis/processes/mutual-exclusion';
+import { fieldWrites } from '../../core/analysis/summaries/field-writes';
+import { definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values/data-flow';
+import { hasRealRequester } from '../../core/analysis/values/lock-arguments';
+import { type Origin, originsOf } from '../../core/analysis/values/origins';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo, type FileFacts } from '../../core/elixir/facts';
 import type { Expr } from '../../core/elixir/ir';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { URI } from 'vscode-uri';
 import { folderOf, pathWithin, placeIn } from '../../core/workspace/places';
-import { placeOf, uriOf } from '../../server/src/uris';
+import { placeOf, uriOf } from '../../server/src/protocol/uris';
 
 test('the folders above a place end at the top of its disk, share or scheme', () => {
   const above = (place: string): readonly string[] => {

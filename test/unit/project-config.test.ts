@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { evaluate } from '../../core/analysis/evaluation/evaluate';
-import { lookUp, textOf, type Value } from '../../core/analysis/evaluation/value';
+import { evaluate } from '../../core/analysis/values/evaluation/evaluate';
+import { lookUp, textOf, type Value } from '../../core/analysis/values/evaluation/value';
 import { createExtractor } from '../../core/elixir/extract';
 import { configIn, settingOf } from '../../core/project/config';
 import type { ConfigEntry } from '../../core/project/project';

@@ -3,8 +3,8 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
 import { rules } from '../../core/rules';
-import { differencesIn } from '../../core/rules/clock/shared/clocks';
-import { purposeOf } from '../../core/rules/clock/shared/purposes';
+import { differencesIn } from '../../core/rules/clock/analysis/clocks';
+import { purposeOf } from '../../core/rules/clock/analysis/purposes';
 import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();

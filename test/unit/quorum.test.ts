@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decidesForNodes } from '../../core/analysis/counted-nodes';
-import { comparisonOf, halfBased, isMajorityAfter, namedQuorumsIn, quorumComparisonsIn } from '../../core/analysis/quorum';
+import { decidesForNodes } from '../../core/analysis/nodes/counted-nodes';
+import { comparisonOf, halfBased, isMajorityAfter, namedQuorumsIn, quorumComparisonsIn } from '../../core/analysis/nodes/quorum';
 import { createExtractor } from '../../core/elixir/extract';
 import { textOf } from '../../core/elixir/facts';
-import { claimsIn } from '../../core/rules/quorum/shared/claims';
-import { isGuarded, pickOf } from '../../core/rules/quorum/shared/election';
-import { reasonOf } from '../../core/rules/quorum/shared/takeovers';
+import { claimsIn } from '../../core/rules/quorum/analysis/claims';
+import { isGuarded, pickOf } from '../../core/rules/quorum/analysis/election';
+import { reasonOf } from '../../core/rules/quorum/analysis/takeovers';
 
 const extract = await createExtractor();
 

@@ -1,7 +1,7 @@
 /** Ordinary ways to write a lost update. Each is a warning with an edit, and its fixed twin is silent. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { sourceOf } from '../../core/analysis/sources';
+import { sourceOf } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
 import { createPrefilter, speakingIn } from '../../core/lint/prefilter';

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { summaryOf } from '../../core/analysis/summary-reads';
-import { isRun } from '../../core/analysis/unused';
+import { isRun } from '../../core/analysis/calls/reachability';
+import { summaryOf } from '../../core/analysis/summaries/summary-reads';
 import { createExtractor } from '../../core/elixir/extract';
 import { parsedProject } from '../support/project';
 

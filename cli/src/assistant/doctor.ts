@@ -3,13 +3,13 @@
 import path from 'node:path';
 import type { Diagnosis } from '../../../design/investigate/diagnosis';
 import { createDoctor, diagnoseProject } from '../../../design/investigate/doctor';
-import { slashed } from '../../../server/src/disk.node';
+import { slashed } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
 import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
 import { diagnosisText, observationText } from '../doctor/text';
 import { Failure } from '../failure';
-import { projectAt } from '../project';
-import { oneLine, plain, printableLines } from '../terminal';
+import { projectAt } from '../options/project-argument';
+import { oneLine, plain, printableLines } from '../terminal/text';
 import { openProject } from './project';
 
 /** Causes, and pieces of evidence for each, in one answer. */

@@ -2,7 +2,7 @@
 import type { DrillFailure, DrillResult, DrillStep } from '../../../lab/drill/result';
 import type { Place } from '../../../lab/history/place';
 import { withoutMiddle } from '../lab/text';
-import { printableLines } from '../terminal';
+import { printableLines } from '../terminal/text';
 import { type Call, type LabRequest, runLab } from './lab';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 

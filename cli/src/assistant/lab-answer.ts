@@ -3,7 +3,7 @@
 import { counted } from '../../../core/text/words';
 import type { Place } from '../../../lab/history/place';
 import { describeAmounts } from '../lab/text';
-import { oneLine } from '../terminal';
+import { oneLine } from '../terminal/text';
 
 export interface JsonLab<Finding> {
   readonly findings: readonly (Finding & { readonly rule: string; readonly severity: string })[];

@@ -2,11 +2,11 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Unreadable } from '../../../core/workspace/files';
-import { createDisk } from '../disk';
+import { isWithin, upwards } from '../../../host/paths';
 import { Failure } from '../failure';
-import type { Past } from '../past';
-import { isWithin, upwards } from '../paths';
-import { openWorkspace, type RunWorkspace } from '../workspace';
+import { createDisk } from '../files/disk-snapshot';
+import type { Past } from '../git/files-at-commit';
+import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 
 const outside: Unreadable = { kind: 'unreadable', reason: 'is outside of the project' };
 
@@ -16,7 +16,7 @@ export interface Project extends RunWorkspace {
 }
 
 export async function openProject(cwd: string, past?: Past): Promise<Project> {
-  const root = realpathSync([...upwards(cwd)].find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
+  const root = realpathSync(upwards(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
   const holds = (file: string): boolean => {
     try {
       return isWithin(root, realpathSync(file));

@@ -3,7 +3,7 @@
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
 import { withoutMiddle } from '../lab/text';
-import { oneLine, printableLines } from '../terminal';
+import { oneLine, printableLines } from '../terminal/text';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;

@@ -6,7 +6,7 @@ import * as z from 'zod/v4';
 import { kindQuestion } from '../../../design/decide/decide';
 import { type QuestionId, questionOf, questions } from '../../../design/decide/questions';
 import type { Question, Situation } from '../../../design/decide/types';
-import { parseArguments } from '../arguments';
+import { parseArguments } from '../options/arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
 import { registerLabTools } from './lab-tools';

@@ -15,18 +15,18 @@ import type { Question, Situation } from '../../../design/decide/types';
 import { capLabel, sidesOf } from '../../../design/evaluate/guarantee';
 import { documentMarkdown } from '../../../design/show/document';
 import { reportOf } from '../../../design/show/report';
-import { slashed } from '../../../server/src/disk.node';
-import { withoutKnown } from '../baseline';
+import { slashed } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
+import { mixProjectAt } from '../design/mix-project';
 import { Failure } from '../failure';
-import { lintPaths } from '../findings';
 import { suggestionDiff } from '../format/suggestion-diff';
-import { mixProjectAt } from '../mix-project';
-import { readPast } from '../past';
-import { projectAt } from '../project';
-import { describeCoverage, findingsOf, severities, suggestionsOf } from '../report';
-import { unknownRule } from '../settings';
-import { oneLine, printableLines } from '../terminal';
+import { readPast } from '../git/files-at-commit';
+import { lintPaths } from '../lint/lint-paths';
+import { projectAt } from '../options/project-argument';
+import { unknownRule } from '../options/rule-levels';
+import { withoutKnown } from '../output/baseline';
+import { describeCoverage, findingsOf, severities, suggestionsOf } from '../output/report';
+import { oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
 
 /** Findings in one answer. */

@@ -1,7 +1,7 @@
 /** How a project differs from what its cache was written for. */
 
-import { hasMacro, type Use } from '../../../core/analysis/macros';
-import type { SourceFile, Sources } from '../../../core/analysis/sources';
+import { hasMacro, type Use } from '../../../core/analysis/sources/macros';
+import type { SourceFile, Sources } from '../../../core/analysis/sources/project-sources';
 import { nothingStored, type Stored } from './stored';
 
 export interface Changes {

@@ -2,12 +2,12 @@
 import { mkdirSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { DefaultSerializer, deserialize } from 'node:v8';
-import { readRegularFile } from '../../../server/src/disk.node';
-import type { Host } from '../host';
-import { folderOf, removeOldest } from '../user-cache';
-import { writeFile } from '../write';
+import { readRegularFile } from '../../../host/disk';
+import { writeFile } from '../files/atomic-write';
+import type { Host } from '../terminal/host';
 import { digestLength, digestOf } from './digest';
 import type { Stored } from './stored';
+import { folderOf, removeOldest } from './user-folder';
 
 /** None throws: a home that is missing, full or read-only only means that the work is done again. */
 export interface CacheFiles {

@@ -1,10 +1,10 @@
 /** Answers for the linter where the cache still holds its result. */
 
-import type { Slot } from '../../../core/analysis/source-file';
+import type { Slot } from '../../../core/analysis/sources/source-file';
 import type { LintFinding, LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { ReadProblem } from '../../../core/text/problem';
-import type { FileLinter, Job, LintJob } from '../file-linter';
+import type { FileLinter, Job, LintJob } from '../lint/file-linter';
 import type { Cache } from './index';
 
 type StoredFinding = Omit<LintFinding, 'rule'> & { readonly rule: string };

@@ -1,9 +1,9 @@
 /** Results about the files of one project, kept between runs with what they read. A result is returned only while all of that still holds. */
 
 import { deserialize, serialize } from 'node:v8';
-import { hasMacro } from '../../../core/analysis/macros';
-import { questionNamed } from '../../../core/analysis/questions';
-import type { Derive, Recorder, Slot, SourceFile } from '../../../core/analysis/source-file';
+import { questionNamed } from '../../../core/analysis/sources/file-queries';
+import { hasMacro } from '../../../core/analysis/sources/macros';
+import type { Derive, Recorder, Slot, SourceFile } from '../../../core/analysis/sources/source-file';
 import { onceFor } from '../../../core/elixir/facts';
 import { withBudget } from '../../../core/elixir/step-budget';
 import { type FileRead, memoOf, noteRead, type Read, type SearchRead, unrecorded } from '../../../core/incremental/reads';

@@ -1,6 +1,6 @@
 /** What the cache of one project holds between runs. */
 
-import type { Use } from '../../../core/analysis/macros';
+import type { Use } from '../../../core/analysis/sources/macros';
 import { emptyGraph, type Graph, type ReadId } from './graph';
 
 /** Every result and read in it held for these files. */

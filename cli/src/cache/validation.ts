@@ -1,7 +1,7 @@
 /** Whether stored reads still hold: the files that have changed are asked the same questions again. */
 
-import { searchNamed } from '../../../core/analysis/questions';
-import type { SourceFile } from '../../../core/analysis/sources';
+import { searchNamed } from '../../../core/analysis/sources/file-queries';
+import type { SourceFile } from '../../../core/analysis/sources/project-sources';
 import type { FileRead, SearchRead } from '../../../core/incremental/reads';
 import type { Hash } from './digest';
 import { fileReadAt, type Graph, listAt, pathAt, type ReadId, searchAt } from './graph';

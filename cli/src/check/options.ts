@@ -1,14 +1,14 @@
 /** The flags of `netsplit check`, and what they ask for. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { type Flags, formatOf, type Parsed, refuseTogether, requireWith, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
-import { flagsAndStatus, lintProgressOf, sharedFlags } from '../flags';
 import { type FormatName, formatNames } from '../format/formats';
-import type { Host } from '../host';
-import type { Fixing } from '../lint';
-import { pathsOf } from '../project';
-import { type Reporting, readReporting } from '../reporting';
+import type { Fixing } from '../lint/lint-targets';
+import { type Flags, formatOf, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+import { pathsOf } from '../options/project-argument';
+import { flagsAndStatus, lintProgressOf, sharedFlags } from '../options/shared-flags';
+import { type Reporting, readReporting } from '../output/destinations';
+import type { Host } from '../terminal/host';
 
 const ownFlags: Flags = {
   fix: { help: 'apply safe fixes, also to findings in the baseline, and report what remains' },

@@ -1,6 +1,6 @@
 /** What a command is. */
-import { type Flags, type Parsed, parseArguments } from '../arguments';
-import type { ExitStatus, Host } from '../host';
+import { type Flags, type Parsed, parseArguments } from '../options/arguments';
+import type { ExitStatus, Host } from '../terminal/host';
 
 export interface Command {
   readonly summary: string;

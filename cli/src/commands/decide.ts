@@ -14,15 +14,15 @@ import { decisionRecord, decisionSection, documentMarkdown, partMarkdown } from 
 import { format1Json } from '../../../design/show/format1-json';
 import { type Report, reportJson, reportOf, titleOf } from '../../../design/show/report';
 import { sectionWith } from '../../../design/show/saved';
-import { answersIn, type GivenAnswers } from '../answers';
-import { describeFlags, describeRows, type Flags, formatOf, helpFlag, type Parsed, requireWith } from '../arguments';
-import { askDecision } from '../ask';
-import { writeCode } from '../code';
+import { answersIn, type GivenAnswers } from '../design/answers-file';
+import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
+import { mixProjectAt } from '../design/mix-project';
+import { askDecision } from '../design/prompts';
+import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
-import type { ExitStatus, Host } from '../host';
-import { knowledgeBaseOf, writeFlag } from '../knowledge';
-import { mixProjectAt } from '../mix-project';
-import { type Colours, coloursFor, highlighted, printableLines } from '../terminal';
+import { describeFlags, describeRows, type Flags, formatOf, helpFlag, type Parsed, requireWith } from '../options/arguments';
+import type { ExitStatus, Host } from '../terminal/host';
+import { type Colours, coloursFor, highlighted, printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 const formatNames = ['text', 'markdown', 'madr', 'json'] as const;

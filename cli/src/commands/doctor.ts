@@ -2,24 +2,24 @@
 import path from 'node:path';
 import { createDoctor, type Doctor, diagnoseProject } from '../../../design/investigate/doctor';
 import { probeScript } from '../../../design/investigate/probe/script';
-import { slashed } from '../../../server/src/disk.node';
-import { type Flags, formatOf, type Parsed, refuseTogether } from '../arguments';
+import { slashed } from '../../../host/disk';
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';
 import { bytesOfFile, finishReading, metered, streamText } from '../doctor/input';
 import { mistakenForLog, readProject, summariesOf } from '../doctor/project';
 import { describeDiagnosis, diagnosisText, type FullDiagnosis, withShownPaths } from '../doctor/text';
 import { Failure } from '../failure';
-import { flagsAndStatus, lintProgressOf, sharedFlags, statusLineOf } from '../flags';
+import { relativePath, shownFrom } from '../files/shown-paths';
 import { formatNames } from '../format/formats';
 import { jsonReport } from '../format/json';
-import type { ExitStatus, Host } from '../host';
-import { relativePath, shownFrom } from '../paths';
-import { isDirectory, isProjectDirectory, projectAt } from '../project';
-import { findingsOf } from '../report';
-import { openConfigured, openReporter } from '../reporter';
-import { printableLines } from '../terminal';
-import { openWorkspace, type RunWorkspace } from '../workspace';
+import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
+import { type Flags, formatOf, type Parsed, refuseTogether } from '../options/arguments';
+import { isDirectory, isProjectDirectory, projectAt } from '../options/project-argument';
+import { flagsAndStatus, lintProgressOf, sharedFlags, statusLineOf } from '../options/shared-flags';
+import { openConfigured, openReporter } from '../output/publish-findings';
+import { findingsOf } from '../output/report';
+import type { ExitStatus, Host } from '../terminal/host';
+import { printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 /** A log that shows a fault often allows only possible causes. */

@@ -4,7 +4,6 @@ import { drillScenarios } from '../../../core/lint/drill-scenarios';
 import type { DrillRun } from '../../../lab/drill/result';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
-import { describeRows, type Parsed } from '../arguments';
 import { cachePicture, historyText, readHistory, writeAsked } from '../drill/files';
 import { explained, judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
 import { jsonDrills } from '../drill/json';
@@ -13,13 +12,14 @@ import { checkRenderFlags, drillFilesOf, ownFlags, readExpressions, readOverride
 import { type Candidate, findCandidates } from '../drill/possible-causes';
 import { drillNarration } from '../drill/progress';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
-import { flagsAndStatus } from '../flags';
-import type { ExitStatus, Host } from '../host';
+import { shownFrom } from '../files/shown-paths';
 import { type LabRun, labCommand } from '../lab/command';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
-import { shownFrom } from '../paths';
+import { describeRows, type Parsed } from '../options/arguments';
+import { flagsAndStatus } from '../options/shared-flags';
+import type { ExitStatus, Host } from '../terminal/host';
 
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
 

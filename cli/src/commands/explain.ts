@@ -4,12 +4,12 @@ import { explain as pageOf } from '../../../core/lint/explain';
 import { labRule, labRules } from '../../../core/lint/lab-rules';
 import { explainRetired, retiredRule } from '../../../core/lint/retired';
 import { rules } from '../../../core/rules/index';
-import { describeFlags, helpFlag, type Parsed } from '../arguments';
 import { causeRules } from '../doctor/causes';
 import { Failure } from '../failure';
-import type { ExitStatus, Host } from '../host';
-import { unknownRule } from '../settings';
-import { coloursFor, highlighted } from '../terminal';
+import { describeFlags, helpFlag, type Parsed } from '../options/arguments';
+import { unknownRule } from '../options/rule-levels';
+import type { ExitStatus, Host } from '../terminal/host';
+import { coloursFor, highlighted } from '../terminal/text';
 import { defineCommand } from './command';
 
 const help = `Explain a rule: what is wrong, why it matters, examples, and how to turn it off.

@@ -1,5 +1,5 @@
 /** The commands by name, and the help that lists them. */
-import { describeRows } from '../arguments';
+import { describeRows } from '../options/arguments';
 import { check } from './check';
 import type { Command } from './command';
 import { decide } from './decide';

@@ -5,12 +5,12 @@ import type { Rule } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
 import { configurationName } from '../../../core/workspace/configurations';
 import type { Section } from '../../../design/shared/learnings';
-import { reasonOf } from '../../../server/src/disk.node';
-import { describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
+import { reasonOf } from '../../../host/disk';
+import { saveSection } from '../design/knowledge-base';
 import { Failure } from '../failure';
-import type { ExitStatus, Host } from '../host';
-import { saveSection } from '../knowledge';
-import { writeFile } from '../write';
+import { writeFile } from '../files/atomic-write';
+import { describeFlags, type Flags, helpFlag, type Parsed } from '../options/arguments';
+import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 
 const flags: Flags = {

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { factsOfRetired, retiredRule } from '../../../core/lint/retired';
+import { ownNamesOf } from '../../../core/project/own-names';
 import { rules } from '../../../core/rules/index';
 import { didYouMean } from '../../../core/text/nearest';
 import { gotchaOfFinding, gotchaOfRule } from '../../../design/investigate/gotcha';
@@ -9,18 +10,17 @@ import { investigationOf } from '../../../design/investigate/investigation-markd
 import { remedyFor } from '../../../design/investigate/remedies';
 import { symptoms } from '../../../design/investigate/symptoms';
 import type { Section } from '../../../design/shared/learnings';
-import { slashed } from '../../../server/src/disk.node';
-import { ownNamesOf } from '../../../server/src/own-names';
-import { describeFlags, describeRows, type Flags, helpFlag, type Parsed, requireWith } from '../arguments';
-import { writeCode } from '../code';
+import { slashed } from '../../../host/disk';
+import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
+import { mixProjectAt } from '../design/mix-project';
+import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
-import { findingFacts } from '../findings';
-import type { ExitStatus, Host } from '../host';
-import { knowledgeBaseOf, writeFlag } from '../knowledge';
-import { mixProjectAt } from '../mix-project';
-import { unknownRule } from '../settings';
-import { printableLines } from '../terminal';
-import { openWorkspace } from '../workspace';
+import { findingFacts } from '../lint/lint-paths';
+import { openWorkspace } from '../lint/open-workspace';
+import { describeFlags, describeRows, type Flags, helpFlag, type Parsed, requireWith } from '../options/arguments';
+import { unknownRule } from '../options/rule-levels';
+import type { ExitStatus, Host } from '../terminal/host';
+import { printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 const flags: Flags = {

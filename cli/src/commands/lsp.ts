@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { describeFlags, type Flags, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
-import type { ExitStatus, Host } from '../host';
+import { describeFlags, type Flags, helpFlag, type Parsed } from '../options/arguments';
+import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 
 const flags: Flags = {

@@ -1,10 +1,10 @@
 /** `netsplit mcp`: the tools for assistants, which are a part of the bundle of the servers. */
 import { homedir } from 'node:os';
 import path from 'node:path';
-import { describeFlags, type Parsed } from '../arguments';
 import { flags } from '../assistant/flags';
 import { Failure } from '../failure';
-import type { ExitStatus, Host } from '../host';
+import { describeFlags, type Parsed } from '../options/arguments';
+import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 import { loadServer } from './lsp';
 

@@ -1,19 +1,19 @@
 /** `netsplit race`: run two calls of the application in every interleaving, and report what no serial order does. */
 
 import type { RaceFailure } from '../../../lab/race/result';
-import type { Parsed } from '../arguments';
-import { flagsAndStatus } from '../flags';
-import type { ExitStatus, Host } from '../host';
 import { type LabRun, labCommand } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
+import type { Parsed } from '../options/arguments';
+import { flagsAndStatus } from '../options/shared-flags';
+import type { Report } from '../output/report';
 import { occurrencesOf, problemsOf, type RaceFinding, raceFindingsOf } from '../race/findings';
 import { jsonRace } from '../race/json';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceNarration } from '../race/progress';
 import { coverage, describeRun, formatRace } from '../race/text';
-import type { Report } from '../report';
+import type { ExitStatus, Host } from '../terminal/host';
 
 const help = `Run two calls of your application in many interleavings, on real nodes, and report outcomes that no serial order has.
 

@@ -2,13 +2,13 @@
 
 import { editsOf } from '../../../core/lint/explain';
 import { rules as all } from '../../../core/rules/index';
-import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../arguments';
 import { Failure } from '../failure';
-import { severityColour } from '../format/severityColour';
-import type { ExitStatus, Host } from '../host';
-import type { Tool } from '../report';
-import { type Colours, coloursFor } from '../terminal';
-import { readTool } from '../tool';
+import { severityColour } from '../format/severity-colour';
+import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../options/arguments';
+import type { Tool } from '../output/report';
+import { readTool } from '../output/tool-info';
+import type { ExitStatus, Host } from '../terminal/host';
+import { type Colours, coloursFor } from '../terminal/text';
 import { defineCommand } from './command';
 
 const flags: Flags = { format: { value: 'FORMAT', help: 'text or json (default: text)' }, ...helpFlag };

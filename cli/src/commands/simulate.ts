@@ -13,11 +13,11 @@ import { renderText } from '../../../design/simulate/text';
 import type { Scenario } from '../../../design/simulate/types';
 import { judge, simulate as runScenario } from '../../../design/simulate/verdict';
 import { ways } from '../../../design/simulate/ways';
-import { asChoice, describeFlags, type Flags, formatOf, helpFlag, type Parsed, wholeNumber } from '../arguments';
-import { readData } from '../data';
 import { Failure } from '../failure';
-import type { ExitStatus, Host } from '../host';
-import { type Colours, coloursFor, printableLines } from '../terminal';
+import { readData } from '../files/data-file';
+import { asChoice, describeFlags, type Flags, formatOf, helpFlag, type Parsed, wholeNumber } from '../options/arguments';
+import type { ExitStatus, Host } from '../terminal/host';
+import { type Colours, coloursFor, printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 const flags: Flags = {

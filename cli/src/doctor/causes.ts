@@ -1,7 +1,7 @@
 /** The causes of the catalogue as rules, so that formats, `--rule` and `netsplit explain` take their ids. */
 import { causeOf, hypotheses } from '../../../design/investigate/causes';
 import type { Cause } from '../../../design/investigate/diagnosis';
-import type { ReportedRule } from '../report';
+import type { ReportedRule } from '../output/report';
 
 export function causeRules(): readonly ReportedRule[] {
   return [...hypotheses.keys()].map((id) => {

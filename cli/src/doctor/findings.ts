@@ -3,9 +3,9 @@ import type { Asked } from '../../../core/lint/configuration';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
 import type { Cause, Likelihood, Observation } from '../../../design/investigate/diagnosis';
-import { comparePaths, type Shown } from '../paths';
-import { type Document, documentOf, type Findings, lineRange } from '../report';
-import { oneLine, printable } from '../terminal';
+import { comparePaths, type Shown } from '../files/shown-paths';
+import { type Document, documentOf, type Findings, lineRange } from '../output/report';
+import { oneLine, printable } from '../terminal/text';
 
 const severityOf: Readonly<Record<Likelihood, Severity>> = { certain: 'error', likely: 'warning', possible: 'info' };
 

@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib';
 import type { Diagnosis } from '../../../design/investigate/diagnosis';
 import { type Doctor, type KnownProject, ProbeOutputError } from '../../../design/investigate/doctor';
 import { headSize, logEncodingOf } from '../../../design/investigate/log/encoding';
-import { reasonOf } from '../../../server/src/disk.node';
+import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 
 type Bytes = AsyncIterable<Buffer>;

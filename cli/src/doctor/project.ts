@@ -8,12 +8,12 @@ import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { Diagnosis } from '../../../design/investigate/diagnosis';
 import { doctorRules, type KnownProject } from '../../../design/investigate/doctor';
-import { lintProject, type Progress } from '../findings';
-import type { Host } from '../host';
-import { relativePath } from '../paths';
-import { directoryAt } from '../project';
-import { findingsOf } from '../report';
-import { openWorkspace, type RunWorkspace } from '../workspace';
+import { relativePath } from '../files/shown-paths';
+import { lintProject, type Progress } from '../lint/lint-paths';
+import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
+import { directoryAt } from '../options/project-argument';
+import { findingsOf } from '../output/report';
+import type { Host } from '../terminal/host';
 
 export interface DoctorProject extends KnownProject {
   readonly formation: Formation;

@@ -2,9 +2,9 @@
 
 import { counted } from '../../../core/text/words';
 import type { Cause, Diagnosis, NodeView, Observation } from '../../../design/investigate/diagnosis';
-import type { Shown } from '../paths';
-import { describeFindings, type Summary, severities } from '../report';
-import { type Colours, oneLine, printableLines } from '../terminal';
+import type { Shown } from '../files/shown-paths';
+import { describeFindings, type Summary, severities } from '../output/report';
+import { type Colours, oneLine, printableLines } from '../terminal/text';
 import type { DeploymentSummary } from './project';
 
 export interface FullDiagnosis extends Diagnosis {

@@ -2,16 +2,16 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { decodeText } from '../../../core/text/encoding';
+import { readRegularFile } from '../../../host/disk';
 import type { DrillHistory, HistoryFile } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
-import { readRegularFile } from '../../../server/src/disk.node';
-import type { Parsed } from '../arguments';
+import { folderOf, removeOldest } from '../cache/user-folder';
 import { Failure } from '../failure';
-import type { Host } from '../host';
+import { writeFile } from '../files/atomic-write';
 import type { Problem } from '../lab/command';
-import { writing, writtenBy } from '../output-files';
-import { folderOf, removeOldest } from '../user-cache';
-import { writeFile } from '../write';
+import type { Parsed } from '../options/arguments';
+import { writing, writtenBy } from '../options/output-paths';
+import type { Host } from '../terminal/host';
 
 /** Writes the file of a flag, if it is given. A file that cannot be written does not cost the report of the run. */
 export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () => string, cwd: string): readonly Problem[] {

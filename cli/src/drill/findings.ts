@@ -3,16 +3,17 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { maskElixir } from '../../../core/text/mask';
 import { seconds } from '../../../core/text/words';
+import { disk } from '../../../host/disk';
+import { isWithin } from '../../../host/paths';
 import type { Picture } from '../../../lab/drill/picture/picture';
 import type { DrillFailure, DrillResult, PossibleCause } from '../../../lab/drill/result';
 import type { DrillHistory } from '../../../lab/history/drill';
 import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
-import { disk } from '../../../server/src/disk.node';
+import type { Shown } from '../files/shown-paths';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
-import { isWithin, type Shown } from '../paths';
-import { severities } from '../report';
+import { severities } from '../output/report';
 import { type Candidate, possibleCausesOf } from './possible-causes';
 
 export interface Judged {

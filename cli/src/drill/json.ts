@@ -2,11 +2,11 @@
 
 import type { DrillFailure } from '../../../lab/drill/result';
 import type { Outline } from '../../../lab/history/drill';
+import type { Shown } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
 import { amountsOf } from '../lab/text';
-import type { Shown } from '../paths';
-import type { Report } from '../report';
+import type { Report } from '../output/report';
 import { drillFindingsOf, type Judged, stopOf } from './findings';
 import { statuses } from './text';
 

@@ -1,9 +1,9 @@
 /** Links from the HTML picture to the lines of the commit that a job of GitHub Actions or GitLab CI has checked out. */
 import path from 'node:path';
+import { isWithin } from '../../../host/paths';
 import type { Place } from '../../../lab/history/place';
-import type { Host } from '../host';
-import { isWithin } from '../paths';
-import { repositoryRoot } from '../repository';
+import { repositoryRoot } from '../git/repository-root';
+import type { Host } from '../terminal/host';
 
 /** Returns no address outside such a job, or for a file outside the repository. `root` is the Mix project. */
 export function sourceLinks(host: Pick<Host, 'cwd' | 'env'>, root: string): (place: Place) => string | undefined {

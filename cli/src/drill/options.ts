@@ -4,10 +4,10 @@ import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
 import type { FileArgument } from '../../../lab/written';
-import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
+import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../options/arguments';
 
 const runFlags: Flags = {
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },

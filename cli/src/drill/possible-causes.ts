@@ -5,12 +5,12 @@ import { possibleCauseRules } from '../../../core/lint/drill-rules';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { DrillFailure, PossibleCause } from '../../../lab/drill/result';
-import { findTargets } from '../files';
-import type { Host } from '../host';
-import { lintTargets } from '../lint';
-import { relativePath } from '../paths';
-import { oneLine } from '../terminal';
-import { openWorkspace } from '../workspace';
+import { relativePath } from '../files/shown-paths';
+import { findTargets } from '../lint/find-targets';
+import { lintTargets } from '../lint/lint-targets';
+import { openWorkspace } from '../lint/open-workspace';
+import type { Host } from '../terminal/host';
+import { oneLine } from '../terminal/text';
 
 /** A finding, with the first and last line of its module, or of its file if it is in none. */
 export interface Candidate extends PossibleCause {

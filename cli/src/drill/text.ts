@@ -2,10 +2,10 @@
 
 import { counted, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
+import type { Shown } from '../files/shown-paths';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
-import type { Shown } from '../paths';
-import { type Report, severities } from '../report';
-import { type Colours, oneLine } from '../terminal';
+import { type Report, severities } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
 import { type DrillFinding, drillFindingsOf } from './findings';
 
 export const statuses: readonly DrillStatus[] = ['failed', 'passed', 'survived', 'inconclusive', 'not-run'];

@@ -1,7 +1,7 @@
 /** One line for each finding: `path:line:column: severity[rule] message`. */
-import { findingsOf, type Report, regionOf } from '../report';
-import { type Colours, oneLine } from '../terminal';
-import { severityColour } from './severityColour';
+import { findingsOf, type Report, regionOf } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
+import { severityColour } from './severity-colour';
 
 export function formatConcise(report: Report, colours: Colours): string {
   return findingsOf(report)

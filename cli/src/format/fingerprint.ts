@@ -1,7 +1,7 @@
 /** What a finding is recognised by from one run to the next, though lines move. */
 import { createHash } from 'node:crypto';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Report } from '../report';
+import type { Report } from '../output/report';
 
 /**
  * Gives each finding a fingerprint that is its own: a hash of the rule, the path, the text that it points at with its white space levelled,

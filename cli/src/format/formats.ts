@@ -1,6 +1,6 @@
 /** The formats by name. */
-import type { Report } from '../report';
-import type { Colours } from '../terminal';
+import type { Report } from '../output/report';
+import type { Colours } from '../terminal/text';
 import { formatConcise } from './concise';
 import { formatGithub } from './github';
 import { formatGitlab } from './gitlab';

@@ -1,8 +1,8 @@
 /** Lines of code with carets under a range, for terminals. */
 import stringWidth from 'string-width';
 import { lineAt, type Range } from '../../../core/text/positions';
-import type { Document } from '../report';
-import { type Colours, printable } from '../terminal';
+import type { Document } from '../output/report';
+import { type Colours, printable } from '../terminal/text';
 
 export interface FrameOptions {
   /** Width of the line numbers. */

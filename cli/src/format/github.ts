@@ -1,7 +1,7 @@
 /** Workflow commands of GitHub Actions, which become annotations. */
 import type { LintFinding } from '../../../core/lint/linter';
-import { findingsOf, type Report, regionOf, repositoryPath } from '../report';
-import { printable } from '../terminal';
+import { findingsOf, type Report, regionOf, repositoryPath } from '../output/report';
+import { printable } from '../terminal/text';
 
 const commands = { error: 'error', warning: 'warning', info: 'notice', hint: 'notice' } as const;
 

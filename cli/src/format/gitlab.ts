@@ -1,5 +1,5 @@
 /** GitLab's Code Quality report. */
-import { findingsOf, type Report, regionOf, repositoryPath } from '../report';
+import { findingsOf, type Report, regionOf, repositoryPath } from '../output/report';
 import { createFingerprints } from './fingerprint';
 
 const severities = { error: 'critical', warning: 'major', info: 'minor', hint: 'info' } as const;

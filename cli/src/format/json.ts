@@ -2,7 +2,7 @@
 
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
-import { findingsOf, type Report, regionOf, suggestionsOf } from '../report';
+import { findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
 
 export function formatJson(report: Report): string {
   return `${JSON.stringify(jsonReport(report), null, 2)}\n`;

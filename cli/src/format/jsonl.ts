@@ -1,5 +1,5 @@
 /** One finding a line, each as in the JSON format. */
-import { findingsOf, type Report } from '../report';
+import { findingsOf, type Report } from '../output/report';
 import { jsonFinding } from './json';
 
 export function formatJsonl(report: Report): string {

@@ -1,6 +1,6 @@
 /** JUnit's XML: a suite for each file with findings, a failed case for each of its rules. */
 import type { LintFinding } from '../../../core/lint/linter';
-import { type FileResult, type Report, regionOf } from '../report';
+import { type FileResult, type Report, regionOf } from '../output/report';
 
 export function formatJunit(report: Report): string {
   const suites = report.results.filter(({ findings }) => findings.length > 0).map((result) => suiteOf(report, result));

@@ -1,7 +1,7 @@
 /** A table for the summary of a CI job or a comment on a change. */
 import { bullets, codeSpan, proseMarkdown, table } from '../../../core/text/markdown';
-import { describeFixes, describeSummary, findingsOf, type Note, type Report, regionOf } from '../report';
-import { printable } from '../terminal';
+import { describeFixes, describeSummary, findingsOf, type Note, type Report, regionOf } from '../output/report';
+import { printable } from '../terminal/text';
 
 export function formatMarkdown(report: Report): string {
   const rows = findingsOf(report).map(({ path, finding }) => {

@@ -2,10 +2,10 @@
 
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
-import { describeFixes, describeSummary, findingsOf, type Report, regionOf, suggestionsOf } from '../report';
-import { type Colours, oneLine } from '../terminal';
+import { describeFixes, describeSummary, findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
 import { frame } from './frame';
-import { severityColour } from './severityColour';
+import { severityColour } from './severity-colour';
 import { suggestionDiff } from './suggestion-diff';
 
 export function formatPretty(report: Report, colours: Colours): string {

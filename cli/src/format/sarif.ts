@@ -17,7 +17,7 @@ import {
   repositoryPath,
   type Suppressed,
   type Tool,
-} from '../report';
+} from '../output/report';
 import { createFingerprints } from './fingerprint';
 import { createLineHashes } from './line-hash';
 

@@ -2,8 +2,8 @@
 import { structuredPatch } from 'diff';
 import type { Offer } from '../../../core/lint/suggestion';
 import { applyEdits } from '../../../core/text/positions';
-import type { Document } from '../report';
-import { oneLine, printable } from '../terminal';
+import type { Document } from '../output/report';
+import { oneLine, printable } from '../terminal/text';
 
 /** Each hunk begins with `@@ path:line`. `path` is the file of the finding. */
 export function suggestionDiff({ edits }: Offer, path: string, documents: ReadonlyMap<string, Document>): readonly string[] {

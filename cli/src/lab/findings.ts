@@ -7,13 +7,14 @@ import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
 import type { Range } from '../../../core/text/positions';
+import { isWithin } from '../../../host/paths';
 import type { Place } from '../../../lab/history/place';
-import { targetOf } from '../files';
-import { isWithin, type Shown, shownFrom } from '../paths';
-import type { Findings } from '../report';
-import { type Document, documentOf, findingsOf, lineRange, type Report, type Suppressed } from '../report';
-import { byPath } from '../results';
-import type { RunWorkspace } from '../workspace';
+import { type Shown, shownFrom } from '../files/shown-paths';
+import { byPath } from '../lint/collect-results';
+import { targetOf } from '../lint/find-targets';
+import type { RunWorkspace } from '../lint/open-workspace';
+import type { Findings } from '../output/report';
+import { type Document, documentOf, findingsOf, lineRange, type Report, type Suppressed } from '../output/report';
 
 export interface LabFailure {
   readonly rule: string;

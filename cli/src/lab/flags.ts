@@ -1,14 +1,14 @@
 /** The flags that `race` and `drill` share, and the kinds of value that their own flags take. */
 
 import path from 'node:path';
+import { slashed } from '../../../host/disk';
 import type { Shard } from '../../../lab/shard';
 import type { FileArgument } from '../../../lab/written';
-import { slashed } from '../../../server/src/disk.node';
-import { duration, type Flags, type Parsed } from '../arguments';
 import { Failure } from '../failure';
-import { sharedFlags } from '../flags';
 import { formatNames } from '../format/formats';
-import { directoryAt } from '../project';
+import { duration, type Flags, type Parsed } from '../options/arguments';
+import { directoryAt } from '../options/project-argument';
+import { sharedFlags } from '../options/shared-flags';
 
 export const labFormats = [...formatNames, 'events'] as const;
 

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import type * as Lab from '../../../lab/index';
 import { Failure } from '../failure';
-import type { Host } from '../host';
+import type { Host } from '../terminal/host';
 
 /** A `LabError` becomes a `Failure`: its message, and exit status 2. */
 export async function withLab<T>(host: Pick<Host, 'bundles'>, use: (lab: typeof Lab) => Promise<T>): Promise<T> {

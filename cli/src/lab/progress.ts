@@ -1,7 +1,8 @@
 /** What is shown while the lab runs: a status line on a terminal, an occasional line in a log, or events for a program. */
-import type { Host } from '../host';
-import { type Shown, shownFrom } from '../paths';
-import { oneLine } from '../terminal';
+
+import { type Shown, shownFrom } from '../files/shown-paths';
+import type { Host } from '../terminal/host';
+import { oneLine } from '../terminal/text';
 
 export type LabEvent =
   | { readonly type: 'planned'; readonly root: string }

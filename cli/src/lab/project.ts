@@ -2,8 +2,8 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type * as Lab from '../../../lab/index';
-import type { Parsed } from '../arguments';
-import { directoryAt, isProjectDirectory, noProjectAt } from '../project';
+import type { Parsed } from '../options/arguments';
+import { directoryAt, isProjectDirectory, noProjectAt } from '../options/project-argument';
 
 export interface LabProject {
   /** Where the project is looked for, upwards. */

@@ -1,10 +1,10 @@
 /** Runs the user's application with progress, until it is done or interrupted. */
 import path from 'node:path';
 import type { LabOptions } from '../../../lab/lab';
-import type { Parsed } from '../arguments';
+import { folderOf } from '../cache/user-folder';
 import { Failure } from '../failure';
-import type { Host } from '../host';
-import { folderOf } from '../user-cache';
+import type { Parsed } from '../options/arguments';
+import type { Host } from '../terminal/host';
 import { type LabEvent, type Narration, shownProgress, streamedProgress } from './progress';
 
 export async function runInLab<Event extends LabEvent, Result>(

@@ -2,10 +2,10 @@
 
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Host } from '../host';
-import { writing } from '../output-files';
-import { relativePath } from '../paths';
-import { placeOf, writeFile } from '../write';
+import { placeOf, writeFile } from '../files/atomic-write';
+import { relativePath } from '../files/shown-paths';
+import { writing } from '../options/output-paths';
+import type { Host } from '../terminal/host';
 import { ignoreFilterAdvice } from './ignore-filter';
 
 /** Writes files into `test/netsplit`. A name that another text has gets a number. */

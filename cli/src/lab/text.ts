@@ -3,9 +3,9 @@ import type { LintFinding } from '../../../core/lint/linter';
 import { maskElixir } from '../../../core/text/mask';
 import { counted } from '../../../core/text/words';
 import { frame } from '../format/frame';
-import { severityColour } from '../format/severityColour';
-import { type Report, regionOf } from '../report';
-import { type Colours, oneLine } from '../terminal';
+import { severityColour } from '../format/severity-colour';
+import { type Report, regionOf } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
 
 /** The message and the place as `check` frames them. Without the source there is no code to show. */
 export function findingHead(report: Report, path: string, { rule, severity, message, range }: LintFinding, colours: Colours): string[] {

@@ -2,8 +2,8 @@
 import { counted, enumerated, shortened } from '../../../core/text/words';
 import type { Coverage, Writes } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
+import type { Shown } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
-import type { Shown } from '../paths';
 
 const mostPlaces = 3;
 

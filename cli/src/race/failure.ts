@@ -1,10 +1,10 @@
 /** One failure of `netsplit race`, for people and for programs. */
 import type { RaceFailure } from '../../../lab/race/result';
+import type { Shown } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
 import { findingHead, withoutMiddle } from '../lab/text';
-import type { Shown } from '../paths';
-import type { Report } from '../report';
-import { type Colours, oneLine } from '../terminal';
+import type { Report } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
 import type { RaceFinding } from './findings';
 
 const mostSteps = 40;

@@ -1,11 +1,11 @@
 /** A run of `netsplit race` for programs: the JSON of `check` with the scenarios added, and the stream of events. See docs/lab.md. */
 import type { RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Scenario } from '../../../lab/race/scenario';
+import type { Shown } from '../files/shown-paths';
 import { jsonReport } from '../format/json';
 import { jsonPlace } from '../lab/findings';
 import { amountsOf } from '../lab/text';
-import type { Shown } from '../paths';
-import type { Report } from '../report';
+import type { Report } from '../output/report';
 import { jsonChecked } from './checked';
 import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';

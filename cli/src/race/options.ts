@@ -1,10 +1,10 @@
 /** The flags of `netsplit race`, and what they ask of the lab. */
 
 import type { Planner, RaceOptions } from '../../../lab/race/race';
-import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../arguments';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions } from '../lab/flags';
+import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
 
 export const ownFlags: Flags = {
   'from-tests': { help: 'record the calls that the tests make, and race those; FILE is then a test file' },

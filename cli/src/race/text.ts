@@ -2,10 +2,10 @@
 
 import { counted } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
+import type { Shown } from '../files/shown-paths';
 import { amountsOf, describeAmounts } from '../lab/text';
-import type { Shown } from '../paths';
-import type { Report } from '../report';
-import { type Colours, oneLine } from '../terminal';
+import type { Report } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
 import { checkedLines, describeLeftOut } from './checked';
 import { findingText } from './failure';
 import { raceFindingsOf } from './findings';

@@ -1,7 +1,7 @@
 /** The items of the Testing view: Mix projects, their race files and drill files with what they declare, and the items that need no file. Files are only read. */
 import { Disposable, Range, type TestController, type TestItem, type TestItemCollection, Uri, workspace } from 'vscode';
 import { type BaseLanguageClient, State } from 'vscode-languageclient';
-import { isFetchedOrBuilt } from '../../../core/analysis/role';
+import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import { type DrillsInFile, drillsInFile, type RacesInFile, racesInFile } from '../../../core/workspace/protocol';
 import type { Scenario } from './cli';
 import { textAt } from './save';

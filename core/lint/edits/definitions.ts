@@ -1,6 +1,6 @@
 /** Adds functions, clauses and directives to a module. */
 
-import { mayMatch, type Shape } from '../../analysis/patterns';
+import { mayMatch, type Shape } from '../../analysis/values/pattern-matching';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, type ModuleDef, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { indentationAt, type TextEdit } from '../../text/positions';

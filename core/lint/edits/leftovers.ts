@@ -1,7 +1,7 @@
 /** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
 
-import { bindingOf, usesOf } from '../../analysis/bindings';
-import { calledFunction, callSitesOf, everyCallSeen } from '../../analysis/values';
+import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { calledFunction, callSitesOf, everyCallSeen } from '../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';

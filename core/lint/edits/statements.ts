@@ -1,4 +1,4 @@
-import { resultsOf } from '../../analysis/values';
+import { resultsOf } from '../../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, tagOf } from '../../elixir/ir';
 import { indentationAt, type Range, type TextEdit } from '../../text/positions';

@@ -1,9 +1,10 @@
 /** The condition under which the code reaches a piece of discovery configuration, for display. */
-import { bindingOf } from '../../analysis/bindings';
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { textOf as literalOf, type Value } from '../../analysis/evaluation/value';
-import { isBeside } from '../../analysis/role';
-import { callSitesOf, definitionsOf } from '../../analysis/values';
+
+import { isBeside } from '../../analysis/sources/file-role';
+import { bindingOf } from '../../analysis/values/bindings';
+import { callSitesOf, definitionsOf } from '../../analysis/values/data-flow';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { textOf as literalOf, type Value } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';

@@ -1,7 +1,8 @@
 /** Where the code of a project configures node discovery, as plain data. */
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { entriesOf, isNil, optionsOf, textOf, type Value } from '../../analysis/evaluation/value';
-import { roleOf } from '../../analysis/role';
+
+import { roleOf } from '../../analysis/sources/file-role';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { entriesOf, isNil, optionsOf, textOf, type Value } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { dnsCluster, flame } from '../../libraries/discovery';

@@ -1,6 +1,6 @@
 /** Whether the name of a node is valid, and is the one that discovery connects to. */
 
-import { textOf } from '../../analysis/evaluation/value';
+import { textOf } from '../../analysis/values/evaluation/value';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
 import { isForTrial } from '../manifests';

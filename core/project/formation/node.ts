@@ -1,6 +1,7 @@
 /** One release on one platform: its name, cookie, network settings and discovery, with the places that they come from. */
-import { textOf } from '../../analysis/evaluation/value';
-import { isBeside } from '../../analysis/role';
+
+import { isBeside } from '../../analysis/sources/file-role';
+import { textOf } from '../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Finder, finders, otherStrategy, ownDnsCluster } from '../../libraries/discovery';
 import { code } from '../../text/markdown';

@@ -1,8 +1,8 @@
 /** What a `start_link` answers when another process has the name already. */
 
-import { bindingOf } from '../../analysis/bindings';
-import { mayMatch } from '../../analysis/patterns';
-import { clausesCalledBy, definitionOf, resultsOf } from '../../analysis/values';
+import { bindingOf } from '../../analysis/values/bindings';
+import { clausesCalledBy, definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { mayMatch } from '../../analysis/values/pattern-matching';
 import { type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
 

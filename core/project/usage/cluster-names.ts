@@ -1,12 +1,12 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
-import type { Code } from '../../analysis/code';
-import { containedIn } from '../../analysis/contents';
-import { type Callee, calleeOf, described, perFunction, perModule } from '../../analysis/descriptions';
-import { optionsIn } from '../../analysis/evaluation/evaluate';
-import { originsOf } from '../../analysis/origins';
-import { definitionOf, resultsOf } from '../../analysis/values';
-import { namesProcess } from '../../analysis/words';
+import { type Callee, calleeOf, described, perFunction, perModule } from '../../analysis/summaries/descriptions';
+import type { Code } from '../../analysis/summaries/project-code';
+import { containedIn } from '../../analysis/values/contained-values';
+import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { namesProcess } from '../../analysis/values/name-words';
+import { originsOf } from '../../analysis/values/origins';
 import {
   callsIn,
   callsTo,

@@ -1,10 +1,10 @@
 /** Where node discovery stands in the supervision tree: what starts before it, and what after. */
 
-import type { Code } from '../../analysis/code';
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { flattened, lookUp, type Value } from '../../analysis/evaluation/value';
-import { depth, searchFor, spotOf } from '../../analysis/linking';
-import { type Makeup, makeupOf, merged } from '../../analysis/makeup';
+import { depth, searchFor, spotOf } from '../../analysis/calls/call-graph';
+import { type Makeup, makeupOf, merged } from '../../analysis/calls/value-composition';
+import type { Code } from '../../analysis/summaries/project-code';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { flattened, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';

@@ -1,7 +1,7 @@
 /** Lists of visible nodes that stand where a configured list belongs. */
 
-import { calledFunction, callSitesOf, definitionOf } from '../../analysis/values';
-import { visibleListBehind } from '../../analysis/visible-nodes';
+import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
+import { calledFunction, callSitesOf, definitionOf } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { usesOfValue } from './remote';

@@ -1,8 +1,8 @@
 /** Whether a process that is called may be on another node. */
 
-import { bindingOf } from '../../analysis/bindings';
-import { originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
+import { bindingOf } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Expr, Variable } from '../../elixir/ir';
 import { clusterNameOf } from './cluster-names';

@@ -1,9 +1,9 @@
 /** Calls to other nodes: how long they wait, and what becomes of their answer. */
 
-import { bindingAt, usesOf } from '../../analysis/bindings';
-import { runnersOf } from '../../analysis/linking';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call, Clause, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';

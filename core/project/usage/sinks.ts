@@ -1,6 +1,6 @@
 /** Where values leave this VM: other nodes, disks, databases, other systems. */
 
-import { namesProcess } from '../../analysis/words';
+import { namesProcess } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf, registries, type Versions } from '../../libraries/functions';

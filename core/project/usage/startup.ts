@@ -1,8 +1,8 @@
 /** What runs while a node or a process starts. */
 
-import { codeAround } from '../../analysis/code';
-import { type Spot, someWayTo, spotOf } from '../../analysis/linking';
-import type { Summary } from '../../analysis/summary';
+import { type Spot, someWayTo, spotOf } from '../../analysis/calls/call-graph';
+import { codeAround } from '../../analysis/summaries/project-code';
+import type { Summary } from '../../analysis/summaries/summary';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { ProjectContext } from '../project';

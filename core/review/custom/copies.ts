@@ -1,12 +1,12 @@
 /** Caches and ETS tables that a message from another node changes: by a broadcast, or by a call on every node. */
 
-import type { Code } from '../../analysis/code';
-import { calleesOf, does, libraryOf, placeOf, type Spot, stepAt } from '../../analysis/linking';
-import { cacheChangedBy } from '../../analysis/local-caches';
-import { lifetimeOf } from '../../analysis/processes';
-import { lastPart } from '../../analysis/sources';
-import type { Step, Summary } from '../../analysis/summary';
-import { reachedFrom } from '../../analysis/values';
+import { calleesOf, does, libraryOf, placeOf, type Spot, stepAt } from '../../analysis/calls/call-graph';
+import { lifetimeOf } from '../../analysis/processes/entry-points';
+import { lastPart } from '../../analysis/sources/project-sources';
+import { cacheChangedBy } from '../../analysis/stores/local-caches';
+import type { Code } from '../../analysis/summaries/project-code';
+import type { Step, Summary } from '../../analysis/summaries/summary';
+import { reachedFrom } from '../../analysis/values/data-flow';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../elixir/facts';
 import { functionsThat, libraryFunctions, modulesThat, splitName } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';

@@ -1,10 +1,10 @@
 /** Code that chooses a leader or an owner among the nodes that are visible now. */
 
-import type { Code } from '../../analysis/code';
-import { originsOf } from '../../analysis/origins';
-import { namesQuorum, quorumComparisonsIn } from '../../analysis/quorum';
-import { definitionOf, ingredientsOf } from '../../analysis/values';
-import { wordsIn } from '../../analysis/words';
+import { namesQuorum, quorumComparisonsIn } from '../../analysis/nodes/quorum';
+import type { Code } from '../../analysis/summaries/project-code';
+import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { wordsIn } from '../../analysis/values/name-words';
+import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import { descendants, type Expr, stringValue } from '../../elixir/ir';
 import { singleHolders } from '../../libraries/kinds';

@@ -1,8 +1,8 @@
 /** A process group that serves as a registry: its first member is looked up by name, or one is started where it has none. */
 
-import type { Code } from '../../analysis/code';
-import { ingredientsOf } from '../../analysis/values';
-import { wordsIn } from '../../analysis/words';
+import type { Code } from '../../analysis/summaries/project-code';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';

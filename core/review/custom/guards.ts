@@ -1,9 +1,9 @@
 /** Checks in the project's own code that may prevent what its libraries allow in a partition. What they guard is not traced. */
 
-import type { Code } from '../../analysis/code';
-import { quorumComparisonsIn } from '../../analysis/quorum';
-import { ingredientsOf } from '../../analysis/values';
-import { wordsIn } from '../../analysis/words';
+import { quorumComparisonsIn } from '../../analysis/nodes/quorum';
+import type { Code } from '../../analysis/summaries/project-code';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { wordsIn } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, stringValue } from '../../elixir/ir';
 import type { Place } from '../../text/positions';

@@ -1,7 +1,7 @@
 /** How a project coordinates its nodes with code of its own, where no library describes it. */
 
-import type { Code } from '../../analysis/code';
-import { roleOf } from '../../analysis/role';
+import { roleOf } from '../../analysis/sources/file-role';
+import type { Code } from '../../analysis/summaries/project-code';
 import { OutOfSteps, withBudget } from '../../elixir/step-budget';
 import type { PartKind } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';

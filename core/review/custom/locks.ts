@@ -1,8 +1,8 @@
 /** Locks and leases that the project takes in a database, in Redis or in a coordination service. */
 
-import type { Code } from '../../analysis/code';
-import { ingredientsOf } from '../../analysis/values';
-import { wordsIn } from '../../analysis/words';
+import type { Code } from '../../analysis/summaries/project-code';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { wordsIn } from '../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
 import { lockCalls, lockRequests, serviceLease } from '../../libraries/etcd';

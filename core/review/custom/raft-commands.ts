@@ -1,7 +1,7 @@
 /** Raft commands that another process sends and whose result is discarded, so that nothing waits for the commit. */
 
-import type { Code } from '../../analysis/code';
-import { resultsOf } from '../../analysis/values';
+import type { Code } from '../../analysis/summaries/project-code';
+import { resultsOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { commands, membership, unawaitedCommands } from '../../libraries/ra';

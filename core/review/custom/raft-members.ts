@@ -1,8 +1,8 @@
 /** Raft clusters whose members follow the nodes that are visible now. */
 
-import type { Code } from '../../analysis/code';
-import { namesTag } from '../../analysis/patterns';
-import { callSitesOf, reachedFrom } from '../../analysis/values';
+import type { Code } from '../../analysis/summaries/project-code';
+import { callSitesOf, reachedFrom } from '../../analysis/values/data-flow';
+import { namesTag } from '../../analysis/values/pattern-matching';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { membership, reformedCluster, trackedMembers } from '../../libraries/ra';

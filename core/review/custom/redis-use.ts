@@ -1,6 +1,6 @@
 /** Whether a project sends commands to Redis, or only speaks its protocol. */
 
-import type { Code } from '../../analysis/code';
+import type { Code } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import { redisClients, redisModules } from '../../libraries/redis';
 

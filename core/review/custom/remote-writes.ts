@@ -1,6 +1,6 @@
 /** Database writes that are sent to another node, and so need that node as well as the database. */
 
-import type { Code } from '../../analysis/code';
+import type { Code } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants } from '../../elixir/ir';
 import { remoteWrites } from '../../libraries/fly-rpc';

@@ -1,6 +1,6 @@
 /** What the finders of this folder return: a place where the project coordinates its nodes with code of its own. */
 
-import { wordsIn } from '../../analysis/words';
+import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { PartKind } from '../../libraries/part';

@@ -1,8 +1,8 @@
 /** Whether a value is made of the nodes that are visible now, also through functions and parameters of other modules. */
 
-import { type Code, onceInCode } from '../../analysis/code';
-import { definitionsOf, inputsOf, reachedFrom } from '../../analysis/values';
-import { shrinkingSourceOf } from '../../analysis/visible-nodes';
+import { shrinkingSourceOf } from '../../analysis/nodes/visible-nodes';
+import { type Code, onceInCode } from '../../analysis/summaries/project-code';
+import { definitionsOf, inputsOf, reachedFrom } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf, nodeLists } from '../../libraries/functions';

@@ -1,15 +1,15 @@
-import { bindingOf, usesOf } from '../../analysis/bindings';
-import { clockReads } from '../../analysis/known-functions';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { definitionOf, ingredientsOf } from '../../analysis/values';
+import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { clockReads } from '../../analysis/values/known-functions';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { modulesThat } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
-import { readingOf } from './shared/clocks';
-import { parenthesised } from './shared/monotonic-fix';
-import { toSystemTime } from './shared/reading-suggestions';
+import { readingOf } from './analysis/clocks';
+import { parenthesised } from './edits/monotonic-fix';
+import { toSystemTime } from './edits/reading';
 
 const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
 

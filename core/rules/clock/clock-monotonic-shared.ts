@@ -1,13 +1,13 @@
-import { containedIn } from '../../analysis/contents';
-import { clockReads } from '../../analysis/known-functions';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
+import { containedIn } from '../../analysis/values/contained-values';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { clockReads } from '../../analysis/values/known-functions';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
-import { readingOf } from './shared/clocks';
-import { systemTimeSuggestions } from './shared/reading-suggestions';
+import { readingOf } from './analysis/clocks';
+import { systemTimeSuggestions } from './edits/reading';
 
 export default {
   id: 'clock-monotonic-shared',

@@ -1,10 +1,10 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { definitionOf } from '../../analysis/values';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import type { FileFacts } from '../../elixir/facts';
 import type { Binary, Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
-import { unitSuggestions } from './shared/reading-suggestions';
+import { unitSuggestions } from './edits/reading';
 
 export default {
   id: 'clock-unit-missing',

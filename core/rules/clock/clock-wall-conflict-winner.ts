@@ -1,6 +1,6 @@
-import { bindingOf, type Path, type Step } from '../../analysis/bindings';
-import { fieldWritesIn, patternIds } from '../../analysis/field-writes';
-import { wordsOf } from '../../analysis/words';
+import { fieldWritesIn, patternIds } from '../../analysis/summaries/field-writes';
+import { bindingOf, type Path, type Step } from '../../analysis/values/bindings';
+import { wordsOf } from '../../analysis/values/name-words';
 import {
   ancestorsOf,
   exprsIn,
@@ -14,8 +14,8 @@ import {
 } from '../../elixir/facts';
 import type { Expr, Tuple } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { type Comparison, comparisonsIn, isReading, readingOf } from './shared/clocks';
-import { hybridClockSuggestions } from './shared/hybrid-clock-suggestion';
+import { type Comparison, comparisonsIn, isReading, readingOf } from './analysis/clocks';
+import { hybridClockSuggestions } from './edits/hybrid-clock';
 
 /** Functions that choose between two copies of one thing. */
 const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;

@@ -1,9 +1,9 @@
-import { clockReads } from '../../analysis/known-functions';
+import { clockReads } from '../../analysis/values/known-functions';
 import type { Rule } from '../../lint/rule';
-import { differenceText } from './shared/clocks';
-import { localChecksIn, recordedAt } from './shared/local-checks';
-import { monotonicSuggestions } from './shared/monotonic-suggestion';
-import { recordedTimeOf } from './shared/time-checks';
+import { differenceText } from './analysis/clocks';
+import { localChecksIn, recordedAt } from './analysis/local-checks';
+import { recordedTimeOf } from './analysis/time-checks';
+import { monotonicSuggestions } from './edits/monotonic';
 
 export default {
   id: 'clock-wall-elapsed-state',

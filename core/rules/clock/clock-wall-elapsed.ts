@@ -1,6 +1,6 @@
-import { clockReads } from '../../analysis/known-functions';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { resultsOf, sameValue } from '../../analysis/values';
+import { resultsOf, sameValue } from '../../analysis/values/data-flow';
+import { clockReads } from '../../analysis/values/known-functions';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
@@ -13,13 +13,13 @@ import {
   leaves,
   readersOf,
   readingOf,
-} from './shared/clocks';
-import { elapsedSuggestions, helperSuggestions } from './shared/elapsed-suggestion';
-import { decidesLease } from './shared/lease-words';
-import { decidesLiveness } from './shared/liveness';
-import { useMonotonicTime } from './shared/monotonic-fix';
-import { purposeOf } from './shared/purposes';
-import { timeCheckAt } from './shared/time-checks';
+} from './analysis/clocks';
+import { decidesLease } from './analysis/lease-words';
+import { decidesLiveness } from './analysis/liveness';
+import { purposeOf } from './analysis/purposes';
+import { timeCheckAt } from './analysis/time-checks';
+import { elapsedSuggestions, helperSuggestions } from './edits/elapsed';
+import { useMonotonicTime } from './edits/monotonic-fix';
 
 const message =
   'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Use `System.monotonic_time/1`.';

@@ -1,21 +1,21 @@
-import { clockReads } from '../../analysis/known-functions';
-import { dependenciesOf } from '../../analysis/values';
-import { wordsOf } from '../../analysis/words';
+import { dependenciesOf } from '../../analysis/values/data-flow';
+import { clockReads } from '../../analysis/values/known-functions';
+import { wordsOf } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
 import { functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { isReading } from './shared/clocks';
-import { escapes } from './shared/escapes';
-import { decidesLease } from './shared/lease-words';
-import { monotonicSuggestions } from './shared/monotonic-suggestion';
-import { isStoredByProject } from './shared/persisted-fields';
-import { purposeOf } from './shared/purposes';
-import { skewSuggestions } from './shared/skew-suggestion';
-import { recordedTimeOf, type TimeCheck, timeChecksIn } from './shared/time-checks';
-import { traceAll } from './shared/time-flow';
+import { isReading } from './analysis/clocks';
+import { escapes } from './analysis/escapes';
+import { decidesLease } from './analysis/lease-words';
+import { isStoredByProject } from './analysis/persisted-fields';
+import { purposeOf } from './analysis/purposes';
+import { recordedTimeOf, type TimeCheck, timeChecksIn } from './analysis/time-checks';
+import { traceAll } from './analysis/time-flow';
+import { monotonicSuggestions } from './edits/monotonic';
+import { skewSuggestions } from './edits/skew';
 
 export default {
   id: 'clock-wall-lease',

@@ -1,10 +1,10 @@
-import { clockReads } from '../../analysis/known-functions';
+import { clockReads } from '../../analysis/values/known-functions';
 import type { Rule } from '../../lint/rule';
-import { outsideWords } from './shared/lease-words';
-import { localChecksIn, recordedAt } from './shared/local-checks';
-import { monotonicSuggestions } from './shared/monotonic-suggestion';
-import { purposeOf } from './shared/purposes';
-import { recordedTimeOf } from './shared/time-checks';
+import { outsideWords } from './analysis/lease-words';
+import { localChecksIn, recordedAt } from './analysis/local-checks';
+import { purposeOf } from './analysis/purposes';
+import { recordedTimeOf } from './analysis/time-checks';
+import { monotonicSuggestions } from './edits/monotonic';
 
 export default {
   id: 'clock-wall-local-deadline',

@@ -1,6 +1,6 @@
 import type { Rule } from '../../lint/rule';
-import { application, deployment, longNames, release } from './shared/formation-examples';
-import { formationFindings } from './shared/formation-findings';
+import { application, deployment, longNames, release } from './analysis/formation-examples';
+import { formationFindings } from './analysis/formation-findings';
 
 const id = 'discovery-finds-no-nodes';
 

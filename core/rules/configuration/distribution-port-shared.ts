@@ -1,6 +1,6 @@
 import type { Rule } from '../../lint/rule';
-import { release } from './shared/formation-examples';
-import { formationFindings } from './shared/formation-findings';
+import { release } from './analysis/formation-examples';
+import { formationFindings } from './analysis/formation-findings';
 
 const id = 'distribution-port-shared';
 

@@ -1,7 +1,7 @@
 import { supervisor } from '../../libraries/libcluster';
 import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
-import { addChildren } from './shared/child-suggestion';
+import { addChildren } from './edits/child';
 
 const mix = `defmodule Shop.MixProject do
   use Mix.Project

@@ -1,6 +1,6 @@
 import type { Rule } from '../../lint/rule';
-import { deployment, release } from './shared/formation-examples';
-import { formationFindings } from './shared/formation-findings';
+import { deployment, release } from './analysis/formation-examples';
+import { formationFindings } from './analysis/formation-findings';
 
 const id = 'invalid-node-name';
 

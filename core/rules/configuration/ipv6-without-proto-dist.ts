@@ -1,6 +1,6 @@
 import type { Rule } from '../../lint/rule';
-import { fly, release } from './shared/formation-examples';
-import { formationFindings } from './shared/formation-findings';
+import { fly, release } from './analysis/formation-examples';
+import { formationFindings } from './analysis/formation-findings';
 
 const id = 'ipv6-without-proto-dist';
 

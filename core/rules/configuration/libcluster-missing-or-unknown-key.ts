@@ -1,5 +1,5 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../analysis/evaluation/value';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { type Entry, entriesOf, isNil, keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, textOf } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
@@ -11,8 +11,8 @@ import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
-import { isForRunningAlone } from './shared/topology-stage';
-import { movedIntoConfig, movedOutOfConfig, withKeys, withoutKey, withValue } from './shared/topology-suggestion';
+import { isForRunningAlone } from './analysis/topology-stage';
+import { movedIntoConfig, movedOutOfConfig, withKeys, withoutKey, withValue } from './edits/topology';
 
 export default {
   id: 'libcluster-missing-or-unknown-key',

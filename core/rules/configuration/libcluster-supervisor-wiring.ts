@@ -1,6 +1,6 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { keyOf, listOf, type Value } from '../../analysis/evaluation/value';
-import { branchesAround, callSitesOf } from '../../analysis/values';
+import { branchesAround, callSitesOf } from '../../analysis/values/data-flow';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, keywordValue, type Pair } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
@@ -14,7 +14,7 @@ import { childrenIn } from '../../project/children';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import type { Range } from '../../text/positions';
-import { addChildren, appAt } from './shared/child-suggestion';
+import { addChildren, appAt } from './edits/child';
 
 export default {
   id: 'libcluster-supervisor-wiring',

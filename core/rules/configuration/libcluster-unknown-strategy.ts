@@ -1,6 +1,6 @@
-import { codeAround } from '../../analysis/code';
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { lookUp } from '../../analysis/evaluation/value';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { lookUp } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
@@ -9,7 +9,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
 import { isUnread, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
-import { withStrategy } from './shared/topology-suggestion';
+import { withStrategy } from './edits/topology';
 
 export default {
   id: 'libcluster-unknown-strategy',

@@ -1,5 +1,5 @@
 import type { Rule } from '../../lint/rule';
-import { formationFindings } from './shared/formation-findings';
+import { formationFindings } from './analysis/formation-findings';
 
 const topology = `
   import Config

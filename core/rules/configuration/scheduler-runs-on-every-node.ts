@@ -1,5 +1,5 @@
-import { hasEffect } from '../../analysis/effects';
-import { findInFunction, placeOf, searchFor } from '../../analysis/linking';
+import { findInFunction, placeOf, searchFor } from '../../analysis/calls/call-graph';
+import { hasEffect } from '../../analysis/calls/external-effects';
 import { exprsAt, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
 import { descendants, keywordPair, keywordValue } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
@@ -8,7 +8,7 @@ import { configIn } from '../../project/config';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import type { Place } from '../../text/positions';
-import { onOneNode, strategyOf } from './shared/scheduler-suggestion';
+import { onOneNode, strategyOf } from './edits/scheduler';
 
 export default {
   id: 'scheduler-runs-on-every-node',

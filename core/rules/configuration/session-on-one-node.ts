@@ -1,8 +1,8 @@
-import { libraryOf, placeOf } from '../../analysis/linking';
-import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
-import { isDrawn } from '../../analysis/request-state';
-import { summaryOf } from '../../analysis/summary-reads';
-import { definitionOf } from '../../analysis/values';
+import { libraryOf, placeOf } from '../../analysis/calls/call-graph';
+import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
+import { isDrawn } from '../../analysis/stores/request-state';
+import { summaryOf } from '../../analysis/summaries/summary-reads';
+import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { namesOf } from '../../libraries/functions';
@@ -11,7 +11,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { withSharedStore, withSharedStoreOfChild } from './shared/session-suggestion';
+import { withSharedStore, withSharedStoreOfChild } from './edits/session';
 
 const clustered =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n';

@@ -1,5 +1,5 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { textOf } from '../../analysis/evaluation/value';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { textOf } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { addConfigAfter, addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';

@@ -1,7 +1,7 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { spotOf } from '../../analysis/linking';
-import { entriesOf, lifetimeOf } from '../../analysis/processes';
-import { definitionOf, dependenciesOf } from '../../analysis/values';
+import { spotOf } from '../../analysis/calls/call-graph';
+import { entriesOf, lifetimeOf } from '../../analysis/processes/entry-points';
+import { definitionOf, dependenciesOf } from '../../analysis/values/data-flow';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';

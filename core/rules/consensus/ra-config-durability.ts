@@ -1,10 +1,10 @@
-import { visibleNodesBehind } from '../../analysis/visible-nodes';
+import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
-import { firstMembers, isScript } from './shared/ra';
-import { configuredMembersSuggestions, dataDirSuggestions } from './shared/ra-startup-suggestion';
+import { firstMembers, isScript } from './analysis/ra';
+import { configuredMembersSuggestions, dataDirSuggestions } from './edits/ra-startup';
 
 /** What brings members of a cluster to life on this node. */
 const servers = [

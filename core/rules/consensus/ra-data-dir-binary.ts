@@ -1,5 +1,5 @@
-import { bindingOf, usesOf } from '../../analysis/bindings';
-import { definitionOf } from '../../analysis/values';
+import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Expr, keywordValue } from '../../elixir/ir';
 import { replace } from '../../lint/fix';

@@ -1,9 +1,9 @@
-import { definitionOf } from '../../analysis/values';
+import { definitionOf } from '../../analysis/values/data-flow';
 import type { Expr } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
-import { machineArguments } from './shared/ra';
-import { configMapSuggestions } from './shared/ra-startup-suggestion';
+import { machineArguments } from './analysis/ra';
+import { configMapSuggestions } from './edits/ra-startup';
 
 export default {
   id: 'ra-machine-config-not-map',

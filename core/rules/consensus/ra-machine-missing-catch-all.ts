@@ -3,7 +3,7 @@ import type { Expr } from '../../elixir/ir';
 import { insertAt } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { indentationAt, lineEnding } from '../../text/positions';
-import { machinesIn } from './shared/ra';
+import { machinesIn } from './analysis/ra';
 
 export default {
   id: 'ra-machine-missing-catch-all',

@@ -1,15 +1,15 @@
-import { bindingAt, usesOf } from '../../analysis/bindings';
-import { clockOf } from '../../analysis/known-functions';
-import { originsOf } from '../../analysis/origins';
-import { callSitesOf, resultsOf } from '../../analysis/values';
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { callSitesOf, resultsOf } from '../../analysis/values/data-flow';
+import { clockOf } from '../../analysis/values/known-functions';
+import { originsOf } from '../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { appliedCallsBy, machinesIn } from './shared/ra';
-import { determinismSuggestions } from './shared/ra-meta-suggestion';
+import { appliedCallsBy, machinesIn } from './analysis/ra';
+import { determinismSuggestions } from './edits/ra-meta';
 
 const changing = 'can differ per node and on replay';
 

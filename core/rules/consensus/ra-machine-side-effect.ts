@@ -1,8 +1,8 @@
 import type { Call } from '../../elixir/ir';
 import { clients, doesAny, functionsWhere, libraryFunctionOf, modulesThat, servers, splitName } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
-import { appliedCallsBy, machinesIn } from './shared/ra';
-import { effectSuggestions } from './shared/ra-effect-suggestion';
+import { appliedCallsBy, machinesIn } from './analysis/ra';
+import { effectSuggestions } from './edits/ra-effect';
 
 const modCall = 'Return a `{:mod_call, module, function, arguments}` effect';
 

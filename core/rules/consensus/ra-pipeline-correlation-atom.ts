@@ -1,5 +1,5 @@
-import { boundTo } from '../../analysis/bindings';
-import { definitionOf } from '../../analysis/values';
+import { boundTo } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';

@@ -1,12 +1,12 @@
-import { bindingAt, usesOf } from '../../analysis/bindings';
-import { mayMatch } from '../../analysis/patterns';
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { mayMatch } from '../../analysis/values/pattern-matching';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import { insertAt } from '../../lint/fix';
 import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { type Use, usesOfValue } from '../../project/usage/remote';
-import { timeoutClauseSuggestions } from './shared/ra-timeout-suggestion';
+import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
 const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
 /** Their reply comes with the index and term at which it was read. */

@@ -1,5 +1,5 @@
-import { originsOf } from '../../analysis/origins';
-import { branchesAround, dependsOn, precedes } from '../../analysis/values';
+import { branchesAround, dependsOn, precedes } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';

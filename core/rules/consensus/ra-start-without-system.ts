@@ -3,8 +3,8 @@ import type { Expr } from '../../elixir/ir';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
-import { isScript } from './shared/ra';
-import { keepRunningSuggestions, startSystemSuggestions } from './shared/ra-startup-suggestion';
+import { isScript } from './analysis/ra';
+import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
 
 const servers = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'] as const;
 

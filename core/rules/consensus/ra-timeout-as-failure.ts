@@ -1,11 +1,11 @@
-import { branchesFor } from '../../analysis/answers';
-import { originsOf } from '../../analysis/origins';
-import { resultsOf } from '../../analysis/values';
+import { resultsOf } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
+import { branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
-import { unknownOutcomeSuggestions } from './shared/ra-timeout-suggestion';
+import { unknownOutcomeSuggestions } from './edits/ra-timeout';
 
 export default {
   id: 'ra-timeout-as-failure',

@@ -1,10 +1,10 @@
-import { type Binding, bindingOf } from '../../analysis/bindings';
-import { dependenciesOf } from '../../analysis/values';
+import { type Binding, bindingOf } from '../../analysis/values/bindings';
+import { dependenciesOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { neighboursIn } from './shared/neighbours';
-import { allNeighboursSuggestions } from './shared/neighbours-suggestion';
+import { neighboursIn } from './analysis/neighbours';
+import { allNeighboursSuggestions } from './edits/neighbours';
 
 export default {
   id: 'crdt-neighbours-overwrite',

@@ -5,7 +5,7 @@ import { statementOf } from '../../lint/edits/statements';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../lint/fix';
 import type { Fix, Rule, Suggestion } from '../../lint/rule';
 import { indentationAt, type TextEdit } from '../../text/positions';
-import { localReplica, type Neighbours, neighboursIn } from './shared/neighbours';
+import { localReplica, type Neighbours, neighboursIn } from './analysis/neighbours';
 
 export default {
   id: 'crdt-one-way-neighbours',

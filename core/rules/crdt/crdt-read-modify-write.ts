@@ -1,11 +1,11 @@
-import { originsOf } from '../../analysis/origins';
-import { type Api, lostUpdates } from '../../analysis/stores';
-import { definitionOf } from '../../analysis/values';
+import { type Api, lostUpdates } from '../../analysis/stores/lost-updates';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, isAtom } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { counterSuggestions } from './shared/crdt-counter-suggestion';
+import { counterSuggestions } from './edits/crdt-counter';
 
 const writing = ['DeltaCrdt.put', 'DeltaCrdt.merge', 'DeltaCrdt.mutate', 'DeltaCrdt.mutate_async'];
 

@@ -1,4 +1,4 @@
-import { definitionOf } from '../../analysis/values';
+import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Expr, keywordPair, type List } from '../../elixir/ir';
 import { spliceArguments } from '../../lint/edits/code';

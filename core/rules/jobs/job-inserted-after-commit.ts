@@ -1,6 +1,6 @@
-import { type Code, codeAround } from '../../analysis/code';
-import { findIn, isRunBy, placeOf, searchFor, spotsIn } from '../../analysis/linking';
-import { dependenciesOf, precedes } from '../../analysis/values';
+import { findIn, isRunBy, placeOf, searchFor, spotsIn } from '../../analysis/calls/call-graph';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';

@@ -1,13 +1,13 @@
-import type { Summary } from '../../analysis/summary';
-import { definitionOf } from '../../analysis/values';
+import type { Summary } from '../../analysis/summaries/summary';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo } from '../../elixir/facts';
 import { type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import { startCallbackOf } from '../../project/usage/startup';
-import { workersIn } from './shared/oban';
-import { withUniqueJob } from './shared/oban-suggestion';
+import { workersIn } from './analysis/oban';
+import { withUniqueJob } from './edits/oban';
 
 export default {
   id: 'job-inserted-at-every-boot',

@@ -1,4 +1,4 @@
-import { roleOf } from '../../analysis/role';
+import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Related, Rule } from '../../lint/rule';
@@ -7,8 +7,8 @@ import { evidenceOf, runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { startCallbackOf } from '../../project/usage/startup';
 import type { Place } from '../../text/positions';
-import { migrationsRunBy } from './shared/migration-sources';
-import { migrationLockSuggestions } from './shared/migration-suggestion';
+import { migrationsRunBy } from './analysis/migration-sources';
+import { migrationLockSuggestions } from './edits/migration';
 
 const index = `
   defmodule Shop.Repo.Migrations.IndexOrders do

@@ -1,13 +1,13 @@
-import { evaluatorWhere, type Taken } from '../../analysis/evaluation/evaluate';
-import { keyOf, lookUp, type Value } from '../../analysis/evaluation/value';
-import { ingredientsOf } from '../../analysis/values';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { evaluatorWhere, type Taken } from '../../analysis/values/evaluation/evaluate';
+import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { hasCrontab, isProduction, optionsOfPlugin } from './shared/oban';
-import { withEntryOnAllNodes, withoutLeadership } from './shared/oban-suggestion';
+import { hasCrontab, isProduction, optionsOfPlugin } from './analysis/oban';
+import { withEntryOnAllNodes, withoutLeadership } from './edits/oban';
 
 export default {
   id: 'oban-crontab-on-some-nodes',

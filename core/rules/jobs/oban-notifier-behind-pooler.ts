@@ -7,8 +7,8 @@ import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import { discoveryStartsIn } from '../../project/topologies';
-import { hasCrontab, moduleIn } from './shared/oban';
-import { inProduction, poolerOf } from './shared/oban-pooler';
+import { hasCrontab, moduleIn } from './analysis/oban';
+import { inProduction, poolerOf } from './analysis/oban-pooler';
 
 const mix =
   'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n';

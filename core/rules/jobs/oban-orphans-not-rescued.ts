@@ -1,4 +1,4 @@
-import { textOf, type Value } from '../../analysis/evaluation/value';
+import { textOf, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, groupBy } from '../../elixir/facts';
 import { descendants, type Expr, isAtom, stringValue } from '../../elixir/ir';
 import { otherPlugins } from '../../libraries/oban';
@@ -7,8 +7,8 @@ import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
 import { type ConfigEntry, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
-import { hasCrontab, isDisabled, isProduction, type Worker, workersIn } from './shared/oban';
-import { withLifeline } from './shared/oban-suggestion';
+import { hasCrontab, isDisabled, isProduction, type Worker, workersIn } from './analysis/oban';
+import { withLifeline } from './edits/oban';
 
 const application = {
   'lib/mail.ex':

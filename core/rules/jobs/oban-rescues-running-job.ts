@@ -1,9 +1,9 @@
-import { lookUp } from '../../analysis/evaluation/value';
+import { lookUp } from '../../analysis/values/evaluation/value';
 import { lifeline } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './shared/oban';
-import { withLaterRescue } from './shared/oban-suggestion';
+import { obanOptionsIn, optionsOfPlugin, periodOf, workersIn } from './analysis/oban';
+import { withLaterRescue } from './edits/oban';
 
 const hour = 3_600_000;
 

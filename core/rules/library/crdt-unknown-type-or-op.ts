@@ -1,4 +1,4 @@
-import { codeAround } from '../../analysis/code';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
@@ -8,14 +8,8 @@ import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startSiteOf, startsIn, startsOf } from '../../project/sites';
 import { usesOfValue } from '../../project/usage/remote';
-import {
-  addTypeSuggestions,
-  dropOkSuggestions,
-  mapTypeSuggestions,
-  mutateSuggestions,
-  typeCallSuggestions,
-} from './shared/crdt-api-suggestion';
-import { isUnknownCrdtCall, isUnknownCrdtType } from './shared/known-mistakes';
+import { isUnknownCrdtCall, isUnknownCrdtType } from './analysis/known-mistakes';
+import { addTypeSuggestions, dropOkSuggestions, mapTypeSuggestions, mutateSuggestions, typeCallSuggestions } from './edits/crdt-api';
 
 export default {
   id: 'crdt-unknown-type-or-op',

@@ -1,5 +1,5 @@
-import { definitionOf } from '../../analysis/values';
-import { visibleListBehind } from '../../analysis/visible-nodes';
+import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { forVersion } from '../../lint/coverage';
@@ -10,7 +10,7 @@ import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { usesOfValue } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
-import { callsWithoutSystem, isMachineConfig } from './shared/known-mistakes';
+import { callsWithoutSystem, isMachineConfig } from './analysis/known-mistakes';
 
 export default {
   id: 'ra-start-cluster-signature',

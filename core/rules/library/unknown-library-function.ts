@@ -2,9 +2,9 @@ import type { FileFacts } from '../../elixir/facts';
 import { qualified } from '../../lint/coverage';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { instead, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './shared/exports';
-import { callsWithoutSystem, isUnknownCrdtCall } from './shared/known-mistakes';
-import { replacementSuggestions } from './shared/replacement-suggestion';
+import { instead, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './analysis/exports';
+import { callsWithoutSystem, isUnknownCrdtCall } from './analysis/known-mistakes';
+import { replacementSuggestions } from './edits/replacement';
 
 export default {
   id: 'unknown-library-function',

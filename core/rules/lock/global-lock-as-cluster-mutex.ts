@@ -1,9 +1,9 @@
-import { codeAround } from '../../analysis/code';
-import { hasEffect } from '../../analysis/effects';
-import { placeOf, type Spot, searchFor, spotOf, spotsIn, stepAt } from '../../analysis/linking';
-import { originsOf } from '../../analysis/origins';
-import { hasRealRequester } from '../../analysis/otp-locks';
-import { definitionOf, precedes } from '../../analysis/values';
+import { placeOf, type Spot, searchFor, spotOf, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { hasEffect } from '../../analysis/calls/external-effects';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { definitionOf, precedes } from '../../analysis/values/data-flow';
+import { hasRealRequester } from '../../analysis/values/lock-arguments';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';

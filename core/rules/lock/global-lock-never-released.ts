@@ -1,9 +1,9 @@
-import { isLocalLock } from '../../analysis/otp-locks';
-import { isInTask } from '../../analysis/processes';
+import { isInTask } from '../../analysis/processes/entry-points';
+import { isLocalLock } from '../../analysis/values/lock-arguments';
 import { callsTo, type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
-import { releaseSuggestions } from './shared/global-lock-suggestion';
+import { releaseSuggestions } from './edits/global-lock';
 
 export default {
   id: 'global-lock-never-released',

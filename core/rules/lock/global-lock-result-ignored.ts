@@ -1,11 +1,11 @@
-import { numberOf } from '../../analysis/evaluation/evaluate';
-import { notFoundBranches } from '../../analysis/not-found-branches';
-import { hasRealRequester } from '../../analysis/otp-locks';
-import { mayMatch } from '../../analysis/patterns';
+import { numberOf } from '../../analysis/values/evaluation/evaluate';
+import { hasRealRequester } from '../../analysis/values/lock-arguments';
+import { notFoundBranches } from '../../analysis/values/not-found-branches';
+import { mayMatch } from '../../analysis/values/pattern-matching';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { refusalSuggestions } from './shared/global-lock-suggestion';
+import { refusalSuggestions } from './edits/global-lock';
 
 export default {
   id: 'global-lock-result-ignored',

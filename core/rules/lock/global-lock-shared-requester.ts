@@ -1,8 +1,8 @@
-import { bindingOf, usesOf } from '../../analysis/bindings';
-import { constantOf, optionsIn } from '../../analysis/evaluation/evaluate';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { hasRealRequester } from '../../analysis/otp-locks';
-import { definitionOf } from '../../analysis/values';
+import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { hasRealRequester } from '../../analysis/values/lock-arguments';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, type Tuple } from '../../elixir/ir';
 import { codeOf, suggest } from '../../lint/edits/code';

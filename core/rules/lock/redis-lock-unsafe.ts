@@ -1,9 +1,9 @@
-import { functionWords, namesLease, wordsIn, wordsOf } from '../../analysis/words';
+import { functionWords, namesLease, wordsIn, wordsOf } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, groupBy, moduleOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
-import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsOnce } from './shared/redis';
-import { compareAndDeleteSuggestions, expirySuggestions, setOnceSuggestions } from './shared/redis-suggestion';
+import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsOnce } from './analysis/redis';
+import { compareAndDeleteSuggestions, expirySuggestions, setOnceSuggestions } from './edits/redis';
 
 export default {
   id: 'redis-lock-unsafe',

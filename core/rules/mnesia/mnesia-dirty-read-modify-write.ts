@@ -1,12 +1,12 @@
-import { type Code, codeAround } from '../../analysis/code';
-import { spotOf } from '../../analysis/linking';
-import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes';
+import { spotOf } from '../../analysis/calls/call-graph';
+import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isAlone, rowUpdates } from './shared/mnesia';
-import { helperUpdates } from './shared/mnesia-helper-updates';
-import { transactionSuggestions } from './shared/mnesia-transaction-suggestion';
+import { isAlone, rowUpdates } from './analysis/mnesia';
+import { helperUpdates } from './analysis/mnesia-helper-updates';
+import { transactionSuggestions } from './edits/mnesia-transaction';
 
 export default {
   id: 'mnesia-dirty-read-modify-write',

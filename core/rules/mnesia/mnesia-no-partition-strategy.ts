@@ -1,12 +1,12 @@
-import { definitionOf } from '../../analysis/values';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { healers } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
 import type { Range } from '../../text/positions';
-import { isOn, type MnesiaTable, tablesIn } from './shared/mnesia';
-import { changeMajoritySuggestions, majoritySuggestions } from './shared/mnesia-setup-suggestion';
+import { isOn, type MnesiaTable, tablesIn } from './analysis/mnesia';
+import { changeMajoritySuggestions, majoritySuggestions } from './edits/mnesia-setup';
 
 /** Atoms, keys and modules of which one shows that somebody thought of partitions. */
 const strategies = ['inconsistent_database', 'change_table_majority', ...healers];

@@ -1,11 +1,11 @@
-import { precedes } from '../../analysis/values';
-import { visibleNodesBehind } from '../../analysis/visible-nodes';
+import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
+import { precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
-import { tablesIn } from './shared/mnesia';
-import { configuredNodesSuggestions, stopFirstSuggestions } from './shared/mnesia-setup-suggestion';
+import { tablesIn } from './analysis/mnesia';
+import { configuredNodesSuggestions, stopFirstSuggestions } from './edits/mnesia-setup';
 
 export default {
   id: 'mnesia-schema-from-visible-nodes',

@@ -1,10 +1,20 @@
-import { bindingOf } from '../../analysis/bindings';
-import { type Code, onceInCode } from '../../analysis/code';
-import { callersOf, findIn, findInFunction, onEveryWayTo, placeOf, type Spot, searchFor, spotOf, stepAt } from '../../analysis/linking';
-import { acrossFiles, makeupOf } from '../../analysis/makeup';
-import { roleOf } from '../../analysis/role';
-import type { Step, Summary } from '../../analysis/summary';
-import { definitionOf, precedes } from '../../analysis/values';
+import {
+  callersOf,
+  findIn,
+  findInFunction,
+  onEveryWayTo,
+  placeOf,
+  type Spot,
+  searchFor,
+  spotOf,
+  stepAt,
+} from '../../analysis/calls/call-graph';
+import { acrossFiles, makeupOf } from '../../analysis/calls/value-composition';
+import { roleOf } from '../../analysis/sources/file-role';
+import { type Code, onceInCode } from '../../analysis/summaries/project-code';
+import type { Step, Summary } from '../../analysis/summaries/summary';
+import { bindingOf } from '../../analysis/values/bindings';
+import { definitionOf, precedes } from '../../analysis/values/data-flow';
 import { callsTo, collect, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf, packageOf, splitName } from '../../libraries/functions';

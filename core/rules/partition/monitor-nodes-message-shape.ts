@@ -2,7 +2,7 @@ import { type FileFacts, textOf } from '../../elixir/facts';
 import { children, type Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
-import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from './shared/node-events';
+import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from './analysis/node-events';
 
 export default {
   id: 'monitor-nodes-message-shape',

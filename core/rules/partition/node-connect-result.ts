@@ -1,4 +1,4 @@
-import { isTruthTest, isUnread } from '../../analysis/answers';
+import { isTruthTest, isUnread } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
 import { codeOf, elixir, replaceCode, suggest } from '../../lint/edits/code';

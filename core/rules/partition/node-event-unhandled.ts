@@ -1,9 +1,9 @@
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import type { Fix, Rule } from '../../lint/rule';
-import { type UnhandledEvents, unhandledEventsOf } from './shared/event-clauses';
-import { ignoreEvents } from './shared/event-fix';
-import { eventPatternsOf } from './shared/node-events';
-import { nodedownSuggestions } from './shared/nodedown-suggestion';
+import { type UnhandledEvents, unhandledEventsOf } from './analysis/event-clauses';
+import { eventPatternsOf } from './analysis/node-events';
+import { ignoreEvents } from './edits/event-fix';
+import { nodedownSuggestions } from './edits/nodedown';
 
 export default {
   id: 'node-event-unhandled',

@@ -2,8 +2,8 @@ import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '..
 import { type Clause, children, descendants, type Expr, type Variable } from '../../elixir/ir';
 import { replaceCode, suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
-import { type EventPattern, eventPatternsOf } from './shared/node-events';
-import { removalOf } from './shared/nodedown-suggestion';
+import { type EventPattern, eventPatternsOf } from './analysis/node-events';
+import { removalOf } from './edits/nodedown';
 
 export default {
   id: 'nodedown-handled-as-nodeup',

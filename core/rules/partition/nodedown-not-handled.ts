@@ -1,12 +1,12 @@
-import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { resultsOf } from '../../analysis/values';
+import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
+import { resultsOf } from '../../analysis/values/data-flow';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
-import { unhandledEventsOf } from './shared/event-clauses';
-import { type EventPattern, eventPatternsOf, subscriptionsOf } from './shared/node-events';
-import { nodedownSuggestions } from './shared/nodedown-suggestion';
+import { unhandledEventsOf } from './analysis/event-clauses';
+import { type EventPattern, eventPatternsOf, subscriptionsOf } from './analysis/node-events';
+import { nodedownSuggestions } from './edits/nodedown';
 
 export default {
   id: 'nodedown-not-handled',

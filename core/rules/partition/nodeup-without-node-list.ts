@@ -1,7 +1,7 @@
-import { bindingAt, usesOf } from '../../analysis/bindings';
-import { containedIn } from '../../analysis/contents';
-import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { calledFunction, dependsOn, precedes, resultsOf } from '../../analysis/values';
+import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { containedIn } from '../../analysis/values/contained-values';
+import { calledFunction, dependsOn, precedes, resultsOf } from '../../analysis/values/data-flow';
 import {
   callsTo,
   type FileFacts,
@@ -17,8 +17,8 @@ import { nodeLists } from '../../libraries/functions';
 import { suggest } from '../../lint/edits/code';
 import { replace } from '../../lint/fix';
 import type { Rule, Suggestion } from '../../lint/rule';
-import { eventPatternsOf, subscriptionsOf } from './shared/node-events';
-import { removalOf } from './shared/nodedown-suggestion';
+import { eventPatternsOf, subscriptionsOf } from './analysis/node-events';
+import { removalOf } from './edits/nodedown';
 
 export default {
   id: 'nodeup-without-node-list',

@@ -1,8 +1,8 @@
-import { bindingOf } from '../../analysis/bindings';
-import { type Callee, calleeOf, described, perFunction } from '../../analysis/descriptions';
-import { type Origin, originsOf } from '../../analysis/origins';
-import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values';
-import { namesProcess } from '../../analysis/words';
+import { type Callee, calleeOf, described, perFunction } from '../../analysis/summaries/descriptions';
+import { bindingOf } from '../../analysis/values/bindings';
+import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
+import { namesProcess } from '../../analysis/values/name-words';
+import { type Origin, originsOf } from '../../analysis/values/origins';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, tagOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';

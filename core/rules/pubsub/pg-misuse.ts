@@ -1,11 +1,11 @@
-import { allOrigins, type Origin, originsOf } from '../../analysis/origins';
+import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, isAtom, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { lookupOf, tellsNodesApart } from '../../project/usage/cluster-names';
-import { migrationSuggestions, onOwnNodeSuggestions, scopeSuggestions } from './shared/pg-suggestion';
+import { migrationSuggestions, onOwnNodeSuggestions, scopeSuggestions } from './edits/pg';
 
 const pg2 = ['create', 'delete', 'join', 'leave', 'get_members', 'get_local_members', 'get_closest_pid', 'which_groups'].map(
   (name) => `:pg2.${name}`,

@@ -1,15 +1,15 @@
-import type { Code } from '../../analysis/code';
-import { placeOf, type Spot } from '../../analysis/linking';
-import { mayHaveHiddenClauses } from '../../analysis/messages';
-import type { ModuleSummary } from '../../analysis/summary';
-import { isRun } from '../../analysis/unused';
+import { placeOf, type Spot } from '../../analysis/calls/call-graph';
+import { isRun } from '../../analysis/calls/reachability';
+import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
+import type { Code } from '../../analysis/summaries/project-code';
+import type { ModuleSummary } from '../../analysis/summaries/summary';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import { findFunction, isProcess } from '../../elixir/facts';
 import type { Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { evidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { broadcastsTo, type Message, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './shared/broadcasts';
-import { clauseSuggestions } from './shared/pubsub-subscriber-suggestion';
+import { broadcastsTo, type Message, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './analysis/broadcasts';
+import { clauseSuggestions } from './edits/pubsub-subscriber';
 
 export default {
   id: 'pubsub-message-unhandled',

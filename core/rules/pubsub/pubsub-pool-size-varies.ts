@@ -1,6 +1,6 @@
-import { boundTo } from '../../analysis/bindings';
-import { constantOf, evaluate, optionsIn } from '../../analysis/evaluation/evaluate';
-import { ingredientsOf } from '../../analysis/values';
+import { boundTo } from '../../analysis/values/bindings';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { constantOf, evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';

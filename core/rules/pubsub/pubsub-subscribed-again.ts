@@ -1,15 +1,15 @@
-import type { Code } from '../../analysis/code';
-import { calleesOf, does, findIn, isCall, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/linking';
-import { messagesToItself } from '../../analysis/local-caches';
-import { branchesAround } from '../../analysis/values';
+import { calleesOf, does, findIn, isCall, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { messagesToItself } from '../../analysis/stores/local-caches';
+import type { Code } from '../../analysis/summaries/project-code';
+import { branchesAround } from '../../analysis/values/data-flow';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { functionsThat, knownBehaviours, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { subscribes } from './shared/broadcasts';
-import { subscribeOnceSuggestions } from './shared/pubsub-subscriber-suggestion';
+import { subscribes } from './analysis/broadcasts';
+import { subscribeOnceSuggestions } from './edits/pubsub-subscriber';
 
 const leaving = namesOf(functionsThat('stops listening'));
 const unsubscribes = searchFor(new RegExp(leaving.join('|')), (_, { calls }) => leaving.some((name) => calls.includes(`.${name}`)));

@@ -1,9 +1,9 @@
-import { isInTask } from '../../analysis/processes';
+import { isInTask } from '../../analysis/processes/entry-points';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf, libraryModuleOf, modulesThat } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { diffCallbacks } from './shared/tracker';
+import { diffCallbacks } from './analysis/tracker';
 
 /** By module, which functions wait for something, and for what. */
 const waits: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [

@@ -1,12 +1,12 @@
-import { namesThisNode } from '../../analysis/known-functions';
-import { callSitesOf, everyCallSeen, reachedFrom } from '../../analysis/values';
+import { callSitesOf, everyCallSeen, reachedFrom } from '../../analysis/values/data-flow';
+import { namesThisNode } from '../../analysis/values/known-functions';
 import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Rule, Suggestion } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
-import { diffCallbacks } from './shared/tracker';
+import { diffCallbacks } from './analysis/tracker';
 
 export default {
   id: 'tracker-diff-cluster-broadcast',

@@ -1,5 +1,5 @@
-import { protectionOf } from '../../analysis/protection';
-import { branchesAround } from '../../analysis/values';
+import { protectionOf } from '../../analysis/processes/mutual-exclusion';
+import { branchesAround } from '../../analysis/values/data-flow';
 import { type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
@@ -10,7 +10,7 @@ import { statementOf, statementsAfter } from '../../lint/edits/statements';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import type { ProjectFacts } from '../../project/project';
-import { bootstrapsIn } from './shared/cluster-bootstrap';
+import { bootstrapsIn } from './analysis/cluster-bootstrap';
 
 export default {
   id: 'bootstrap-by-sleep',

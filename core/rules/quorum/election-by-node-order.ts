@@ -1,17 +1,17 @@
-import { bindingOf, usesOf } from '../../analysis/bindings';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { namedValuesIn, namesQuorum } from '../../analysis/quorum';
-import { callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values';
-import { wordsIn } from '../../analysis/words';
+import { namedValuesIn, namesQuorum } from '../../analysis/nodes/quorum';
+import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
+import { wordsIn } from '../../analysis/values/name-words';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Binary, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
-import { isThisNode, mentionsRole, namesLeader, role } from './shared/claims';
-import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './shared/election';
-import { firstNodeSuggestions, namedLeaderSuggestions } from './shared/node-order-suggestion';
-import { departures } from './shared/shrinking-members';
+import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
+import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './analysis/election';
+import { departures } from './analysis/shrinking-members';
+import { firstNodeSuggestions, namedLeaderSuggestions } from './edits/node-order';
 
 export default {
   id: 'election-by-node-order',

@@ -1,10 +1,10 @@
 import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { hasGuard, visibleCandidatesIn } from './shared/election';
-import { nameRaceSuggestions, nameRacesIn } from './shared/name-races';
-import { candidatesSuggestions } from './shared/node-order-suggestion';
-import { takeoverSuggestions } from './shared/takeover-suggestion';
-import { takeoversIn } from './shared/takeovers';
+import { hasGuard, visibleCandidatesIn } from './analysis/election';
+import { nameRaceSuggestions, nameRacesIn } from './analysis/name-races';
+import { takeoversIn } from './analysis/takeovers';
+import { candidatesSuggestions } from './edits/node-order';
+import { takeoverSuggestions } from './edits/takeover';
 
 export default {
   id: 'election-without-quorum',

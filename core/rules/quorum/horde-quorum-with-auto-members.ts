@@ -1,7 +1,7 @@
-import { constantOf } from '../../analysis/evaluation/evaluate';
-import { namesTag } from '../../analysis/patterns';
-import { exprsRunBy } from '../../analysis/values';
-import { visibleListBehind, visibleNodesBehind } from '../../analysis/visible-nodes';
+import { visibleListBehind, visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
+import { exprsRunBy } from '../../analysis/values/data-flow';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
+import { namesTag } from '../../analysis/values/pattern-matching';
 import { callsTo, exprsAt, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';

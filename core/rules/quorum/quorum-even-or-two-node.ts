@@ -1,7 +1,7 @@
-import { constantOf, optionsIn } from '../../analysis/evaluation/evaluate';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
-import { countOf } from '../../analysis/visible-nodes';
+import { countOf } from '../../analysis/nodes/visible-nodes';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { quorumStrategy } from '../../libraries/horde';
 import { copyTypes, tableCreations } from '../../libraries/mnesia';

@@ -1,5 +1,3 @@
-import { bindingOf, usesOf } from '../../analysis/bindings';
-import { operationOf } from '../../analysis/evaluation/functions';
 import {
   actualTotal,
   isWhole,
@@ -8,9 +6,11 @@ import {
   needsOnly,
   oppositeAtEquality,
   quorumComparisonsIn,
-} from '../../analysis/quorum';
-import { definitionOf } from '../../analysis/values';
-import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../../analysis/visible-nodes';
+} from '../../analysis/nodes/quorum';
+import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../../analysis/nodes/visible-nodes';
+import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { operationOf } from '../../analysis/values/evaluation/functions';
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Binary, Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
@@ -18,7 +18,7 @@ import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
 import { insertAt, replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
-import { pipedIncrement } from './shared/majority-suggestion';
+import { pipedIncrement } from './edits/majority';
 
 export default {
   id: 'quorum-forgets-self',

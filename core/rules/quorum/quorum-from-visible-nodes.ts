@@ -1,13 +1,13 @@
-import { decidesForNodes } from '../../analysis/counted-nodes';
-import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/quorum';
-import type { HalfBased } from '../../analysis/quorum-comparison';
-import { shrinkingCallOf, shrinkingSourceOf } from '../../analysis/visible-nodes';
+import { decidesForNodes } from '../../analysis/nodes/counted-nodes';
+import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/nodes/quorum';
+import type { HalfBased } from '../../analysis/nodes/quorum-comparison';
+import { shrinkingCallOf, shrinkingSourceOf } from '../../analysis/nodes/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
-import { configuredTotalSuggestions } from './shared/configured-total-suggestion';
+import { configuredTotalSuggestions } from './edits/configured-total';
 
 export default {
   id: 'quorum-from-visible-nodes',

@@ -1,5 +1,4 @@
-import { countsAbsent, decidesForNodes } from '../../analysis/counted-nodes';
-import { type Origin, originsOf } from '../../analysis/origins';
+import { countsAbsent, decidesForNodes } from '../../analysis/nodes/counted-nodes';
 import {
   boundIsUsedOnce,
   halfPattern,
@@ -11,15 +10,16 @@ import {
   quorumComparisonsIn,
   quorumParts,
   shortName,
-} from '../../analysis/quorum';
-import type { QuorumComparison } from '../../analysis/quorum-comparison';
-import { callSitesOf, resultsOf } from '../../analysis/values';
-import { wordsOf } from '../../analysis/words';
+} from '../../analysis/nodes/quorum';
+import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
+import { callSitesOf, resultsOf } from '../../analysis/values/data-flow';
+import { wordsOf } from '../../analysis/values/name-words';
+import { type Origin, originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
-import { definitionFix, isOperand, majoritySuggestions } from './shared/majority-suggestion';
+import { definitionFix, isOperand, majoritySuggestions } from './edits/majority';
 
 export default {
   id: 'quorum-half-is-not-majority',

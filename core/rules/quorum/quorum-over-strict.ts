@@ -1,5 +1,5 @@
-import { countsAbsent, decidesForNodes } from '../../analysis/counted-nodes';
-import { halfPattern, needsOnly, quorumComparisonsIn, quorumParts, shortName } from '../../analysis/quorum';
+import { countsAbsent, decidesForNodes } from '../../analysis/nodes/counted-nodes';
+import { halfPattern, needsOnly, quorumComparisonsIn, quorumParts, shortName } from '../../analysis/nodes/quorum';
 import type { Rule } from '../../lint/rule';
 
 export default {

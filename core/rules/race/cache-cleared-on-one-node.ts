@@ -1,13 +1,13 @@
-import { cacheChangedBy, cacheTriggers } from '../../analysis/local-caches';
-import { summaryOf } from '../../analysis/summary-reads';
+import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
+import { summaryOf } from '../../analysis/summaries/summary-reads';
 import { type FileFacts, onceFor } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import { argumentCodeOf, suggest } from '../../lint/edits/code';
 import { insertBefore, statementOf } from '../../lint/edits/statements';
 import type { Rule, Suggestion } from '../../lint/rule';
 import type { Range } from '../../text/positions';
-import { prefixOf } from './shared/critical-section';
-import { hasTableOption, tableOf } from './shared/stores';
+import { hasTableOption, tableOf } from './analysis/stores';
+import { prefixOf } from './edits/critical-section';
 
 const mix = `defmodule Shop.MixProject do
   use Mix.Project

@@ -1,5 +1,5 @@
-import { bindingOf } from '../../analysis/bindings';
-import { definitionOf, dependenciesOf } from '../../analysis/values';
+import { bindingOf } from '../../analysis/values/bindings';
+import { definitionOf, dependenciesOf } from '../../analysis/values/data-flow';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, type Part } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';

@@ -1,8 +1,8 @@
-import { type Code, codeAround, onceInCode } from '../../analysis/code';
-import { calleesOf, libraryOf, placeOf, type Spot, someWayTo } from '../../analysis/linking';
-import { roleOf } from '../../analysis/role';
-import { lastPart } from '../../analysis/sources';
-import type { Step } from '../../analysis/summary';
+import { calleesOf, libraryOf, placeOf, type Spot, someWayTo } from '../../analysis/calls/call-graph';
+import { roleOf } from '../../analysis/sources/file-role';
+import { lastPart } from '../../analysis/sources/project-sources';
+import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
+import type { Step } from '../../analysis/summaries/summary';
 import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy, textOf } from '../../elixir/facts';
 import { losesComment, suggest } from '../../lint/edits/code';
 import { replace } from '../../lint/fix';

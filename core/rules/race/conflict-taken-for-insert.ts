@@ -1,12 +1,12 @@
-import { type Branch, branchesFor, takesError } from '../../analysis/answers';
-import { described } from '../../analysis/descriptions';
-import { optionsIn } from '../../analysis/evaluation/evaluate';
+import { described } from '../../analysis/summaries/descriptions';
+import { optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { type Branch, branchesFor, takesError } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isRepo, readsOneRow } from './shared/commits';
-import { schemaOf, schemasDefinedIn } from './shared/schemas';
-import { reloadSuggestions, upsertSuggestions } from './shared/upsert-suggestions';
+import { isRepo, readsOneRow } from './analysis/commits';
+import { schemaOf, schemasDefinedIn } from './analysis/schemas';
+import { reloadSuggestions, upsertSuggestions } from './edits/upsert';
 
 const event = (key: string): string => `
   defmodule Shop.Event do

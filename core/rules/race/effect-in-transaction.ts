@@ -1,12 +1,12 @@
-import { codeAround } from '../../analysis/code';
-import { requests } from '../../analysis/effects';
-import { findIn, isCall, placeOf } from '../../analysis/linking';
+import { findIn, isCall, placeOf } from '../../analysis/calls/call-graph';
+import { requests } from '../../analysis/calls/external-effects';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
 import { descendants } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { afterCommitSuggestions } from './shared/after-commit-suggestion';
-import { isRepo, statementsIn, transactionOf, transactionText, writes } from './shared/commits';
-import { holdsRowLock } from './shared/repo';
+import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
+import { holdsRowLock } from './analysis/repo';
+import { afterCommitSuggestions } from './edits/after-commit';
 
 export default {
   id: 'effect-in-transaction',

@@ -1,19 +1,19 @@
-import { bindingOf } from '../../analysis/bindings';
-import { codeAround } from '../../analysis/code';
-import { clockOf } from '../../analysis/known-functions';
-import { mayBeCallback } from '../../analysis/processes';
-import { protectionOf } from '../../analysis/protection';
-import { isOwnKey } from '../../analysis/stores';
+import { mayBeCallback } from '../../analysis/processes/entry-points';
+import { protectionOf } from '../../analysis/processes/mutual-exclusion';
+import { isOwnKey } from '../../analysis/stores/lost-updates';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { bindingOf } from '../../analysis/values/bindings';
+import { clockOf } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { descendants } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../text/positions';
-import { type ConditionalInsert, conditionalInserts, harmOf } from './shared/ets-conditional-inserts';
-import { firstInsertSuggestions } from './shared/ets-suggestions';
-import { hasTableOption, isWritableByMany } from './shared/stores';
-import { unlessOneWriter } from './shared/writers';
+import { type ConditionalInsert, conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
+import { hasTableOption, isWritableByMany } from './analysis/stores';
+import { unlessOneWriter } from './analysis/writers';
+import { firstInsertSuggestions } from './edits/ets';
 
 const harms = {
   'started twice': 'both start the same work',

@@ -1,15 +1,15 @@
-import { clientOr } from '../../analysis/effects';
-import { constantOf } from '../../analysis/evaluation/evaluate';
-import { findIn, libraryOf, onEveryWayTo, searchFor, spotOf } from '../../analysis/linking';
-import { originsOf } from '../../analysis/origins';
-import { isInOwnProcess } from '../../analysis/processes';
-import { definitionOf, exprsRunBy, precedes } from '../../analysis/values';
+import { findIn, libraryOf, onEveryWayTo, searchFor, spotOf } from '../../analysis/calls/call-graph';
+import { clientOr } from '../../analysis/calls/external-effects';
+import { isInOwnProcess } from '../../analysis/processes/entry-points';
+import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
+import { originsOf } from '../../analysis/values/origins';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAtStart } from '../../project/usage/startup';
-import { refillSuggestions } from './shared/ets-suggestions';
-import { tableOf } from './shared/stores';
+import { tableOf } from './analysis/stores';
+import { refillSuggestions } from './edits/ets';
 
 const reads = [
   'lookup',

@@ -1,16 +1,16 @@
-import { type Binding, bindingOf, usesOf } from '../../analysis/bindings';
-import { codeAround } from '../../analysis/code';
-import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores';
+import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { type Binding, bindingOf, usesOf } from '../../analysis/values/bindings';
 import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
 import type { TextEdit } from '../../text/positions';
-import { isCounter, isRate } from './shared/ets-counters';
-import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
-import { etsApi, isWritableByMany } from './shared/stores';
-import { unlessOneWriter } from './shared/writers';
+import { isCounter, isRate } from './analysis/ets-counters';
+import { etsApi, isWritableByMany } from './analysis/stores';
+import { unlessOneWriter } from './analysis/writers';
+import { lostUpdateSuggestions } from './edits/lost-update';
 
 export default {
   id: 'ets-read-modify-write',

@@ -1,12 +1,12 @@
-import type { Code } from '../../analysis/code';
-import { type Spot, spotOf, stepAt } from '../../analysis/linking';
-import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes';
-import { lastPart } from '../../analysis/sources';
-import { lostUpdates } from '../../analysis/stores';
+import { type Spot, spotOf, stepAt } from '../../analysis/calls/call-graph';
+import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes/entry-points';
+import { lastPart } from '../../analysis/sources/project-sources';
+import { lostUpdates } from '../../analysis/stores/lost-updates';
+import type { Code } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { etsApi, hasTableOption } from './shared/stores';
-import { tableOwnerSuggestions } from './shared/table-owner-suggestion';
+import { etsApi, hasTableOption } from './analysis/stores';
+import { tableOwnerSuggestions } from './edits/table-owner';
 
 const controller = `
   defmodule ShopWeb.LoginController do

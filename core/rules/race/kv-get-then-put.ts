@@ -1,23 +1,23 @@
-import { agentUpdates } from '../../analysis/agent-updates';
-import { codeAround } from '../../analysis/code';
-import { runnersOf } from '../../analysis/linking';
-import { isNamed, namedUpdates } from '../../analysis/named-updates';
-import { allOrigins, originsOf } from '../../analysis/origins';
-import { isOneOff, mayBeCallback } from '../../analysis/processes';
-import { writeVerbs } from '../../analysis/store-operations';
-import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores';
-import { precedes } from '../../analysis/values';
-import { namesLock } from '../../analysis/words';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
+import { agentUpdates } from '../../analysis/stores/agent-updates';
+import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
+import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
+import { writeVerbs } from '../../analysis/stores/operations';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { precedes } from '../../analysis/values/data-flow';
+import { namesLock } from '../../analysis/values/name-words';
+import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { stringValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { isHarmless } from './shared/harmless-updates';
-import { lostUpdateSuggestions } from './shared/lost-update-suggestions';
-import { mayLoseUpdate, writesStore } from './shared/store-words';
-import { libraryStores, overwriting, redisCommandOf } from './shared/stores';
-import { mayHaveOneWriter, unlessOneWriter } from './shared/writers';
+import { isHarmless } from './analysis/harmless-updates';
+import { mayLoseUpdate, writesStore } from './analysis/store-words';
+import { libraryStores, overwriting, redisCommandOf } from './analysis/stores';
+import { mayHaveOneWriter, unlessOneWriter } from './analysis/writers';
+import { lostUpdateSuggestions } from './edits/lost-update';
 
 export default {
   id: 'kv-get-then-put',

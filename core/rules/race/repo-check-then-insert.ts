@@ -1,18 +1,18 @@
-import { codeAround } from '../../analysis/code';
-import { described } from '../../analysis/descriptions';
-import { requests } from '../../analysis/effects';
-import { findIn, spotsIn, stepAt } from '../../analysis/linking';
-import { isInOwnProcess } from '../../analysis/processes';
+import { findIn, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { requests } from '../../analysis/calls/external-effects';
+import { isInOwnProcess } from '../../analysis/processes/entry-points';
+import { described } from '../../analysis/summaries/descriptions';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isUnique } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
-import { statementsIn, transactionOf } from './shared/commits';
-import { holdsRowLock } from './shared/repo';
-import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './shared/repo-conditional-inserts';
-import { schemasDefinedIn } from './shared/schemas';
-import { upsertSuggestions } from './shared/upsert-suggestions';
+import { statementsIn, transactionOf } from './analysis/commits';
+import { holdsRowLock } from './analysis/repo';
+import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
+import { schemasDefinedIn } from './analysis/schemas';
+import { upsertSuggestions } from './edits/upsert';
 
 export default {
   id: 'repo-check-then-insert',

@@ -1,18 +1,18 @@
-import { type Code, codeAround } from '../../analysis/code';
-import { clientOr } from '../../analysis/effects';
-import { libraryOf, placeOf, searchFor, spotsIn, stepAt } from '../../analysis/linking';
-import { isInOwnProcess, isOneOff } from '../../analysis/processes';
-import type { Step } from '../../analysis/summary';
-import { dependenciesOf, precedes } from '../../analysis/values';
+import { libraryOf, placeOf, searchFor, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { clientOr } from '../../analysis/calls/external-effects';
+import { isInOwnProcess, isOneOff } from '../../analysis/processes/entry-points';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import type { Step } from '../../analysis/summaries/summary';
+import { dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, keywordValue } from '../../elixir/ir';
 import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { isLocked, usesOptimisticLock } from './shared/repo';
-import { rowLockSuggestions } from './shared/row-lock-suggestion';
-import { type Transition, transitionsIn } from './shared/row-transitions';
-import { additionBy, isWorth, updateText } from './shared/row-updates';
+import { isLocked, usesOptimisticLock } from './analysis/repo';
+import { type Transition, transitionsIn } from './analysis/row-transitions';
+import { additionBy, isWorth, updateText } from './analysis/row-updates';
+import { rowLockSuggestions } from './edits/row-lock';
 
 export default {
   id: 'repo-check-then-update',

@@ -1,12 +1,12 @@
-import { codeAround } from '../../analysis/code';
-import { isInOwnProcess, isOneOff } from '../../analysis/processes';
+import { isInOwnProcess, isOneOff } from '../../analysis/processes/entry-points';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { handedSums } from './shared/handed-sums';
-import { isLocked, usesOptimisticLock } from './shared/repo';
-import { rowIncrementSuggestions } from './shared/row-increment-suggestion';
-import { rowLockSuggestions } from './shared/row-lock-suggestion';
-import { fieldUpdates, isWorth, spendable } from './shared/row-updates';
+import { handedSums } from './analysis/handed-sums';
+import { isLocked, usesOptimisticLock } from './analysis/repo';
+import { fieldUpdates, isWorth, spendable } from './analysis/row-updates';
+import { rowIncrementSuggestions } from './edits/row-increment';
+import { rowLockSuggestions } from './edits/row-lock';
 
 const field = String.raw`\w{0,30}(?:${spendable.join('|')})\w{0,30}`;
 

@@ -1,17 +1,17 @@
-import type { Code } from '../../analysis/code';
-import { codeAround } from '../../analysis/code';
-import { libraryOf, placeOf, searchFor, spotsIn } from '../../analysis/linking';
-import { roleOf } from '../../analysis/role';
-import type { Step } from '../../analysis/summary';
+import { libraryOf, placeOf, searchFor, spotsIn } from '../../analysis/calls/call-graph';
+import { roleOf } from '../../analysis/sources/file-role';
+import type { Code } from '../../analysis/summaries/project-code';
+import { codeAround } from '../../analysis/summaries/project-code';
+import type { Step } from '../../analysis/summaries/summary';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { libraryFunctions } from '../../libraries/functions';
 import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
-import { findOnEveryStart, isContinuedConditionally } from './shared/cold-start';
-import { isRepo } from './shared/commits';
-import { queryMacro } from './shared/ecto-query';
+import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
+import { isRepo } from './analysis/commits';
+import { queryMacro } from './edits/ecto-query';
 
 export default {
   id: 'rows-wiped-at-start',

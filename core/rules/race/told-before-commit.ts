@@ -1,12 +1,12 @@
-import { type Code, codeAround } from '../../analysis/code';
-import { findIn, isCall, placeOf, stepAt } from '../../analysis/linking';
-import { keepsEntries } from '../../analysis/local-caches';
-import { precedes } from '../../analysis/values';
+import { findIn, isCall, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { keepsEntries } from '../../analysis/stores/local-caches';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { precedes } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
-import { afterCommitSuggestions, afterWriteSuggestions } from './shared/after-commit-suggestion';
-import { type Early, mayBeEarly, statementsIn, tooEarly, writes } from './shared/commits';
+import { type Early, mayBeEarly, statementsIn, tooEarly, writes } from './analysis/commits';
+import { afterCommitSuggestions, afterWriteSuggestions } from './edits/after-commit';
 
 const messages: Readonly<Record<Early['kind'], string>> = {
   'answered in transaction':

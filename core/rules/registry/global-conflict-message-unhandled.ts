@@ -1,9 +1,9 @@
-import { mayHaveHiddenClauses, takesMessage } from '../../analysis/messages';
+import { mayHaveHiddenClauses, takesMessage } from '../../analysis/processes/received-messages';
 import { moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
-import { conflictClauseSuggestions } from './shared/name-conflict-suggestion';
+import { conflictClauseSuggestions } from './edits/name-conflict';
 
 /** Resolvers of `:global` that only send a message, by the size of the tuple that they send. */
 const notifying: Readonly<Record<string, 2 | 3>> = { random_notify_name: 2, notify_all_name: 3 };

@@ -1,10 +1,10 @@
-import { exitTrapOf } from '../../analysis/processes';
-import { resultsOf } from '../../analysis/values';
+import { exitTrapOf } from '../../analysis/processes/entry-points';
+import { resultsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isSharedClusterName, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
-import { reRegisterSuggestions, resolverSuggestions } from './shared/name-conflict-suggestion';
+import { reRegisterSuggestions, resolverSuggestions } from './edits/name-conflict';
 
 export default {
   id: 'global-default-resolver-kills',

@@ -1,8 +1,8 @@
-import { codeAround } from '../../analysis/code';
-import { described, perModule } from '../../analysis/descriptions';
-import { optionsIn } from '../../analysis/evaluation/evaluate';
-import { roleOf } from '../../analysis/role';
-import { calledFunction, definitionOf, resultsOf } from '../../analysis/values';
+import { roleOf } from '../../analysis/sources/file-role';
+import { described, perModule } from '../../analysis/summaries/descriptions';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { calledFunction, definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
@@ -26,7 +26,7 @@ import {
   placeOfClusterName,
 } from '../../project/usage/cluster-names';
 import { contains, type Range } from '../../text/positions';
-import { ignoreSuggestions, restartOf, standbySuggestions, temporarySuggestions, wrapSuggestions } from './shared/standby-suggestion';
+import { ignoreSuggestions, restartOf, standbySuggestions, temporarySuggestions, wrapSuggestions } from './edits/standby';
 
 export default {
   id: 'global-name-already-started',

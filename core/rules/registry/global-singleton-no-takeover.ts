@@ -1,13 +1,13 @@
-import { branchesFor } from '../../analysis/answers';
-import { takesMessage } from '../../analysis/messages';
+import { takesMessage } from '../../analysis/processes/received-messages';
+import { branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { takesOver } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOnOneNode } from '../../project/single';
 import { type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
-import { isRestartedElsewhere } from './shared/restarted-children';
-import { standbySuggestions } from './shared/standby-suggestion';
+import { isRestartedElsewhere } from './analysis/restarted-children';
+import { standbySuggestions } from './edits/standby';
 
 export default {
   id: 'global-singleton-no-takeover',

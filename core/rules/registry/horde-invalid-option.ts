@@ -1,4 +1,4 @@
-import { codeAround } from '../../analysis/code';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { collect, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
@@ -10,7 +10,7 @@ import { isBefore, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
 import type { Range } from '../../text/positions';
-import { addOption, removeOption } from './shared/options-suggestion';
+import { addOption, removeOption } from './edits/options';
 
 export default {
   id: 'horde-invalid-option',

@@ -1,4 +1,4 @@
-import { roleOf } from '../../analysis/role';
+import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { quorumStrategy } from '../../libraries/horde';
 import { suggest } from '../../lint/edits/code';
@@ -6,7 +6,7 @@ import type { Related, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type Around, gatherAround, type StartSite, siteOf, startsIn, startsOf } from '../../project/sites';
 import { placeOfClusterName } from '../../project/usage/cluster-names';
-import { addOption } from './shared/options-suggestion';
+import { addOption } from './edits/options';
 
 export default {
   id: 'horde-members-missing',

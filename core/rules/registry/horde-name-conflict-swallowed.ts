@@ -1,7 +1,7 @@
-import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { mayMatch } from '../../analysis/patterns';
-import { exitTrapOf } from '../../analysis/processes';
-import { resultsOf } from '../../analysis/values';
+import { exitTrapOf } from '../../analysis/processes/entry-points';
+import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
+import { resultsOf } from '../../analysis/values/data-flow';
+import { mayMatch } from '../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
 import { elixir, suggest } from '../../lint/edits/code';

@@ -1,5 +1,5 @@
-import { isStatement, isUnread } from '../../analysis/answers';
-import { definitionOf, resultsOf } from '../../analysis/values';
+import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { isStatement, isUnread } from '../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';

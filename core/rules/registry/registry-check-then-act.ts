@@ -1,13 +1,13 @@
-import { answersOf, branchesFor } from '../../analysis/answers';
-import { notFoundBranches } from '../../analysis/not-found-branches';
-import { protectionOf } from '../../analysis/protection';
-import { definitionsOf } from '../../analysis/values';
+import { protectionOf } from '../../analysis/processes/mutual-exclusion';
+import { definitionsOf } from '../../analysis/values/data-flow';
+import { notFoundBranches } from '../../analysis/values/not-found-branches';
+import { answersOf, branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups, registrationsIn } from '../../project/usage/cluster-names';
-import { starterOf, startRaceSuggestions } from './shared/start-race-suggestion';
+import { starterOf, startRaceSuggestions } from './edits/start-race';
 
 /** The registry of one node. */
 const onThisNode = 'Registry.lookup/2';

@@ -1,8 +1,8 @@
-import { type Code, codeAround } from '../../analysis/code';
-import { described, perModule } from '../../analysis/descriptions';
-import { mayHaveHiddenClauses } from '../../analysis/messages';
-import { mayMatch } from '../../analysis/patterns';
-import { definitionOf, resultsOf } from '../../analysis/values';
+import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
+import { described, perModule } from '../../analysis/summaries/descriptions';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { mayMatch } from '../../analysis/values/pattern-matching';
 import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { elixir, suggest } from '../../lint/edits/code';

@@ -1,6 +1,6 @@
-import { bindingOf } from '../../analysis/bindings';
-import { originsOf } from '../../analysis/origins';
-import { calledFunction, exprsRunBy } from '../../analysis/values';
+import { bindingOf } from '../../analysis/values/bindings';
+import { calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { registries } from '../../libraries/functions';
@@ -8,8 +8,8 @@ import { compareVersions } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
-import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './shared/syn';
-import { onOwnNodeSuggestions, stopLoserSuggestions, tieBreakSuggestions } from './shared/syn-suggestion';
+import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './analysis/syn';
+import { onOwnNodeSuggestions, stopLoserSuggestions, tieBreakSuggestions } from './edits/syn';
 
 export default {
   id: 'syn-wall-clock-conflict',

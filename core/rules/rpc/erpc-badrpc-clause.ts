@@ -1,9 +1,9 @@
-import { namesTag } from '../../analysis/patterns';
+import { namesTag } from '../../analysis/values/pattern-matching';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { usesOfValue } from '../../project/usage/remote';
-import { erpcSuggestions } from './shared/badrpc-suggestion';
+import { erpcSuggestions } from './edits/badrpc';
 
 export default {
   id: 'erpc-badrpc-clause',

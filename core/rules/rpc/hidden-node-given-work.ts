@@ -1,6 +1,6 @@
-import { bindingOf } from '../../analysis/bindings';
-import { originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
+import { bindingOf } from '../../analysis/values/bindings';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';

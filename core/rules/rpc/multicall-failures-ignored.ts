@@ -4,7 +4,7 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
-import { logBadNodes } from './shared/timeout-suggestion';
+import { logBadNodes } from './edits/timeout';
 
 const multicalls = functionsWhere(({ failures }) => failures);
 

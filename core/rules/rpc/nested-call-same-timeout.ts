@@ -1,7 +1,7 @@
-import { evaluate, numberOf } from '../../analysis/evaluation/evaluate';
-import { keyOf, type Value } from '../../analysis/evaluation/value';
-import { mayMatch, type Shape } from '../../analysis/patterns';
-import { isInTask } from '../../analysis/processes';
+import { isInTask } from '../../analysis/processes/entry-points';
+import { evaluate, numberOf } from '../../analysis/values/evaluation/evaluate';
+import { keyOf, type Value } from '../../analysis/values/evaluation/value';
+import { mayMatch, type Shape } from '../../analysis/values/pattern-matching';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { tagOf } from '../../elixir/ir';

@@ -1,4 +1,4 @@
-import { isUnread } from '../../analysis/answers';
+import { isUnread } from '../../analysis/values/result-branches';
 import { callsTo } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isLocal } from '../../project/usage/remote';

@@ -1,5 +1,5 @@
-import { originsOf } from '../../analysis/origins';
-import { definitionOf } from '../../analysis/values';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import type { Call, Capture, Expr, Fn } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
@@ -7,7 +7,7 @@ import { queries } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { isLocal } from '../../project/usage/remote';
-import { mfaSuggestions, mfaTupleSuggestions } from './shared/named-function-suggestion';
+import { mfaSuggestions, mfaTupleSuggestions } from './edits/named-function';
 
 /** Calls that are told what to run on another node. */
 const running = [...functionsWhere(({ runs }) => runs !== undefined), ':erlang.spawn/2'];

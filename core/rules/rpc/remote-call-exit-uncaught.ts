@@ -1,13 +1,13 @@
-import { codeAround } from '../../analysis/code';
-import { runnersOf } from '../../analysis/linking';
-import { originsOf } from '../../analysis/origins';
-import { waiterOf } from '../../analysis/processes';
-import { definitionOf } from '../../analysis/values';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { waiterOf } from '../../analysis/processes/entry-points';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
-import { catchExitSuggestions, unlinkTaskSuggestions } from './shared/exit-suggestion';
+import { catchExitSuggestions, unlinkTaskSuggestions } from './edits/exit';
 
 export default {
   id: 'remote-call-exit-uncaught',

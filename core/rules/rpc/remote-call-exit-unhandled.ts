@@ -3,7 +3,7 @@ import { type Call, type Clause, descendants, type Expr, type Try } from '../../
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
-import { missingExitSuggestions } from './shared/exit-suggestion';
+import { missingExitSuggestions } from './edits/exit';
 
 /** How a call to a process of another node exits. */
 const reasons = ['noproc', 'nodedown', 'timeout'] as const;

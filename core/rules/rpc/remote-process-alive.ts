@@ -1,7 +1,7 @@
-import { codeAround } from '../../analysis/code';
-import { placeOf, runnersOf } from '../../analysis/linking';
-import { originsOf } from '../../analysis/origins';
-import { definitionOf, sameValue } from '../../analysis/values';
+import { placeOf, runnersOf } from '../../analysis/calls/call-graph';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { definitionOf, sameValue } from '../../analysis/values/data-flow';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
@@ -10,9 +10,9 @@ import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
-import { clusterSourceOf, handedIn } from './shared/found-processes';
-import { onOwnNodeSuggestions } from './shared/remote-pid-suggestion';
-import { isSentProcess } from './shared/sent-processes';
+import { clusterSourceOf, handedIn } from './analysis/found-processes';
+import { isSentProcess } from './analysis/sent-processes';
+import { onOwnNodeSuggestions } from './edits/remote-pid';
 
 /** Functions that raise for a process of another node. */
 const raising = [

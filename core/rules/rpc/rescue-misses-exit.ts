@@ -1,12 +1,12 @@
-import { bindingAt, usesOf } from '../../analysis/bindings';
-import { codeAround } from '../../analysis/code';
-import { waiterOf } from '../../analysis/processes';
+import { waiterOf } from '../../analysis/processes/entry-points';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, Try } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { rescueToCatchSuggestions } from './shared/exit-suggestion';
+import { rescueToCatchSuggestions } from './edits/exit';
 
 export default {
   id: 'rescue-misses-exit',

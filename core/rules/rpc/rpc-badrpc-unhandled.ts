@@ -1,13 +1,13 @@
-import { isTruthTest } from '../../analysis/answers';
-import { bindingAt, usesOf } from '../../analysis/bindings';
-import { runnersOf } from '../../analysis/linking';
-import { mayMatch, namesTag } from '../../analysis/patterns';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { mayMatch, namesTag } from '../../analysis/values/pattern-matching';
+import { isTruthTest } from '../../analysis/values/result-branches';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isLocal, isWrapper, type Use, usesOfValue } from '../../project/usage/remote';
-import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions } from './shared/badrpc-suggestion';
+import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions } from './edits/badrpc';
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];

@@ -1,13 +1,13 @@
-import { bindingOf } from '../../analysis/bindings';
-import { runnersOf } from '../../analysis/linking';
-import { originsOf } from '../../analysis/origins';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { bindingOf } from '../../analysis/values/bindings';
+import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isBounded, isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
-import { concurrentSuggestions } from './shared/concurrent-calls-suggestion';
+import { concurrentSuggestions } from './edits/concurrent-calls';
 
 const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 

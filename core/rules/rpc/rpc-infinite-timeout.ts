@@ -1,5 +1,5 @@
-import { codeAround } from '../../analysis/code';
-import { waiterOf } from '../../analysis/processes';
+import { waiterOf } from '../../analysis/processes/entry-points';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { suggest } from '../../lint/edits/code';
@@ -8,7 +8,7 @@ import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper, usesOfValue } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
-import { checksLiveness, timeoutAbove, timeoutSuggestions } from './shared/timeout-suggestion';
+import { checksLiveness, timeoutAbove, timeoutSuggestions } from './edits/timeout';
 
 export default {
   id: 'rpc-infinite-timeout',

@@ -1,10 +1,10 @@
-import { bindingOf } from '../../analysis/bindings';
-import { runnersOf } from '../../analysis/linking';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { bindingOf } from '../../analysis/values/bindings';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { stopIfRunningSuggestions } from './shared/exit-suggestion';
+import { stopIfRunningSuggestions } from './edits/exit';
 
 const stops = [...servers, 'Agent', 'Supervisor', 'DynamicSupervisor'].map((module) => `${module}.stop`);
 

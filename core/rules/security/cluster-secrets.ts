@@ -1,5 +1,5 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { entriesOf, isNil, lookUp, textOf } from '../../analysis/evaluation/value';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { entriesOf, isNil, lookUp, textOf } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
@@ -10,9 +10,9 @@ import { isForTrial } from '../../project/manifests';
 import { readMix } from '../../project/mix';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { isInteractive } from '../../project/usage/remote';
-import { withAllowList, withGossipSecret } from './shared/access-suggestion';
-import { cookieFromEnvironment, withoutManifestCookie, withoutReleaseCookie } from './shared/cookie-suggestion';
-import { untrustedSource } from './shared/untrusted';
+import { untrustedSource } from './analysis/untrusted';
+import { withAllowList, withGossipSecret } from './edits/access';
+import { cookieFromEnvironment, withoutManifestCookie, withoutReleaseCookie } from './edits/cookie';
 
 const cookies = ['Node.set_cookie', ':erlang.set_cookie'];
 /** Calls that are told which node to reach, or what to run there. */

@@ -1,11 +1,11 @@
-import { originsOf } from '../../analysis/origins';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, collect, type FileFacts, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
-import { withSafeDecoder } from './shared/decoder-suggestion';
-import { signedSource, type Untrusted, untrustedSource } from './shared/untrusted';
+import { signedSource, type Untrusted, untrustedSource } from './analysis/untrusted';
+import { withSafeDecoder } from './edits/decoder';
 
 export default {
   id: 'unsafe-binary-to-term',

@@ -1,5 +1,5 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { keyOf } from '../../analysis/evaluation/value';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { keyOf } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { partisanManagers } from '../../libraries/partisan';
 import type { Finding, Rule } from '../../lint/rule';

@@ -1,10 +1,10 @@
-import { allOrigins, type Origin, originsOf } from '../../analysis/origins';
-import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values';
+import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values/data-flow';
+import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { rendezvousSuggestions } from './shared/rendezvous-suggestion';
+import { rendezvousSuggestions } from './edits/rendezvous';
 
 const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
 const hashes = [

@@ -3,7 +3,7 @@ import type { Call } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './shared/hash-rings';
+import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './analysis/hash-rings';
 
 export default {
   id: 'hash-ring-forgets-self',

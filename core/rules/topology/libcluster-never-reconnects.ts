@@ -1,6 +1,6 @@
-import { evaluate } from '../../analysis/evaluation/evaluate';
-import { entriesOf, textOf as knownText, lookUp, type Value } from '../../analysis/evaluation/value';
-import { branchesAround, definitionOf } from '../../analysis/values';
+import { branchesAround, definitionOf } from '../../analysis/values/data-flow';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { entriesOf, textOf as knownText, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { keywordValue, type Pair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';

@@ -1,14 +1,14 @@
-import { bindingOf } from '../../analysis/bindings';
-import { calleeOf, described, perFunction } from '../../analysis/descriptions';
-import { runnersOf } from '../../analysis/linking';
-import { type Origin, originsOf } from '../../analysis/origins';
-import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOf } from '../../analysis/values';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { calleeOf, described, perFunction } from '../../analysis/summaries/descriptions';
+import { bindingOf } from '../../analysis/values/bindings';
+import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { type Origin, originsOf } from '../../analysis/values/origins';
 import { atomsIn, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { connectAllSuggestions, handleFailureSuggestions, rescheduleSuggestions } from './shared/strategy-suggestion';
+import { connectAllSuggestions, handleFailureSuggestions, rescheduleSuggestions } from './edits/strategy';
 
 const connecting = ['Cluster.Strategy.connect_nodes/4', '?.connect_nodes/4', 'Node.connect/1', ':net_kernel.connect_node/1'];
 

@@ -1,8 +1,8 @@
-import { type Code, codeAround } from '../../analysis/code';
-import { constantOf } from '../../analysis/evaluation/evaluate';
-import { makeupOf } from '../../analysis/makeup';
-import { roleOf } from '../../analysis/role';
-import { branchesAround, ingredientsOf, precedes } from '../../analysis/values';
+import { makeupOf } from '../../analysis/calls/value-composition';
+import { roleOf } from '../../analysis/sources/file-role';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { branchesAround, ingredientsOf, precedes } from '../../analysis/values/data-flow';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, callsTo, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
@@ -16,13 +16,8 @@ import {
   startsDiscovery,
   supervisorCallsIn,
 } from '../../project/usage/discovery-order';
-import { nodeListFunctions, nodeListReadFor } from './shared/node-list-reads';
-import {
-  configuredPeersSuggestions,
-  lazyOptionOf,
-  nodesFromVariableSuggestions,
-  readAtStartSuggestions,
-} from './shared/node-list-suggestion';
+import { nodeListFunctions, nodeListReadFor } from './analysis/node-list-reads';
+import { configuredPeersSuggestions, lazyOptionOf, nodesFromVariableSuggestions, readAtStartSuggestions } from './edits/node-list';
 
 const project = {
   'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n',

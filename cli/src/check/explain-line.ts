@@ -1,0 +1,145 @@
+/** Why a line has the findings that it has, or none: for `--why PATH:LINE`. */
+
+import { libraryOf, placeOf, type Spot, spotOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
+import { type Entry, entriesOf, entriesOfFunction, lifetimeOf } from '../../../core/analysis/processes/entry-points';
+import { type Code, codeAround } from '../../../core/analysis/summaries/project-code';
+import type { FileFacts } from '../../../core/elixir/facts';
+import type { Doing } from '../../../core/libraries/library';
+import type { Related } from '../../../core/lint/rule';
+import { startedOnDemand } from '../../../core/project/on-demand';
+import type { ProjectFacts } from '../../../core/project/project';
+import { isOnOneNode } from '../../../core/project/single';
+import { placeOfClusterName } from '../../../core/project/usage/cluster-names';
+import { lessonAt } from '../../../core/teach/teach';
+import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
+import { createLinter, type Linted } from '../../../core/workspace/linting';
+import { Failure } from '../failure';
+import { relativePath } from '../files/shown-paths';
+import { placeOfRelated } from '../lint/collect-results';
+import type { Target } from '../lint/find-targets';
+import { type LintRequest, lintTargets } from '../lint/lint-targets';
+
+/** `lib/a.ex:12` as a path and a line. */
+export function readLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {
+  const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(value) ?? [];
+  if (file === undefined || Number(line) < 1)
+    throw new Failure(`\`${flag} ${value}\`: expected PATH:LINE, such as \`lib/my_app/cache.ex:12\`.`);
+  return { file, line: Number(line) };
+}
+
+/** What each rule says about a line, and what the project has settled where one is silent. `request` has the file as its only target. */
+export async function explainLine(request: LintRequest, line: number, note: (message: string) => void): Promise<string> {
+  let said = 'No rule checks this file: it cannot be read as text.';
+  await lintTargets({
+    ...request,
+    watch: (target, linted) => {
+      said = explain(target, line, linted, request);
+      if (!linted.project)
+        note('No `mix.exs` was found for this file, so it is checked in isolation. If it has one, run this command in that directory.');
+    },
+  });
+  return said;
+}
+
+function explain(
+  target: Target,
+  line: number,
+  { text, result, project, facts }: Linted,
+  { cwd, disk, rules, workspace }: LintRequest,
+): string {
+  const starts = lineStarts(text);
+  const isHere = ({ range }: { readonly range: Range }): boolean => lineAt(starts, range.start) + 1 === line;
+  const place = (one: Pick<Related, 'path' | 'range'>): string => {
+    const file = placeOfRelated(one, target);
+    const source = disk.read(file);
+    return `${relativePath(cwd, file)}:${source.kind === 'text' ? lineAt(lineStarts(source.text), one.range.start) + 1 : 1}`;
+  };
+  const found = result.findings
+    .filter(isHere)
+    .flatMap(({ rule, severity, message, related = [] }) => [
+      `${rule.id} (${severity}): ${message}`,
+      ...related.map((one) => `  ${place(one)}: ${one.message}`),
+    ]);
+  const off = result.suppressed
+    .filter(isHere)
+    .map(({ rule, message }) => `${rule.id}: suppressed by a comment. The message would be: ${message}`);
+  const settled = result.settled
+    .filter(isHere)
+    .flatMap(({ rule, message, by }) => [
+      `${rule.id}: not reported. The message would be: ${message}`,
+      `  ${by.place ? `${place(by.place)}: ` : ''}${by.message}`,
+    ]);
+  const all = [...found, ...off, ...settled];
+  const file = facts();
+  const here = file.exprs.filter(isHere);
+  const [spot] = here.flatMap((e) => (e.kind === 'call' && spotOf(file, e)) || []);
+  const by = here[0] && summaryAround(file, here[0]);
+  const code = codeAround(file, project);
+  const entries = spot ? entriesOf(code, spot) : by ? entriesOfFunction(code, by) : [];
+  const runners = entries
+    .slice(0, mostShown)
+    .flatMap((entry) => [
+      runnerOf(entry),
+      ...[...startsOf(file, entry, project), ...entry.through.map((call) => callOf(code, call))].map(
+        (one) => `  ${place(one)}: ${one.message}`,
+      ),
+    ]);
+  if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
+  const lessons = here.flatMap((e) => lessonAt(file, (e.kind === 'call' ? e.callee : e.range).start, project)?.text ?? []);
+  const hovers = [...new Set(lessons)].map((lesson) => `Hover: ${lesson.replace(/\n+/g, '\n  ')}`);
+  if (all.length > 0) return [...all, ...hovers, ...runners].join('\n');
+  const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
+  return [
+    looked.length === 0
+      ? 'No rule checks this file: it contains none of the keywords that trigger a rule.'
+      : 'No findings on this line. These rules checked the file:',
+    ...looked.map(({ id }) => `  ${id}`),
+    ...hovers,
+    ...runners,
+  ].join('\n');
+}
+
+/** Ways to a line that are listed. */
+const mostShown = 5;
+
+function runnerOf(entry: Entry): string {
+  const { module, name, arity, path, behaviour } = entry.by;
+  if (name === '') return `Reached from ${path}, outside of any function.`;
+  const by = `${module}.${name}/${arity}`;
+  if (entry.kind === 'task') return `Run by a task that ${by} starts.`;
+  if (entry.kind === 'uncalled') return `Reached from ${by}, which has no known callers.`;
+  if (entry.kind === 'unknown') return `Reached from ${by}, whose callers are not analysed.`;
+  const each = lifetimeOf(entry);
+  return each === undefined ? `Run by ${by}, a callback of ${behaviour}.` : `Run by a process for each ${each}, from ${by}.`;
+}
+
+/** On which nodes the process of a callback runs, and how many of it. */
+function startsOf(file: FileFacts, { kind, by }: Entry, project: ProjectFacts | undefined): readonly Related[] {
+  if (!project || kind !== 'callback') return [];
+  const name = placeOfClusterName(file, project.code, by.module);
+  if (name) return [{ ...name, message: 'it has a cluster-wide name, so it runs once, on any node' }];
+  return [
+    ...(project.children.get(by.module) ?? []).map((at) => ({
+      ...at,
+      message: isOnOneNode(project, at) ? 'one node of the cluster starts it' : 'each node that runs this supervisor starts it',
+    })),
+    ...startedOnDemand(project.code)
+      .filter(({ module }) => module === by.module)
+      .map(({ path, range, isTakenOver }) => ({
+        path,
+        range,
+        message: `it is started on demand${isTakenOver ? ', on any node' : ''}`,
+      })),
+  ];
+}
+
+const circumstances: Partial<Record<Doing, string>> = { 'runs on other nodes': 'on another node', transaction: 'in a transaction' };
+
+function callOf(code: Code, spot: Spot): Related {
+  const { calls, under } = stepAt(spot);
+  const how = under.flatMap((name) => {
+    const library = libraryOf(code, { calls: name });
+    return name === 'catch' ? 'and catches exits' : ((library && circumstances[library.does]) ?? []);
+  });
+  return { ...placeOf(spot), message: ['calls', calls, ...how.reverse()].join(' ') };
+}

@@ -1,0 +1,42 @@
+/** What `--answers` names: an answers file, or a decision in a knowledge base. */
+import path from 'node:path';
+import { type ReadAnswers, readAnswers } from '../../../design/decide/answers';
+import { type SavedDecision, savedDecisions } from '../../../design/show/saved';
+import { disk } from '../../../host/disk';
+import { Failure } from '../failure';
+import { readData } from '../files/data-file';
+import { relativePath } from '../files/shown-paths';
+import { printable } from '../terminal/text';
+
+export interface GivenAnswers extends Omit<ReadAnswers, 'errors'> {
+  /** They come from a knowledge base. */
+  readonly isSaved?: true;
+}
+
+/** `given` is `FILE` or `FILE.md#ID`; the id may be left out where there is one decision. Throws a Failure for answers with errors. */
+export function answersIn(given: string, cwd: string): GivenAnswers {
+  const [, knowledgeBase, id] = /^(.+?\.(?:md|markdown))(?:#(.*))?$/i.exec(given) ?? [];
+  if (knowledgeBase === undefined) {
+    const data = readData(given, 'answers', cwd);
+    const read = readAnswers(data.value, data.numberSource);
+    return read.errors.length > 0 ? data.refuse(read.errors) : read;
+  }
+  const file = path.resolve(cwd, knowledgeBase);
+  const shown = relativePath(cwd, file);
+  const source = disk.read(file);
+  if (source.kind !== 'text') throw new Failure(`\`${shown}\` cannot be read: ${source.reason}.`);
+  const saved = chosen(savedDecisions(source.text), id, shown);
+  if (saved.errors.length === 0) return { ...saved, isSaved: true };
+  const lines = saved.errors.map((error) => printable(`${error.path}: ${error.message}`));
+  throw new Failure(`the answers of \`${printable(saved.id)}\` in \`${shown}\` contain errors.\n${lines.join('\n')}`);
+}
+
+function chosen(saved: readonly SavedDecision[], id: string | undefined, shown: string): SavedDecision {
+  const [first, second] = saved;
+  if (!first) throw new Failure(`\`${shown}\` contains no saved decision.`);
+  const ids = printable(saved.map((one) => one.id).join(', '));
+  if (!id && second) throw new Failure(`\`${shown}\` contains several decisions: ${ids}. Name one with \`--answers ${shown}#ID\`.`);
+  const found = id ? saved.find((one) => one.id === id || one.id === `decision/${id}`) : first;
+  if (!found) throw new Failure(`\`${shown}\` contains no decision \`${id}\`. Expected one of ${ids}.`);
+  return found;
+}

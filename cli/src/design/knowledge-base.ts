@@ -1,0 +1,89 @@
+/** The knowledge base: the file of the project into which decisions and investigations are written. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { SourceText } from '../../../core/workspace/files';
+import { knowledgeBases, type Section, type Upsert, upsert } from '../../../design/shared/learnings';
+import { bytesOf, disk, reasonOf } from '../../../host/disk';
+import { Failure } from '../failure';
+import { writeFile } from '../files/atomic-write';
+import { relativePath } from '../files/shown-paths';
+import type { Flag, Parsed } from '../options/arguments';
+import type { Host } from '../terminal/host';
+
+/** Of every command that can write into the knowledge base. */
+export const writeFlag: Flag = {
+  value: 'FILE',
+  optional: true,
+  help: `save to this Markdown file, replacing an earlier version\n(default: ${knowledgeBases[0]} if it exists, otherwise ${knowledgeBases[1]})`,
+};
+
+/** Where `--write` writes. */
+export interface KnowledgeBase {
+  /** Empty while the file does not exist. */
+  read(): string;
+  write(section: Section): void;
+}
+
+/** The file that `--write` asks for; undefined without the flag. Throws a Failure at once for one that could not be written later. */
+export function knowledgeBaseOf(parsed: Parsed, host: Host): KnowledgeBase | undefined {
+  if (!parsed.has('write')) return undefined;
+  const file = path.resolve(host.cwd, parsed.value('write') ?? defaultKnowledgeBase(host.cwd));
+  const shown = relativePath(host.cwd, file);
+  if (!/\.(md|markdown)$/i.test(file)) throw new Failure(`\`--write ${shown}\`: expected the name of a Markdown file, ending in .md.`);
+  if (!existsSync(path.dirname(file))) throw new Failure(`\`${shown}\` cannot be written: its directory does not exist.`);
+  if (existsSync(file)) textOf(file, shown);
+  return { read: () => (existsSync(file) ? textOf(file, shown).text : ''), write: (section) => saveSection(file, section, host) };
+}
+
+/** Puts a section into a Markdown file, in one step, and says on stderr what was done. Throws a Failure when that cannot be done. */
+export function saveSection(file: string, section: Section, host: Host): void {
+  const shown = relativePath(host.cwd, file);
+  const { outcome, notes } = writeSection(file, shown, section, host.cwd);
+  host.note(`${shown}: ${described[outcome]} ${titleOf(section)}.`);
+  for (const note of notes) host.note(`${shown}: ${note}`);
+}
+
+const described: Readonly<Record<Upsert['outcome'] | 'created', string>> = {
+  created: 'created with',
+  appended: 'added',
+  replaced: 'updated',
+  unchanged: 'unchanged, already contains',
+};
+
+function titleOf({ heading }: Section): string {
+  return `“${heading.replace(/^#+\s*/, '')}”`;
+}
+
+function defaultKnowledgeBase(cwd: string): string {
+  const [first = '', other = first] = knowledgeBases;
+  return existsSync(path.join(cwd, first)) ? first : other;
+}
+
+function textOf(file: string, shown: string): SourceText {
+  const source = disk.read(file);
+  if (source.kind !== 'text') throw new Failure(`\`${shown}\` was not changed, because it cannot be read: ${source.reason}.`);
+  return source;
+}
+
+function writeSection(
+  file: string,
+  shown: string,
+  section: Section,
+  cwd: string,
+): { readonly outcome: Upsert['outcome'] | 'created'; readonly notes: readonly string[] } {
+  try {
+    if (!existsSync(file)) {
+      const { text, notes } = upsert('', section);
+      if (writeFile(file, text, 'nothing', cwd)) return { outcome: 'created', notes };
+    } else {
+      const source = textOf(file, shown);
+      const { text, outcome, notes } = upsert(source.text, section);
+      if (outcome === 'unchanged') return { outcome, notes };
+      if (writeFile(file, bytesOf(text, source.encoding), bytesOf(source.text, source.encoding), cwd)) return { outcome, notes };
+    }
+  } catch (error) {
+    if (error instanceof Failure) throw error;
+    throw new Failure(`\`${shown}\` cannot be written: ${reasonOf(error)}.`);
+  }
+  throw new Failure(`\`${shown}\` was changed by another program in the meantime. Nothing was written; run again.`);
+}

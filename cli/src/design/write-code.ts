@@ -1,0 +1,111 @@
+/** The code of a decision on the disk: files that are missing are created; edits to those that exist are printed as a patch, or applied. */
+
+import { mkdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { hasBom, isUtf16 } from '../../../core/text/encoding';
+import { counted } from '../../../core/text/words';
+import { type Change, type Changes, changesFor, conflictIn } from '../../../design/code/changes';
+import { startText } from '../../../design/code/code';
+import { dependencyText } from '../../../design/code/mix-file';
+import type { Code, CodeFile } from '../../../design/code/types';
+import { disk, reasonOf } from '../../../host/disk';
+import { isWithin, upwards } from '../../../host/paths';
+import { Failure } from '../failure';
+import { placeOf, writeFile } from '../files/atomic-write';
+import { relativePath } from '../files/shown-paths';
+import type { Host } from '../terminal/host';
+import { printableLines } from '../terminal/text';
+
+/** Writes what is missing below `directory`, and with `apply` the edits too: all of it or nothing. Says on stderr what it did and what is left. */
+export async function writeCode(
+  code: Code,
+  directory: string,
+  host: Host,
+  applying: boolean | 'never' = false,
+  /** The paths that earlier calls of this run created. They are not the user's yet, so they are edited without asking. */
+  own = new Set<string>(),
+): Promise<void> {
+  const apply = applying === true;
+  const root = path.resolve(host.cwd, directory);
+  const shown = (file: CodeFile) => relativePath(host.cwd, path.join(root, file.path));
+  if (code.refused) throw new Failure(`nothing was written. ${code.refused}`);
+  const changes = await changesOnDisk(code, root, host);
+  const { differing } = changes;
+  const edited = changes.edited.filter((file) => !own.has(file.path));
+  const conflict = conflictIn(changes);
+  const created = conflict ? [] : [...changes.created, ...changes.edited.filter((file) => own.has(file.path))];
+  if (apply && conflict) throw new Failure(`nothing was written: ${conflict}`);
+  writeAll([...created, ...(apply ? edited : [])], root, host);
+  for (const file of created) own.add(file.path);
+
+  const listed = (files: readonly CodeFile[]) => files.map((file) => `${shown(file)}: ${file.what}`);
+  const none = `there is no code for this decision. ${code.none ?? ''}`.trimEnd();
+  const start = apply && edited.length > 0 ? undefined : startText(code);
+  host.note(
+    [code.files.length === 0 ? none : `wrote ${counted(created.length, 'file')}.`, ...listed(created), ...(start ? [start] : [])].join(
+      '\n',
+    ),
+  );
+  if (apply && edited.length > 0) host.note([`changed ${counted(edited.length, 'file')}.`, ...listed(edited)].join('\n'));
+  if (code.dependencies.length > 0 && !(apply && edited.some((file) => file.path === 'mix.exs')))
+    host.note(`add to \`deps\` in mix.exs:\n${code.dependencies.map(dependencyText).join(',\n')}`);
+  if (code.notes.length > 0) host.note(`remaining steps:\n${code.notes.map((note) => `* ${note}`).join('\n')}`);
+  if (apply && differing.length > 0) host.note(`kept your version of ${differing.map(shown).join(', ')}.`);
+  if (apply || edited.length + differing.length === 0) return;
+
+  // Neither `patch` nor Git follows a path that leads upwards.
+  const patched = [...edited, ...differing];
+  const holdsAll = (folder: string) => patched.every((file) => isWithin(folder, path.join(root, file.path)));
+  const base = upwards(isWithin(host.cwd, root) ? host.cwd : root).find(holdsAll) ?? root;
+  const advice =
+    conflict ??
+    `${applying === 'never' ? 'Pipe' : 'Run again with `--apply`, or pipe'} this diff to \`patch -p1\` or \`git apply\`${base === host.cwd ? '' : ` in ${base}`}.`;
+  host.note(`these files exist and were not changed. ${advice} Proposed changes:`);
+  const patch = patched.map((file) => patchOf(file, relativePath(base, path.join(root, file.path)))).join('');
+  host.stderr.write(host.stderr.isTTY ? printableLines(patch.replaceAll('\r\n', '\n')) : patch);
+}
+
+/** A file with a byte order mark has it in both of its texts. Refuses a file that exists and cannot be read as UTF-8. */
+async function changesOnDisk(code: Code, root: string, { cwd }: Host): Promise<Changes> {
+  const texts = new Map<string, string>();
+  const files = code.files.map((file) => {
+    const target = path.join(root, file.path);
+    const source = disk.read(target);
+    if (source.kind === 'missing') return file;
+    const name = `\`${relativePath(cwd, target)}\``;
+    if (source.kind === 'unreadable') throw new Failure(`${name} cannot be written: ${source.reason}.`);
+    if (source.kind !== 'text')
+      throw new Failure(
+        `nothing was written: ${name} is ${source.reason}.${/UTF-8|binary/.test(source.reason) ? ' Save it as UTF-8.' : ''}`,
+      );
+    if (isUtf16(source.encoding))
+      throw new Failure(`nothing was written: ${name} is UTF-16, which Elixir cannot compile. Save it as UTF-8.`);
+    const mark = hasBom(source.encoding) ? '\uFEFF' : '';
+    texts.set(file.path, mark + source.text);
+    return { ...file, text: mark + file.text };
+  });
+  return changesFor({ ...code, files }, async (name) => texts.get(name));
+}
+
+function patchOf({ before, text }: Change, name: string): string {
+  return formatPatch(structuredPatch(`a/${name}`, `b/${name}`, before, text), FILE_HEADERS_ONLY);
+}
+
+/** When one file cannot be written, those before it are restored. */
+function writeAll(files: readonly (CodeFile | Change)[], root: string, { cwd }: Host): void {
+  const undo: (() => void)[] = [];
+  for (const file of files) {
+    const target = path.join(root, file.path);
+    const before = 'before' in file ? Buffer.from(file.before) : undefined;
+    try {
+      placeOf(target, cwd);
+      mkdirSync(path.dirname(target), { recursive: true });
+      if (!writeFile(target, file.text, before ?? 'nothing', cwd)) throw new Error(before ? 'it has changed' : 'the path already exists');
+      undo.push(() => (before ? writeFile(target, before, 'anything', cwd) : rmSync(target)));
+    } catch (error) {
+      for (const restore of undo) restore();
+      throw new Failure(`\`${relativePath(cwd, target)}\` cannot be written: ${reasonOf(error)}.`);
+    }
+  }
+}

@@ -1,0 +1,31 @@
+/** The disk as one run sees it: each directory and each file as it was first read, and the texts that stand in the place of others. */
+
+import type { Source } from '../../../core/workspace/files';
+import { type Disk, disk } from '../../../host/disk';
+
+export interface RunDisk extends Disk {
+  /** Puts a text in the place of what the disk holds: standard input, a fixed file. */
+  put(file: string, source: Source): void;
+  /** Frees the text of a file that the run is done with. */
+  release?(file: string): void;
+}
+
+export function createDisk(): RunDisk {
+  const listings = new Map<string, ReturnType<Disk['list']>>();
+  const sources = new Map<string, Source>();
+  return {
+    ...disk,
+    list(directory) {
+      const listing = listings.get(directory) ?? disk.list(directory);
+      listings.set(directory, listing);
+      return listing;
+    },
+    read(file) {
+      const source = sources.get(file) ?? disk.read(file);
+      sources.set(file, source);
+      return source;
+    },
+    release: (file) => void sources.delete(file),
+    put: (file, source) => void sources.set(file, source),
+  };
+}

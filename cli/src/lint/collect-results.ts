@@ -1,0 +1,71 @@
+/** Linted files → the findings of a report, with paths as they are shown and the documents that they point into. */
+
+import path from 'node:path';
+import type { LintFinding } from '../../../core/lint/linter';
+import type { Related } from '../../../core/lint/rule';
+import type { Linted } from '../../../core/workspace/linting';
+import type { RunDisk } from '../files/disk-snapshot';
+import { comparePaths, relativePath } from '../files/shown-paths';
+import { type Document, documentOf, type FileResult, type Findings, type ReportedFinding, type Suppressed } from '../output/report';
+import type { Target } from './find-targets';
+
+/** In the order of the report, those of one path in the order in which they came. */
+export function byPath(a: { readonly path: string }, b: { readonly path: string }): number {
+  return comparePaths(a.path, b.path);
+}
+
+/** Gathers results, with the documents that they point into, and puts them in the order of their paths. */
+export function collect(cwd: string, disk: RunDisk) {
+  const results: FileResult[] = [];
+  const documents = new Map<string, Document>();
+  return {
+    add(linted: ReadonlyMap<string, Linted>, targets: ReadonlyMap<string, Target>): void {
+      for (const [file, { text, result }] of linted) {
+        const target = targets.get(file);
+        if (!target || (result.findings.length === 0 && result.suppressed.length === 0)) continue;
+        documents.set(target.shown, documentOf(text));
+        const shown = <T extends LintFinding>(finding: T): T => withShownPlaces(finding, target, cwd, disk, documents);
+        results.push({
+          path: target.shown,
+          findings: result.findings.map(shown),
+          suppressed: result.suppressed.map((finding: Suppressed) => shown(finding)),
+        });
+      }
+    },
+    all: (): Findings => ({ results: results.sort(byPath), documents }),
+  };
+}
+
+/** The finding with the paths of its related places and suggested edits relative to the working directory; places in files that cannot be read are left out. */
+function withShownPlaces<T extends ReportedFinding>(
+  finding: T,
+  target: Target,
+  cwd: string,
+  disk: RunDisk,
+  documents: Map<string, Document>,
+): T {
+  const shownPath = (place: Pick<Related, 'path'>): string | undefined => {
+    const file = placeOfRelated(place, target);
+    const source = disk.read(file);
+    if (source.kind !== 'text') return undefined;
+    const shown = relativePath(cwd, file);
+    if (!documents.has(shown)) documents.set(shown, documentOf(source.text));
+    return shown;
+  };
+  const shown = <Place extends Pick<Related, 'path'>>(places: readonly Place[]): readonly Place[] =>
+    places.flatMap((place) => {
+      const path = shownPath(place);
+      return path === undefined ? [] : [{ ...place, path }];
+    });
+  const { related, offers } = finding;
+  return {
+    ...finding,
+    ...(related && { related: shown(related) }),
+    ...(offers && { offers: offers.map((one) => ({ ...one, edits: shown(one.edits) })) }),
+  };
+}
+
+/** Where something related to a finding stands: its path is relative to the project. */
+export function placeOfRelated({ path: other }: Pick<Related, 'path'>, { file, settings }: Target): string {
+  return other === undefined ? file : path.resolve(settings.root ?? path.dirname(file), other);
+}

@@ -1,0 +1,38 @@
+/** Which files of a run were understood: only those count as checked. */
+import { lineStarts, positionAt } from '../../../core/text/positions';
+import type { ReadProblem } from '../../../core/text/problem';
+import type { Coverage, Note } from '../output/report';
+import type { FileLinter } from './file-linter';
+import type { Target } from './find-targets';
+
+/** Characters that a run parses only to find syntax errors. Parsing everything would make a large project much slower. */
+const parseBudget = 200_000;
+
+export function createCoverage(linter: FileLinter) {
+  const coverage = { incomplete: 0, templates: 0, nothingToCheck: 0 };
+  const notes: Note[] = [];
+  const seen = new Set<string>();
+  let budget = parseBudget;
+  return {
+    coverage: coverage as Coverage,
+    notes,
+    /** Looks at each file once. `isParsed`: a rule needs its tree anyway. */
+    examine({ file, shown, named, settings }: Target, text: string, isParsed: boolean): void {
+      if (seen.has(file)) return;
+      seen.add(file);
+      const isExtra = !isParsed && !named && settings.subject === 'elixir';
+      const isScanned = isExtra && text.length > budget;
+      if (isExtra && !isScanned) budget -= text.length;
+      const problem = linter.problemOf({ settings, text }, isScanned);
+      if (problem?.kind === 'template') coverage.templates++;
+      else if (problem) {
+        coverage.incomplete++;
+        notes.push(problemNote(shown, text, problem));
+      } else if (isScanned) coverage.nothingToCheck++;
+    },
+  };
+}
+
+export function problemNote(path: string, text: string, { at, cause }: ReadProblem): Note {
+  return { path, position: positionAt(lineStarts(text), at), message: `not fully checked: ${cause}`, cause, fatal: false };
+}

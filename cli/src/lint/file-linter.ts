@@ -1,0 +1,60 @@
+/** The steps that one file goes through in a run. What they return is plain data and holds no IR, so the cache can stand in for each. */
+import type { LintResult } from '../../../core/lint/linter';
+import type { Rule } from '../../../core/lint/rule';
+import type { ProjectFacts } from '../../../core/project/project';
+import type { ReadProblem } from '../../../core/text/problem';
+import type { Linted, Linter } from '../../../core/workspace/linting';
+import { type Offering, offersWith } from '../../../core/workspace/suggestions';
+import type { FileSettings } from '../../../core/workspace/workspace';
+import type { ReportedFinding } from '../output/report';
+
+/** A text at its place. */
+export interface Job {
+  readonly settings: FileSettings;
+  readonly text: string;
+  readonly project: ProjectFacts | undefined;
+}
+
+/** A text that some rules can speak about. */
+export interface LintJob extends Job {
+  readonly candidates: readonly Rule[];
+  /** The project at the commit of `--changed-since`. */
+  readonly previous: ProjectFacts | undefined;
+  /** Absent unless the report shows suggestions. */
+  readonly offering: Offering | undefined;
+}
+
+export interface FileLinter {
+  candidates(job: Job): readonly Rule[];
+  problemOf(job: Omit<Job, 'project'>, quickly: boolean): ReadProblem | undefined;
+  /** Whether `lint` will parse the text. */
+  needsTree(job: LintJob): boolean;
+  lint(job: LintJob): Linted;
+}
+
+export function createFileLinter(linter: Linter): FileLinter {
+  return {
+    candidates: ({ settings, text, project }) => linter.candidates(settings, text, project),
+    problemOf: ({ settings, text }, quickly) => linter.problemOf(settings, text, quickly),
+    needsTree: ({ settings, candidates }) => candidates.length > 0 && settings.subject === 'elixir',
+    lint({ settings, text, project, candidates, previous, offering }) {
+      const linted = linter.lint(settings, text, project, candidates, previous);
+      return { ...linted, result: withOffers(linted, offering) };
+    },
+  };
+}
+
+/** Each suggestion parses its file again, so only so many findings of a file get theirs. */
+const mostSuggested = 100;
+
+/** The result with `offers` in place of `suggestions`, which would keep the file's IR in memory. */
+function withOffers(linted: Linted, offering: Offering | undefined): LintResult {
+  const { result } = linted;
+  const failures = [...result.failures];
+  const findings = result.findings.map((finding, index): ReportedFinding => {
+    const { suggestions: _, ...plain } = finding;
+    const isOffered = offering && index < mostSuggested;
+    return { ...plain, offers: isOffered ? offersWith(offering, finding, linted, (failure) => failures.push(failure)) : [] };
+  });
+  return { ...result, findings, failures };
+}

@@ -1,0 +1,89 @@
+/** Which files are linted: the paths of the command line, walked, with what holds for each. */
+import { statSync } from 'node:fs';
+import path from 'node:path';
+import { type Asked, withAsked } from '../../../core/lint/configuration';
+import { lineStarts, positionAt } from '../../../core/text/positions';
+import type { ConfigurationFile } from '../../../core/workspace/configurations';
+import { pathWithin, placeIn } from '../../../core/workspace/places';
+import type { FileSettings, Workspace } from '../../../core/workspace/workspace';
+import { reasonOf, slashed } from '../../../host/disk';
+import { Failure } from '../failure';
+import { comparePaths, relativePath } from '../files/shown-paths';
+import type { Note } from '../output/report';
+
+/** A file to lint. */
+export interface Target {
+  readonly file: string;
+  /** Relative to the working directory. */
+  readonly shown: string;
+  /** Named on the command line: linted whatever the configuration excludes. */
+  readonly named: boolean;
+  readonly settings: FileSettings;
+}
+
+/** A target as it was named or found. */
+export type PlainTarget = Omit<Target, 'settings'>;
+
+/** Looks up what holds for a file. A configuration that is wrong is a Failure that names every place. */
+export async function targetOf(plain: PlainTarget, workspace: Workspace, asked: Asked, cwd: string): Promise<Target> {
+  const settings = await workspace.settingsOf(plain.file, (configuration) => withAsked(configuration, asked));
+  if (settings.configuration) refuseErrors(settings.configuration, cwd);
+  return { ...plain, settings };
+}
+
+function refuseErrors({ file, text, errors, unreadable }: ConfigurationFile, cwd: string): void {
+  const shown = relativePath(cwd, file);
+  if (unreadable !== undefined) throw new Failure(`the configuration \`${shown}\` cannot be read: ${unreadable}.`);
+  if (errors.length === 0) return;
+  const starts = lineStarts(text);
+  const places = errors.map(({ message, range }) => {
+    const { line, column } = positionAt(starts, range.start);
+    return `${shown}:${line}:${column}: ${message}`;
+  });
+  throw new Failure(`the configuration is not valid.\n${places.join('\n')}`);
+}
+
+export interface Found {
+  /** In the order of their shown paths, each file once, without what the configuration excludes. */
+  readonly targets: readonly Target[];
+  /** How many it excludes. */
+  readonly excluded: number;
+  /** Places that the system would not let us look into. */
+  readonly notes: readonly Note[];
+}
+
+/** The files of the arguments. A path that does not exist is a Failure. */
+export async function findTargets(args: readonly string[], workspace: Workspace, asked: Asked, cwd: string): Promise<Found> {
+  const notes: Note[] = [];
+  const found = new Map<string, PlainTarget>();
+  /** Where a place really is, with all links followed. */
+  const realOf = async (place: string): Promise<string> => (await workspace.files.stat(place))?.real ?? place;
+  const add = (file: string, real: string, named: boolean): void => {
+    const known = found.get(real);
+    if (!known || (named && !known.named)) found.set(real, { file, shown: relativePath(cwd, file), named });
+  };
+  for (const argument of args) {
+    const place = slashed(path.resolve(cwd, argument));
+    if (!isDirectory(place, argument)) {
+      add(place, await realOf(place), true);
+      continue;
+    }
+    const { files, unreadable } = await workspace.filesBelow(place);
+    const folder = await realOf(place);
+    for (const { file, real } of files) add(file, placeIn(folder, pathWithin(place, real) ?? ''), false);
+    for (const { folder, reason } of unreadable)
+      notes.push({ path: relativePath(cwd, folder), message: `cannot be read: ${reason}`, fatal: true });
+  }
+  const all: Target[] = [];
+  for (const plain of found.values()) all.push(await targetOf(plain, workspace, asked, cwd));
+  const targets = all.filter(({ named, settings }) => named || !settings.isExcluded).sort((a, b) => comparePaths(a.shown, b.shown));
+  return { targets, excluded: all.length - targets.length, notes };
+}
+
+function isDirectory(place: string, argument: string): boolean {
+  try {
+    return statSync(place).isDirectory();
+  } catch (error) {
+    throw new Failure(`\`${argument}\`: ${reasonOf(error)}.`);
+  }
+}

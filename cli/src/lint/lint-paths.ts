@@ -1,0 +1,75 @@
+/** The findings at paths, for those who do more with them than report them. */
+
+import type { Asked } from '../../../core/lint/configuration';
+import type { Rule } from '../../../core/lint/rule';
+import type { ProjectFacts } from '../../../core/project/project';
+import { rules } from '../../../core/rules/index';
+import { factsOfFinding } from '../../../design/investigate/evidence';
+import type { FindingFacts } from '../../../design/investigate/gotcha';
+import { Failure } from '../failure';
+import { relativePath } from '../files/shown-paths';
+import { describeNote, findingsOf } from '../output/report';
+import type { Host } from '../terminal/host';
+import { oneLine } from '../terminal/text';
+import { findTargets, type Target } from './find-targets';
+import { type LintRun, lintTargets } from './lint-targets';
+import { openWorkspace, type RunWorkspace } from './open-workspace';
+
+export type Progress = (done: number, total: number) => void;
+
+interface Wanted {
+  /** Absent: all. */
+  readonly rules?: readonly Rule[];
+  /** What holds besides the configuration. */
+  readonly asked?: Asked;
+  readonly suggesting?: boolean;
+  readonly progress?: Progress | undefined;
+  /** Which of the files are linted; absent: all. */
+  choose?(targets: readonly Target[]): readonly Target[];
+}
+
+/** Lints the paths as they are configured. What cannot be read is noted. */
+export async function lintPaths(
+  paths: readonly string[],
+  { rules: wanted = rules, asked = { levels: new Map() }, choose = (targets) => targets, suggesting = false, progress }: Wanted,
+  { cwd, note }: Pick<Host, 'cwd' | 'note'>,
+  opened: RunWorkspace,
+): Promise<LintRun> {
+  const { targets, notes } = await findTargets(paths, opened.workspace, asked, cwd);
+  const run = await lintTargets({
+    ...opened,
+    targets: choose(targets),
+    asked,
+    rules: wanted,
+    cwd,
+    suggesting,
+    ...(progress && { progress }),
+  });
+  for (const one of [...notes, ...run.notes]) note(oneLine(describeNote(one)));
+  return run;
+}
+
+/** Lints the files of one project, without those of projects inside it. */
+export async function lintProject(
+  root: string,
+  wanted: Omit<Wanted, 'choose'>,
+  host: Pick<Host, 'cwd' | 'note'>,
+  opened: RunWorkspace,
+): Promise<LintRun & { readonly project: ProjectFacts }> {
+  wanted.progress?.(0, 0);
+  const project = await opened.workspace.projects.factsOf(root);
+  if (!project) throw new Failure(`the project \`${relativePath(host.cwd, root)}\` cannot be read.`);
+  const choose = (targets: readonly Target[]) => targets.filter(({ settings }) => settings.root === root);
+  return { project, ...(await lintPaths([root], { ...wanted, choose }, host, opened)) };
+}
+
+/** The findings of these rules with the code around each, before and after its fix, whatever profile the rules belong to. */
+export async function findingFacts(paths: readonly string[], wanted: readonly Rule[], host: Host): Promise<readonly FindingFacts[]> {
+  if (wanted.length === 0) return [];
+  const asked = { levels: new Map(), profile: 'strict' } as const;
+  const { before } = await lintPaths(paths, { rules: wanted, asked }, host, await openWorkspace(host.cwd, paths));
+  return findingsOf(before).flatMap(({ path: shown, finding }) => {
+    const document = before.documents.get(shown);
+    return document ? [factsOfFinding(finding, shown, document.text, document.starts)] : [];
+  });
+}

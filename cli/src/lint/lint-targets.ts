@@ -1,0 +1,273 @@
+/** Targets → findings, and the texts that fixes make of them. */
+
+import { setImmediate } from 'node:timers/promises';
+import { roleOf } from '../../../core/analysis/sources/file-role';
+import { type Asked, withAsked } from '../../../core/lint/configuration';
+import type { LintResult } from '../../../core/lint/linter';
+import type { Rule } from '../../../core/lint/rule';
+import { isTooLongYaml } from '../../../core/project/platforms/yaml';
+import { manifestProblemOf } from '../../../core/project/problem';
+import type { Encoding } from '../../../core/text/encoding';
+import { codeOf } from '../../../core/text/livebook';
+import type { Source, SourceText } from '../../../core/workspace/files';
+import { type Fixed, fixAll, safetyOf } from '../../../core/workspace/fixing';
+import { createLinter, type Linted } from '../../../core/workspace/linting';
+import { placeIn } from '../../../core/workspace/places';
+import { offeringAt } from '../../../core/workspace/suggestions';
+import type { Workspace } from '../../../core/workspace/workspace';
+import type { Cache } from '../cache/index';
+import { withCache } from '../cache/linter';
+import type { RunDisk } from '../files/disk-snapshot';
+import { relativePath } from '../files/shown-paths';
+import { type Old, oldFindings } from '../output/baseline';
+import { type Coverage, type Findings, findingsOf, type Note } from '../output/report';
+import { byPath, collect } from './collect-results';
+import { createCoverage, problemNote } from './coverage';
+import { createFileLinter, type LintJob } from './file-linter';
+import type { Target } from './find-targets';
+import type { RunWorkspace } from './open-workspace';
+import type { Threads } from './parser-threads';
+import { noTimings, type Timings } from './timings';
+
+/** Which fixes are applied. */
+export type Fixing = 'none' | 'safe' | 'unsafe';
+
+/** The text of a file before and after its fixes. */
+export interface FixedFile extends Fixed {
+  readonly target: Target;
+  readonly encoding: Encoding | undefined;
+}
+
+export interface LintRun extends Coverage {
+  readonly before: Findings;
+  /** With the fixes applied; the same as `before` when there are none. */
+  readonly after: Findings;
+  readonly fixes: readonly FixedFile[];
+  readonly notes: readonly Note[];
+  /** Number of files that were understood and linted. */
+  readonly files: number;
+  /** Number of files that are no text to lint or could not be read. */
+  readonly skipped: number;
+  /** What was found in the past, in files with findings. */
+  readonly old: Old;
+}
+
+export interface LintRequest {
+  readonly workspace: Workspace;
+  /** Of the workspace. */
+  readonly disk: RunDisk;
+  /** In the order of the report. */
+  readonly targets: readonly Target[];
+  readonly rules: readonly Rule[];
+  readonly fixing?: Fixing;
+  /** The files that may be fixed; absent: all. */
+  readonly fixable?: ReadonlySet<string>;
+  /** The files at the commit of `--changed-since`. */
+  readonly past?: RunWorkspace | undefined;
+  /** The flags that apply to the files of `past` too. */
+  readonly asked?: Asked;
+  readonly cwd: string;
+  readonly timings?: Timings;
+  readonly threads?: Threads;
+  /** The paths of the files that were just lowered. */
+  readonly lowered?: RunWorkspace['lowered'];
+  readonly cache?: Cache | undefined;
+  /** The report shows suggestions. */
+  readonly suggesting?: boolean;
+  /** Is told what came of each file. */
+  readonly watch?: (target: Target, linted: Linted) => void;
+  /** Is told how many of the targets are linted: first 0, then as each is done. */
+  readonly progress?: (done: number, total: number) => void;
+}
+
+/** Lints all targets, project by project. Writes nothing: fixed texts are only known to `disk`. */
+export async function lintTargets(request: LintRequest): Promise<LintRun> {
+  const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, cache, watch } = request;
+  const { projects } = workspace;
+  const timedRules = rules.map(timings.timed);
+  const linter = createLinter(timedRules, workspace);
+  // Whoever watches or times the rules wants to see them run.
+  const steps =
+    cache && !watch && timings === noTimings ? withCache(createFileLinter(linter), timedRules, cache) : createFileLinter(linter);
+  const notes: Note[] = [];
+  const skipped = new Set<string>();
+  const { coverage, examine, notes: problems } = createCoverage(steps);
+  const before = collect(cwd, disk);
+  const after = collect(cwd, disk);
+  const fixes: FixedFile[] = [];
+  // Fixing lints a file again.
+  const done = new Set<string>();
+  const markDone = ({ file }: Target) => request.progress?.(done.add(file).size, targets.length);
+  request.progress?.(0, targets.length);
+
+  const readTarget = (target: Target): string | undefined => {
+    const source = timings.measure('read files', () => readable(target, disk.read(target.file)));
+    if (source.kind === 'text') return source.text;
+    if (!skipped.has(target.file)) notes.push(noteOf(target, source));
+    skipped.add(target.file);
+    return undefined;
+  };
+
+  /** Of the targets those that a rule can speak about. */
+  const lintGroup = async (root: string | undefined, group: readonly Target[]): Promise<ReadonlyMap<string, Linted>> => {
+    const found = new Map<string, Linted>();
+    const texts = group.flatMap((target) => {
+      const text = readTarget(target);
+      return text === undefined ? [] : [{ target, text }];
+    });
+    // Without a cache most of the code that runs is parsed, for its own findings or for those of other files.
+    if (!cache || cache.of(root).isEmpty) threads?.announce(texts.filter(({ target }) => mayRun(target)).map(({ text }) => text));
+    const project =
+      root === undefined
+        ? undefined
+        : await projects.factsOf(
+            root,
+            texts.map(({ target }) => target.file),
+          );
+    const previous = root === undefined ? undefined : await past?.workspace.projects.factsOf(root);
+    const unneeded: typeof texts = [];
+    const jobs = new Map<Target, LintJob>();
+    for (const { target, text } of texts) {
+      const { settings } = target;
+      const candidates = timings.measure('find candidates', () => steps.candidates({ settings, text, project }));
+      if (candidates.length === 0) unneeded.push({ target, text });
+      if (candidates.length === 0 && !watch) continue;
+      const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;
+      const job = { settings, text, project, candidates, previous, offering };
+      jobs.set(target, job);
+    }
+    threads?.announce([...jobs].flatMap(([{ file }, job]) => (steps.needsTree(job) ? codeOf(file, job.text) : [])));
+    for (const { target } of unneeded) markDone(target);
+    for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
+      const job = jobs.get(target) as LintJob;
+      // The IR of the files that the last one asked for is only freed between two turns of the event loop.
+      await setImmediate();
+      try {
+        const linted = timings.measure('run rules', () => steps.lint(job));
+        timings.measure('check syntax', () => examine(target, job.text, true));
+        found.set(target.file, linted);
+      } catch (error) {
+        notes.push({ path: target.shown, message: `could not be linted: ${error instanceof Error ? error.message : error}`, fatal: true });
+      }
+      markDone(target);
+    }
+    for (const { target, text } of unneeded) timings.measure('check syntax', () => examine(target, text, false));
+    return new Map([...jobs.keys()].flatMap(({ file }) => (found.has(file) ? [[file, found.get(file) as Linted]] : [])));
+  };
+
+  /** Fixes the texts of a group, and returns what is left to say. */
+  const fixGroup = async (
+    root: string | undefined,
+    group: ReadonlyMap<string, Target>,
+    first: ReadonlyMap<string, Linted>,
+  ): Promise<ReadonlyMap<string, Linted>> => {
+    const encodings = new Map([...first.keys()].map((file) => [file, (disk.read(file) as SourceText).encoding]));
+    const outcome = await fixAll(first, {
+      isWanted: (finding, file) => (fixable?.has(file) ?? true) && (fixing === 'unsafe' || safetyOf(finding) === 'safe'),
+      isBroken(file, text) {
+        const target = group.get(file);
+        return target !== undefined && linter.isBroken(target.settings, text);
+      },
+      relint(changed) {
+        for (const [file, text] of changed) {
+          disk.put(file, { kind: 'text', text });
+          projects.changed(file);
+        }
+        return lintGroup(root, [...group.values()]);
+      },
+    });
+    for (const [file, target] of group) {
+      const fixed = outcome.fixes.get(file);
+      if (fixed) fixes.push({ ...fixed, target, encoding: encodings.get(file) });
+      if (outcome.refused.has(file)) notes.push({ path: target.shown, message: 'not fixed: the result could not be parsed', fatal: false });
+    }
+    return outcome.linted;
+  };
+
+  for (const [root, group] of byProject(targets)) {
+    const linted = await lintGroup(root, [...group.values()]);
+    for (const [file, target] of group) {
+      const one = linted.get(file);
+      for (const failure of one?.result.failures ?? []) notes.push(failureNote(target.shown, failure));
+      if (one) watch?.(target, one);
+    }
+    before.add(linted, group);
+    after.add(fixing === 'none' ? linted : await fixGroup(root, group, linted), group);
+    if (root !== undefined) {
+      if (group.has(placeIn(root, 'mix.exs'))) notes.push(...lockNotes(root, request));
+      projects.drop(root);
+    }
+    cache?.save(root);
+    threads?.forget();
+    // The report needs the texts of files with findings, and `--changed-since` reads the others again.
+    if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
+  }
+  cache?.close();
+  const files = targets.length - skipped.size - coverage.incomplete - coverage.templates;
+  const [first, last] = [before.all(), after.all()];
+  const withFindings = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
+  const old = past ? await findOld(withFindings, request, past) : new Map();
+  return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
+}
+
+/** A file that was just lowered for the findings of another comes next, while its IR is still kept. Empties `lowered`, which grows meanwhile. */
+function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<Target> {
+  const pending = new Set(targets);
+  const atPath = new Map(targets.map((target) => [target.settings.path, target]));
+  for (const first of targets) {
+    while (pending.has(first)) {
+      const path = lowered.pop();
+      const next = path === undefined ? first : atPath.get(path);
+      if (next && pending.delete(next)) yield next;
+    }
+  }
+}
+
+const mayRun = ({ settings }: Target): boolean => settings.path.endsWith('.ex') && roleOf(settings.path) !== 'test';
+
+/** `mix.lock` has no findings of its own, but those of other files depend on its versions. */
+function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {
+  const shown = relativePath(cwd, placeIn(root, 'mix.lock'));
+  const source = disk.read(placeIn(root, 'mix.lock'));
+  if (source.kind === 'not text') return [{ path: shown, message: `not read: ${source.reason}`, cause: source.reason, fatal: false }];
+  const text = workspace.projects.textOf(root, 'mix.lock');
+  const problem = text === undefined ? undefined : manifestProblemOf('mix.lock', text);
+  return problem ? [problemNote(shown, text ?? '', problem)] : [];
+}
+
+/** What was found in these files in the past. */
+async function findOld(shown: ReadonlySet<string>, request: LintRequest, { workspace, disk }: RunWorkspace): Promise<Old> {
+  const { rules, cwd, asked = { levels: new Map() } } = request;
+  const targets: Target[] = [];
+  for (const { settings: _, ...plain } of request.targets) {
+    if (!shown.has(plain.shown)) continue;
+    const settings = await workspace.settingsOf(plain.file, (configuration) => withAsked(configuration, asked));
+    if (plain.named || !settings.isExcluded) targets.push({ ...plain, settings });
+  }
+  return oldFindings((await lintTargets({ workspace, disk, targets, rules, cwd })).before);
+}
+
+/** The targets of each project, by file. */
+function byProject(targets: readonly Target[]): ReadonlyMap<string | undefined, ReadonlyMap<string, Target>> {
+  const groups = new Map<string | undefined, Map<string, Target>>();
+  for (const target of targets) {
+    const group = groups.get(target.settings.root) ?? new Map<string, Target>();
+    groups.set(target.settings.root, group.set(target.file, target));
+  }
+  return groups;
+}
+
+function readable(target: Target, source: Source): Source {
+  if (source.kind !== 'text' || !isTooLongYaml(target.file, source.text)) return source;
+  return { kind: 'not text', reason: `YAML of ${source.text.length} characters takes too long to read` };
+}
+
+function noteOf(target: Target, { kind, reason }: Exclude<Source, SourceText>): Note {
+  const isLeftOut = kind === 'not text';
+  return { path: target.shown, message: `${isLeftOut ? 'not linted' : 'cannot be read'}: ${reason}`, cause: reason, fatal: !isLeftOut };
+}
+
+function failureNote(shown: string, { rule, error }: LintResult['failures'][number]): Note {
+  const message = `the rule \`${rule.id}\` did not finish, findings may be missing: ${error instanceof Error ? error.message : error}`;
+  return { path: shown, message, fatal: false };
+}

@@ -1,0 +1,61 @@
+/** The workspace of one run: the working directory and the paths that are named, on the disk. */
+
+import path from 'node:path';
+import { createExtractor } from '../../../core/elixir/extract';
+import { rules } from '../../../core/rules/index';
+import { pathWithin } from '../../../core/workspace/places';
+import { createWorkspace, type Workspace } from '../../../core/workspace/workspace';
+import { slashed } from '../../../host/disk';
+import type { Cache } from '../cache/index';
+import { createDisk, type RunDisk } from '../files/disk-snapshot';
+import { type Past, pastDisk } from '../git/files-at-commit';
+import type { Threads } from './parser-threads';
+import { noTimings, type Timings } from './timings';
+
+export interface RunWorkspace {
+  readonly workspace: Workspace;
+  readonly disk: RunDisk;
+  /** The paths of the files that were lowered, the latest last. */
+  readonly lowered: string[];
+  /** The same at another commit. */
+  readonly past?: RunWorkspace;
+}
+
+interface RunOptions {
+  readonly disk?: RunDisk;
+  /** The path of `--config`. */
+  readonly configuration?: string | undefined;
+  readonly threads?: Threads;
+  readonly cache?: Cache | undefined;
+  readonly timings?: Timings;
+  readonly past?: Past | undefined;
+}
+
+export async function openWorkspace(cwd: string, named: readonly string[], options: RunOptions = {}): Promise<RunWorkspace> {
+  const { disk = createDisk(), timings = noTimings, past, threads } = options;
+  const opened = slashed(cwd);
+  const others = named.map((name) => slashed(path.resolve(cwd, name))).filter((place) => pathWithin(opened, place) === undefined);
+  const extract = await createExtractor(threads?.treeOf);
+  const configuration = options.configuration === undefined ? undefined : slashed(path.resolve(cwd, options.configuration));
+  const lowered: string[] = [];
+  const open = (files: RunDisk, cache?: Cache): RunWorkspace => ({
+    disk: files,
+    lowered,
+    workspace: createWorkspace({
+      files,
+      folders: () => [opened, ...others],
+      rules,
+      recorderOf: cache?.of,
+      extract(...source) {
+        lowered.push(source[0]);
+        return timings.measure('parse', () => extract(...source));
+      },
+      ...(configuration !== undefined && { configuration }),
+    }),
+  });
+  if (!past) return open(disk, options.cache);
+  const before = pastDisk(past, disk);
+  // What is asked for on the command line holds for both.
+  if (configuration !== undefined) before.put(configuration, disk.read(configuration));
+  return { ...open(disk, options.cache), past: open(before) };
+}

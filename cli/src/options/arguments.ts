@@ -1,0 +1,170 @@
+/** Command lines: one table of flags says what is parsed and what the help shows. */
+import { parseArgs } from 'node:util';
+import { didYouMean } from '../../../core/text/nearest';
+import { enumerated } from '../../../core/text/words';
+import { Failure } from '../failure';
+import { flagsOfCommands } from './known-names';
+
+export interface Flag {
+  /** What the value is called in the help; absent for a flag without a value. */
+  readonly value?: string;
+  readonly repeatable?: boolean;
+  /** The value may be left out: then the flag is there without one. */
+  readonly optional?: boolean;
+  readonly short?: string;
+  readonly help: string;
+}
+
+export type Flags = Readonly<Record<string, Flag>>;
+
+export interface Parsed {
+  /** As they were given. */
+  readonly args: readonly string[];
+  readonly positionals: readonly string[];
+  has(flag: string): boolean;
+  /** The value of a flag; undefined when it is not given. */
+  value(flag: string): string | undefined;
+  /** Every value of a repeatable flag, in order. */
+  values(flag: string): readonly string[];
+}
+
+/** Every command has it. */
+export const helpFlag: Flags = { help: { short: 'h', help: 'show this help' } };
+
+/** Reads the arguments that follow a command's name. Throws a Failure for a flag that the command does not have or that is used wrongly. */
+export function parseArguments(args: readonly string[], flags: Flags): Parsed {
+  const options = Object.fromEntries(
+    Object.entries(flags).map(([name, flag]) => [
+      name,
+      {
+        type: flag.value === undefined ? ('boolean' as const) : ('string' as const),
+        multiple: true,
+        ...(flag.short && { short: flag.short }),
+      },
+    ]),
+  );
+  const { tokens } = parseArgs({ args: withEmptyValues(args, flags), options, strict: false, allowPositionals: true, tokens: true });
+  const given = new Map<string, string[]>();
+  const positionals: string[] = [];
+  for (const token of tokens) {
+    if (token.kind === 'positional') positionals.push(token.value);
+    if (token.kind !== 'option') continue;
+    const flag = Object.hasOwn(flags, token.name) ? flags[token.name] : undefined;
+    if (!flag) throw new Failure(`unknown flag \`${token.rawName}\`.${adviceFor(token.name, token.rawName, flags)}`);
+    const values = given.get(token.name) ?? [];
+    if (flag.value === undefined) {
+      if (token.value !== undefined) throw new Failure(`\`${token.rawName}\` takes no value, got \`${token.value}\`.`);
+    } else {
+      const missing = token.value === undefined || token.value === '' || (!token.inlineValue && /^-./.test(token.value));
+      if (missing && !flag.optional) throw new Failure(`\`${token.rawName}\` needs a value: \`${token.rawName} ${flag.value}\`.`);
+      if (given.has(token.name) && !flag.repeatable) throw new Failure(`\`${token.rawName}\` is given twice.`);
+      if (!missing) values.push(token.value as string);
+    }
+    given.set(token.name, values);
+  }
+  return {
+    args,
+    positionals,
+    has: (flag) => given.has(flag),
+    value: (flag) => given.get(flag)?.[0],
+    values: (flag) => given.get(flag) ?? [],
+  };
+}
+
+/** What an unknown flag may stand for: a format, a flag of this command, or one of another. */
+function adviceFor(name: string, rawName: string, flags: Flags): string {
+  // The help of `--format` begins with the formats.
+  const [formats = ''] = flags.format?.help.split('(') ?? [];
+  if (formats.split(/,? or |[,\s]+/).includes(name)) return ` Did you mean \`--format ${name}\`?`;
+  const owners = Object.entries(flagsOfCommands).flatMap(([command, names]) => (names.includes(name) ? `\`netsplit ${command}\`` : []));
+  return `${owners.length > 0 ? ` It is a flag of ${enumerated(owners)}.` : ''}${didYouMean(rawName, namesOf(flags))}`;
+}
+
+/** The arguments with every optional value that was left out as an empty one, so that what follows is not taken for it. */
+function withEmptyValues(args: readonly string[], flags: Flags): string[] {
+  const end = args.indexOf('--');
+  return args.map((argument, index) => {
+    const name = argument.startsWith('--') && (end < 0 || index < end) ? argument.slice(2) : '';
+    const flag = Object.hasOwn(flags, name) ? flags[name] : undefined;
+    const next = args[index + 1];
+    return flag?.optional && (next === undefined || next === '' || next.startsWith('-')) ? `${argument}=` : argument;
+  });
+}
+
+/** The value of a flag that is one of `choices`, else `fallback`. */
+export function choiceOf<T extends string>(parsed: Parsed, flag: string, choices: readonly T[], fallback: T): T {
+  const value = parsed.value(flag);
+  return value === undefined ? fallback : asChoice(value, choices, `\`--${flag}\``);
+}
+
+/** `--format`, else `fallback`. That also stands for `pretty` and `text` where a command has neither. */
+export function formatOf<T extends string>(parsed: Parsed, formats: readonly T[], fallback: T): T {
+  const value = parsed.value('format') ?? fallback;
+  return isForPeople(value) && !formats.some(isForPeople) ? fallback : asFormat(value, formats, '`--format`');
+}
+
+/** `pretty` and `text` are two names of the format for people. */
+const isForPeople = (format: string): boolean => format === 'pretty' || format === 'text';
+
+export function asFormat<T extends string>(value: string, formats: readonly T[], where: string): T {
+  return formats.find((format) => isForPeople(value) && isForPeople(format)) ?? asChoice(value, formats, where);
+}
+
+/** Throws a Failure if `flag` is given with one of `others`. */
+export function refuseTogether(parsed: Parsed, flag: string, others: readonly string[]): void {
+  const other = parsed.has(flag) ? others.find(parsed.has) : undefined;
+  if (other !== undefined) throw new Failure(`\`--${flag}\` cannot be combined with \`--${other}\`.`);
+}
+
+/** Throws a Failure if `flag` is given without any of `needed`. */
+export function requireWith(parsed: Parsed, flag: string, needed: readonly string[]): void {
+  if (parsed.has(flag) && !needed.some(parsed.has))
+    throw new Failure(`\`--${flag}\` requires ${needed.map((name) => `\`--${name}\``).join(' or ')}.`);
+}
+
+/** `value` as one of `choices`; `where` begins the sentence of the error. */
+export function asChoice<T extends string>(value: string, choices: readonly T[], where: string): T {
+  const choice = choices.find((candidate) => candidate === value);
+  if (choice === undefined)
+    throw new Failure(`${where} must be one of ${choices.join(', ')}; got \`${value}\`.${didYouMean(value, choices)}`);
+  return choice;
+}
+
+export function wholeNumber(parsed: Parsed, flag: string, most = 1_000_000, least = 1): number | undefined {
+  const value = parsed.value(flag);
+  if (value === undefined) return undefined;
+  if (!/^[1-9]\d*$/.test(value) || Number(value) > most || Number(value) < least)
+    throw new Failure(`\`--${flag}\` must be a whole number from ${least} to ${most}; got \`${value}\`.`);
+  return Number(value);
+}
+
+const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+
+export function duration(parsed: Parsed, flag: string): number | undefined {
+  const value = parsed.value(flag);
+  if (value === undefined) return undefined;
+  const [, amount, unit = 's'] = /^(\d{1,6})(ms|s|m|h)?$/.exec(value) ?? [];
+  const ms = Number(amount) * (unitMs[unit] ?? 0);
+  if (!(ms > 0 && ms <= 86_400_000))
+    throw new Failure(`\`--${flag}\` must be a duration of up to 24h, such as 90s or 10m; got \`${value}\`.`);
+  return ms;
+}
+
+/** The flags as lines of a help text, two columns. */
+export function describeFlags(flags: Flags): string {
+  const rows = Object.entries(flags).map(([name, flag]): readonly [string, string] => [
+    `${flag.short ? `-${flag.short}, ` : ''}--${name}${flag.value ? ` ${flag.optional ? `[${flag.value}]` : flag.value}` : ''}`,
+    flag.help,
+  ]);
+  return describeRows(rows);
+}
+
+/** Two columns, the second wrapped at its own line breaks. */
+export function describeRows(rows: readonly (readonly [string, string])[]): string {
+  const width = Math.max(...rows.map(([left]) => left.length)) + 2;
+  return rows.map(([left, right]) => `  ${left.padEnd(width)}${right.replaceAll('\n', `\n  ${' '.repeat(width)}`)}`).join('\n');
+}
+
+function namesOf(flags: Flags): readonly string[] {
+  return Object.entries(flags).flatMap(([name, flag]) => (flag.short ? [`--${name}`, `-${flag.short}`] : [`--${name}`]));
+}

@@ -1,0 +1,49 @@
+/** Which Mix project a command line names. */
+import { existsSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { reasonOf, slashed } from '../../../host/disk';
+import { Failure } from '../failure';
+import type { RunWorkspace } from '../lint/open-workspace';
+import type { Parsed } from './arguments';
+
+export const isProjectDirectory = (given: string, cwd: string): boolean => existsSync(path.resolve(cwd, given, 'mix.exs'));
+
+export function isDirectory(given: string, cwd: string): boolean {
+  try {
+    return statSync(path.resolve(cwd, given)).isDirectory();
+  } catch {
+    return false;
+  }
+}
+
+/** The directory that a path is, or that it is in. A path that does not exist is a Failure. */
+export function directoryAt(given: string, cwd: string): string {
+  const absolute = slashed(path.resolve(cwd, given));
+  try {
+    return statSync(absolute).isDirectory() ? absolute : path.dirname(absolute);
+  } catch (error) {
+    throw new Failure(`\`${given}\`: ${reasonOf(error)}.`);
+  }
+}
+
+export function noProjectAt(given: string): Failure {
+  const where = given === '.' ? 'the working directory' : `\`${given}\``;
+  return new Failure(
+    `there is no Mix project at ${where}: no \`mix.exs\` in it or in a parent directory within the repository. Pass the directory of one.`,
+  );
+}
+
+/** The root of the project that the path belongs to. */
+export async function projectAt(given: string, cwd: string, { workspace }: RunWorkspace): Promise<string> {
+  const root = await workspace.projects.rootOf(directoryAt(given, cwd));
+  if (root === undefined) throw noProjectAt(given);
+  return root;
+}
+
+/** For a command whose arguments are the paths of projects, `--project` is one more way to write one. */
+export function pathsOf(parsed: Parsed): readonly string[] {
+  const [first] = parsed.positionals;
+  if (first === undefined) return parsed.values('project');
+  if (parsed.has('project')) throw new Failure(`\`--project\` cannot be combined with paths; got \`${first}\`.`);
+  return parsed.positionals;
+}

@@ -1,0 +1,74 @@
+/** Findings → a report: without those that a baseline knows, and with the summary. */
+
+import type { Severity } from '../../../core/lint/rule';
+import { rules } from '../../../core/rules/index';
+import { counted } from '../../../core/text/words';
+import { repositoryRoot } from '../git/repository-root';
+import type { LintRun } from '../lint/lint-targets';
+import type { Host } from '../terminal/host';
+import { type Baseline, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
+import type { Reporting } from './destinations';
+import type { Coverage, Findings, Note, Report } from './report';
+import { readTool } from './tool-info';
+
+/** What there is to report once what is known has been left out, or written down. */
+export function compare(
+  findings: Findings,
+  old: Old,
+  shown: readonly string[],
+  options: Reporting,
+  baseline: Baseline | undefined,
+  host: Host,
+): Compared {
+  if (options.writeBaseline !== undefined) {
+    const { written: known, kept } = writeBaseline(options.writeBaseline, host.cwd, findings, options.command);
+    const others = kept > 0 ? ` Kept ${counted(kept, 'finding')} of other commands.` : '';
+    host.note(`${counted(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
+    const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));
+    return { findings: { ...findings, results }, known, gone: 0 };
+  }
+  const compared = withoutKnown(findings, old, baseline, shown, host.cwd);
+  if (compared.gone > 0) {
+    host.note(
+      `${counted(compared.gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline}\`.`,
+    );
+  }
+  return compared;
+}
+
+export function reportOf(
+  linted: Coverage & Pick<LintRun, 'files' | 'skipped'>,
+  compared: Compared,
+  notes: readonly Note[],
+  start: number,
+  options: Reporting,
+  host: Host,
+): Report {
+  const { results, documents } = compared.findings;
+  const findings = results.flatMap((result) => result.findings);
+  const amount = (severity: Severity) => findings.filter((finding) => finding.severity === severity).length;
+  return {
+    results,
+    documents,
+    notes,
+    rules,
+    tool: readTool(host.bundles),
+    cwd: host.cwd,
+    root: repositoryRoot(host),
+    listsSuppressed: options.listsSuppressed,
+    summary: {
+      files: linted.files,
+      error: amount('error'),
+      warning: amount('warning'),
+      info: amount('info'),
+      hint: amount('hint'),
+      suppressed: results.reduce((sum, result) => sum + result.suppressed.length, 0),
+      inBaseline: compared.known,
+      skipped: linted.skipped,
+      incomplete: linted.incomplete,
+      templates: linted.templates,
+      nothingToCheck: linted.nothingToCheck,
+      durationMs: Math.round(performance.now() - start),
+    },
+  };
+}

@@ -1,0 +1,49 @@
+/** The flags that say where a report goes and when it fails, and the files that they ask for. */
+
+import path from 'node:path';
+import type { Severity } from '../../../core/lint/rule';
+import { Failure } from '../failure';
+import { writeFile } from '../files/atomic-write';
+import { type FormatName, formatNames } from '../format/formats';
+import { asFormat, choiceOf, type Parsed, refuseTogether } from '../options/arguments';
+import { checkOutputFiles, writing, writtenBy } from '../options/output-paths';
+import type { ReportingCommand } from '../options/rule-commands';
+import type { Host } from '../terminal/host';
+import { severities } from './report';
+
+export interface Reporting {
+  readonly command: ReportingCommand;
+  readonly outputs: readonly { readonly format: FormatName; readonly path: string }[];
+  readonly listsSuppressed: boolean;
+  readonly baseline: string | undefined;
+  readonly writeBaseline: string | undefined;
+  readonly failOn: Severity | 'never';
+}
+
+/** `failOn` is the default of `--fail-on`. */
+export function readReporting(parsed: Parsed, host: Host, command: ReportingCommand, failOn: Severity = 'warning'): Reporting {
+  refuseTogether(parsed, 'baseline', ['write-baseline']);
+  const outputs = parsed.values('output-file').map((value) => {
+    const colon = value.indexOf(':');
+    if (colon < 1 || colon === value.length - 1)
+      throw new Failure(`\`--output-file ${value}\`: expected FORMAT:PATH, such as \`sarif:netsplit.sarif\`.`);
+    const format = asFormat(value.slice(0, colon), formatNames, `\`--output-file ${value}\`: the format`);
+    return { format, path: path.resolve(host.cwd, value.slice(colon + 1)) };
+  });
+  checkOutputFiles(parsed, host.cwd);
+  return {
+    command,
+    outputs,
+    listsSuppressed:
+      choiceOf(parsed, 'sarif-suppressed', ['include', 'omit'], host.env.GITHUB_ACTIONS === 'true' ? 'omit' : 'include') === 'include',
+    baseline: parsed.value('baseline'),
+    writeBaseline: parsed.value('write-baseline'),
+    failOn: choiceOf(parsed, 'fail-on', [...severities, 'never'], failOn),
+  };
+}
+
+/** Writes the files of `--output-file`. */
+export function writeOutputs(options: Reporting, host: Host, textOf: (format: FormatName) => string): void {
+  for (const { format, path: file } of options.outputs)
+    writing(writtenBy['output-file'], file, host.cwd, () => writeFile(file, textOf(format), 'anything', host.cwd));
+}

@@ -1,0 +1,209 @@
+/** What a run has to say: plain data that the formats read. */
+import { resolve } from 'node:path';
+import type { LintFinding } from '../../../core/lint/linter';
+import type { Rule, Severity } from '../../../core/lint/rule';
+import type { Offer } from '../../../core/lint/suggestion';
+import { lineStarts, type Position, positionAt, type Range } from '../../../core/text/positions';
+import { counted } from '../../../core/text/words';
+import { safetyOf } from '../../../core/workspace/fixing';
+import { relativePath } from '../files/shown-paths';
+
+export interface ReportedFinding extends LintFinding {
+  /** Its suggestions, where the report shows them: laid out, and each edit with its path. */
+  readonly offers?: readonly Offer[];
+}
+
+export interface ReportedRule extends Rule {
+  /** Where it has no page in `docs/rules`: its explanation as Markdown, and the file in `docs` that is its manual. */
+  readonly page?: { readonly text: string; readonly file: string };
+}
+
+/** From the root of the package. */
+export const pagePathOf = ({ id, page }: ReportedRule): string => `docs/${page?.file ?? `rules/${id}.md`}`;
+
+/** A finding that a comment turned off. */
+export type Suppressed = LintFinding & { readonly reason?: string };
+
+/** The findings of one file, in the order of its text. The paths of related places are relative to the working directory, as `path` is. */
+export interface FileResult {
+  /** Relative to the working directory, with `/`. */
+  readonly path: string;
+  readonly findings: readonly LintFinding[];
+  readonly suppressed: readonly Suppressed[];
+}
+
+export interface Summary extends Coverage {
+  /** Files that were checked: without those that are `skipped`, `incomplete` or `templates`. */
+  readonly files: number;
+  readonly error: number;
+  readonly warning: number;
+  readonly info: number;
+  readonly hint: number;
+  readonly suppressed: number;
+  /** Findings that the baseline knows, which are not reported. */
+  readonly inBaseline: number;
+  /** Files that are no text to lint or could not be read. */
+  readonly skipped: number;
+  readonly durationMs: number;
+}
+
+/** Something that kept a file, or a part of what there is to say about it, out of the report. */
+export interface Note {
+  /** Relative to the working directory, with `/`. */
+  readonly path: string;
+  readonly position?: Position;
+  readonly message: string;
+  /** Why the file was not checked, or not in full; absent for a note about something else. */
+  readonly cause?: string;
+  /** The run did not do what was asked. */
+  readonly fatal: boolean;
+}
+
+/** The text of a file that findings point into. */
+export interface Document {
+  readonly text: string;
+  /** Offsets of the starts of its lines. */
+  readonly starts: readonly number[];
+  /** Where only some lines are kept, as of a log: the number that each has in the file. */
+  readonly lineNumbers?: readonly number[];
+}
+
+export interface Report {
+  /** Files with findings or suppressed ones, in the order of their paths. */
+  readonly results: readonly FileResult[];
+  readonly summary: Summary;
+  readonly notes: readonly Note[];
+  /** By path, for every file that a finding or related place is in. */
+  readonly documents: ReadonlyMap<string, Document>;
+  readonly rules: readonly ReportedRule[];
+  readonly tool: Tool;
+  /** The working directory, absolute. */
+  readonly cwd: string;
+  /** The root of its repository, absolute. */
+  readonly root: string;
+  /** Whether SARIF has the findings that a comment turned off. */
+  readonly listsSuppressed: boolean;
+  /** The summary as a sentence, where it is not about linted files. */
+  readonly conclusion?: string;
+}
+
+/** What is known of Netsplit itself. */
+export interface Tool {
+  readonly version: string;
+  readonly homepage?: string;
+  /** URL of a rule's page, as shipped beside the program. */
+  pageOf(rule: Rule): string;
+}
+
+/** A range as people see it; the end is exclusive. */
+export interface Region {
+  readonly start: Position;
+  readonly end: Position;
+}
+
+export const severities: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
+
+export function documentOf(text: string): Document {
+  return { text, starts: lineStarts(text) };
+}
+
+/** The line without its indentation. */
+export function lineRange({ text, starts }: Document, line: number): Range {
+  const from = starts[line - 1] ?? 0;
+  const content = text.slice(from, starts[line] ?? text.length);
+  const start = from + content.length - content.trimStart().length;
+  return content.trim() === '' ? { start: from, end: from } : { start, end: start + content.trim().length };
+}
+
+/** Where `range` is in the file at `path`. */
+export function regionOf(report: Pick<Report, 'documents'>, path: string, range: Range): Region {
+  const { starts = [0], lineNumbers = [] } = report.documents.get(path) ?? {};
+  const at = (offset: number): Position => {
+    const { line, column } = positionAt(starts, offset);
+    return { line: lineNumbers[line - 1] ?? line, column };
+  };
+  return { start: at(range.start), end: at(range.end) };
+}
+
+/** A path of the report as code hosts want it: relative to the root of the repository. */
+export function repositoryPath({ root, cwd }: Report, path: string): string {
+  return relativePath(root, resolve(cwd, path));
+}
+
+/** Every finding with its path, in the order of the report. */
+export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly path: string; readonly finding: LintFinding }[] {
+  return report.results.flatMap(({ path, findings }) => findings.map((finding) => ({ path, finding })));
+}
+
+export const suggestionsOf = ({ offers = [] }: ReportedFinding): readonly Offer[] => offers;
+
+/** The summary as a sentence: `2 errors, 1 warning in 10 files.` */
+export function describeSummary({ summary, conclusion }: Report): string {
+  return conclusion ?? describeFindings(summary, ` in ${counted(summary.files, 'file')}`);
+}
+
+/** `1 error, 2 warnings (1 suppressed).` */
+export function describeFindings(summary: Summary, where = ''): string {
+  const kinds = severities.filter((severity) => summary[severity] > 0);
+  const found = kinds.map((severity) => (severity === 'info' ? `${summary.info} info` : counted(summary[severity], severity))).join(', ');
+  const extras = [
+    ...(summary.suppressed > 0 ? [`${summary.suppressed} suppressed`] : []),
+    ...(summary.inBaseline > 0 ? [`${summary.inBaseline} in the baseline`] : []),
+    ...describeCoverage(summary),
+  ];
+  return `${found || 'No findings'}${where}${extras.length > 0 ? ` (${extras.join(', ')})` : ''}.`;
+}
+
+/** What qualifies the number of checked files. */
+export function describeCoverage({
+  skipped,
+  incomplete,
+  templates,
+  nothingToCheck,
+}: Coverage & Pick<Summary, 'skipped'>): readonly string[] {
+  return [
+    ...(nothingToCheck > 0 ? [`${nothingToCheck} of them had nothing to check`] : []),
+    ...(incomplete > 0 ? [`${counted(incomplete, 'file')} not fully checked`] : []),
+    ...(skipped > 0 ? [`${counted(skipped, 'file')} not linted`] : []),
+    ...(templates > 0 ? [`${counted(templates, 'template')} not counted`] : []),
+  ];
+}
+
+/** `lib/a.ex:2:14: not fully checked: …`. */
+export function describeNote({ path, position, message }: Note): string {
+  return `${path}${position ? `:${position.line}:${position.column}` : ''}: ${message}`;
+}
+
+/** What could be fixed, as a sentence; undefined when nothing can. */
+export function describeFixes(report: Report): string | undefined {
+  const safeties = findingsOf(report).map(({ finding }) => safetyOf(finding));
+  const safe = safeties.filter((safety) => safety === 'safe').length;
+  const unsafe = safeties.filter((safety) => safety === 'unsafe').length;
+  const parts = [
+    ...(safe > 0 ? [`\`--fix\` fixes ${safe}`] : []),
+    ...(unsafe > 0 ? [`\`--fix --unsafe-fixes\` ${safe > 0 ? `${unsafe} more` : `fixes ${unsafe}`}, which need review`] : []),
+  ];
+  const suggested = findingsOf(report).filter(({ finding }) => !finding.fix && suggestionsOf(finding).length > 0).length;
+  const sentences = [
+    ...(parts.length > 0 ? [`${parts.join('; ')}.`] : []),
+    ...(suggested > 0
+      ? [`${suggested} ${suggested === 1 ? 'has' : 'have'} a suggestion to apply in an editor, or with \`--apply-suggestion PATH:LINE\`.`]
+      : []),
+  ];
+  return sentences.length > 0 ? sentences.join(' ') : undefined;
+}
+
+/** What there is to say about texts as they are at one moment. */
+export interface Findings {
+  readonly results: readonly FileResult[];
+  readonly documents: ReadonlyMap<string, Document>;
+}
+
+export interface Coverage {
+  /** Files with a syntax error or past a limit. What is found in the rest of such a file is reported. */
+  readonly incomplete: number;
+  /** Templates that only become valid once they are rendered. */
+  readonly templates: number;
+  /** Files that were not parsed: no rule has anything to look for in them, and their delimiters match. */
+  readonly nothingToCheck: number;
+}

@@ -1,0 +1,49 @@
+/** Runs a command as this process: its streams are the host, and its result is the exit status. */
+import { Failure } from '../failure';
+import type { ExitStatus, Host } from '../terminal/host';
+import { openStatusLine } from '../terminal/status-line';
+import { noteText } from '../terminal/text';
+import { tooLittleMemory } from './memory-limit';
+
+async function readInput(): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  for await (const chunk of process.stdin) chunks.push(chunk);
+  return Buffer.concat(chunks);
+}
+
+const statusLine = openStatusLine(process.stderr, process.env);
+
+function write(stream: NodeJS.WriteStream, text: string): void {
+  statusLine?.erase();
+  stream.write(text);
+}
+
+const host: Host = {
+  cwd: process.cwd(),
+  env: process.env,
+  bundles: __dirname,
+  program: __filename,
+  stdin: process.stdin,
+  stdout: { isTTY: process.stdout.isTTY, write: (text) => write(process.stdout, text) },
+  stderr: process.stderr,
+  readInput,
+  note: (message) => write(process.stderr, noteText(message)),
+  statusLine,
+};
+
+export function runAsProcess(run: (args: readonly string[], host: Host) => Promise<ExitStatus>, args: readonly string[]): void {
+  run(args, host).then(
+    (status) => {
+      statusLine?.erase();
+      process.exitCode = status;
+    },
+    (error: unknown) => {
+      host.note(
+        error instanceof Failure
+          ? error.message
+          : (tooLittleMemory(error) ?? `internal error: ${error instanceof Error ? (error.stack ?? error.message) : error}`),
+      );
+      process.exitCode = 2;
+    },
+  );
+}

@@ -1,0 +1,18 @@
+/**
+ * What editors start: `mcp` for assistants, `race` and `drill` for the Testing view, else the language server, also in a browser's worker. They are
+ * one file, so that the extension carries the parser and the rules once. Each runs as a process of its own.
+ */
+const command = typeof process === 'object' ? process.argv?.[2] : undefined;
+
+if (command === 'mcp') void import('./assistant/server').then(({ serve }) => serve(process.argv.slice(3)));
+else if (command === 'race')
+  void Promise.all([import('./process/run-command'), import('./commands/race')]).then(([{ runAsProcess }, { race }]) =>
+    runAsProcess(race.run, process.argv.slice(3)),
+  );
+else if (command === 'drill')
+  void Promise.all([import('./process/run-command'), import('./commands/drill')]).then(([{ runAsProcess }, { drill }]) =>
+    runAsProcess(drill.run, process.argv.slice(3)),
+  );
+else void import('../../server/src/main');
+
+export {};

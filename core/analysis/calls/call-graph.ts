@@ -1,0 +1,364 @@
+/** What functions do together: questions that follow calls through the whole project, down to what is called and up to who calls. */
+
+import { type FileFacts, firstFrom, functionClauseOf, onceFor } from '../../elixir/facts';
+import type { Call, Capture, Expr } from '../../elixir/ir';
+import { apart, step } from '../../elixir/step-budget';
+import {
+  callbacksRunBy,
+  functionsWhere,
+  libraryFunctionOf,
+  libraryFunctions,
+  mayHaveRow,
+  splitName,
+  usedCaches,
+} from '../../libraries/functions';
+import type { Doing, LibraryFunction } from '../../libraries/library';
+import type { Place, Range } from '../../text/positions';
+import { lastPart } from '../sources/project-sources';
+import { defineCallIndex } from '../summaries/call-index';
+import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
+import type { FileSummary, Spot, Step, Summary, Term } from '../summaries/summary';
+import { summaryOf } from '../summaries/summary-reads';
+
+export type { Spot };
+
+export const stepAt = ({ by, at }: Spot): Step => by.steps[at] as Step;
+
+/** What the project answers to a condition. */
+export interface Answer {
+  readonly holds: boolean;
+  /** Why it holds, or what shows that it does not, and where. */
+  readonly because?: string;
+  readonly shows?: string;
+  readonly at?: Spot;
+}
+
+/** What a call does itself, as far as its library is known. */
+export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction | undefined {
+  const named = libraryNames.get(calls);
+  if (named) return libraryFunctionOf({ module: named.module, name: named.name, arity }, code.versions);
+  return ofUsers(code, calls, () => findLibrary(code, calls));
+}
+
+const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
+
+/** The calls in a file of which `libraryOf` may know something. */
+export const libraryCallsIn = (file: FileSummary): readonly Spot[] => libraryCalls(file, '');
+
+const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayHaveRow(calls) ? [''] : []));
+
+/** Functions that a module of the project has from the library that it uses. */
+const ofUsers = onceForName<LibraryFunction | undefined>();
+
+function findLibrary(code: Code, calls: string): LibraryFunction | undefined {
+  const { module, name } = splitName(calls);
+  const known = libraryFunctionOf({ module, name });
+  if (known) return known;
+  const used = usedCaches.find(
+    (cache) => libraryFunctions.has(`${cache}.${name}`) && code.moduleNamed(module)?.uses.some((use) => use.module === cache),
+  );
+  return used === undefined ? undefined : libraryFunctions.get(`${used}.${name}`);
+}
+
+/** A call as far as a question needs it: the name is enough. */
+type Asked = Pick<Step, 'calls'> & Partial<Step>;
+
+/** The functions of the project that a call runs; of a server that is called by the name of its module the callback. */
+export function calleesOf(code: Code, call: Asked): readonly Summary[] {
+  step();
+  const library = libraryOf(code, call);
+  if (library && !library.callback) return [];
+  const named = targetsOf(code, call).flatMap(code.functionsNamed);
+  return named.filter((each) => library || call.arity === undefined || takes(each, call.arity));
+}
+
+const takes = ({ minArity, arity }: Summary, given: number): boolean => minArity <= given && given <= arity;
+
+/** Whether the clause of a callback may take the message of a call: always, but where both begin with different atoms. */
+function mayTake(callee: Summary, clause: number, { args = [] }: Asked): boolean {
+  const message = callee.heads[clause]?.[0];
+  const sent = messageOf(callee, args);
+  return !isServer(callee) || message === undefined || sent === undefined || message === sent;
+}
+
+/** Whether the clause may be run with what the function is given: its head asks for nothing else, and no earlier one asks for just that. */
+export function isClauseFor({ heads }: Summary, clause: number, args: readonly Term[]): boolean {
+  const isOther = (head: string | undefined, at: number): boolean => {
+    const given = args[at]?.constant;
+    return head !== undefined && given !== undefined && head !== given;
+  };
+  const own = heads[clause] ?? [];
+  const takes = (earlier: readonly (string | undefined)[]): boolean =>
+    !earlier.some(isOther) && earlier.some((head, at) => head !== undefined && head === args[at]?.constant && own[at] === undefined);
+  return !own.some(isOther) && !heads.slice(0, clause).some(takes);
+}
+
+/** What a server is sent: it stands behind its name. */
+const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefined =>
+  args[args.findIndex(({ constant }) => constant === module) + 1]?.constant;
+
+const isServer = ({ name, callback }: Summary): boolean => callback !== undefined && /^handle_(?:call|cast)$/.test(name);
+
+const callers = onceForSummary<readonly Spot[]>();
+
+/** Every call in the project that runs this one: those that are written with the name of its function, or send the message of its clause. */
+export function callersOf(code: Code, { by: callee, at }: Spot): readonly Spot[] {
+  const found = callersOfFunction(code, callee);
+  const { clause } = stepAt({ by: callee, at });
+  return found.filter((caller) => mayTake(callee, clause, stepAt(caller)));
+}
+
+/** Those of them in the same module: for these no other file is read. */
+export function callersInModule(code: Code, spot: Spot): readonly Spot[] {
+  const { by } = spot;
+  return callsIn(code, code.filesCalling({ ...by, isPrivate: true }), by).filter(
+    (caller) => caller.by.module === by.module && mayTake(by, stepAt(spot).clause, stepAt(caller)),
+  );
+}
+
+/** Every call in the project that runs the function. */
+export function callersOfFunction(code: Code, callee: Summary): readonly Spot[] {
+  const found = callers(code, callee, '', () => apart(() => findCallers(code, callee)));
+  step(1 + found.length);
+  return found;
+}
+
+const findCallers = (code: Code, callee: Summary): readonly Spot[] =>
+  callsIn(code, isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
+
+function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly Spot[] {
+  const full = `${callee.module}.${callee.name}`;
+  const [name, takesAny] = [lastPart(full), isServer(callee)];
+  const found: Spot[] = [];
+  for (const file of files) {
+    for (const spot of callsByName(file, name)) {
+      step();
+      const call = stepAt(spot);
+      if (takesAny || takes(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(spot);
+    }
+  }
+  return found;
+}
+
+/** The calls in a file by the name, without its module, of each function that they may run. */
+const callsByName = defineCallIndex('calls by name', ({ calls }) => {
+  const name = lastPart(calls);
+  const callbacks = callbacksRunBy.get(name);
+  return callbacks ? [name, ...callbacks] : [name];
+});
+
+/** Functions that a question looks through, from a call down: real answers are nearer. */
+export const depth = 3;
+
+const isOneOf = (wanted: ReadonlySet<Doing>, library: LibraryFunction | undefined): boolean =>
+  library !== undefined && wanted.has(library.does);
+
+/** The first call of a kind among those that run when a call does, in the same process: itself, or one that it leads to. */
+export interface Search {
+  (code: Code, at: Spot, hops?: number): Spot | undefined;
+  readonly word: RegExp;
+}
+
+/**
+ * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each function that
+ * has such a call.
+ */
+export function searchFor(word: RegExp, is: (code: Code, step: Step, at: Spot) => boolean): Search {
+  const inFunctions = onceForSummary<Spot | undefined>();
+  const search = (code: Code, at: Spot, hops = depth): Spot | undefined => {
+    const call = stepAt(at);
+    if (is(code, call, at)) return at;
+    if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
+    for (const callee of calleesOf(code, call)) {
+      const sent = isServer(callee) ? messageOf(callee, call.args) : undefined;
+      const found = inFunctions(code, callee, `${hops} ${sent ?? ''}`, () => apart(() => inside(code, callee, call, hops - 1)));
+      if (found) return found;
+    }
+    return undefined;
+  };
+  const inside = (code: Code, by: Summary, call: Step, hops: number): Spot | undefined => {
+    // What is near counts first: it is what the call is there for.
+    for (const within of [0, hops]) {
+      for (const [at, each] of by.steps.entries()) {
+        const found = mayTake(by, each.clause, call) && !runsElsewhere(each) ? search(code, { by, at }, within) : undefined;
+        if (found) return found;
+      }
+    }
+    return undefined;
+  };
+  return Object.assign(search, { word });
+}
+
+/** The names of the functions that a call may run: its own, or the callback of the server that is called. */
+function targetsOf(code: Code, call: Asked): readonly string[] {
+  if (!call.calls.includes('.')) return call.within === undefined ? [] : code.meaningsOf(call.calls, call.within);
+  const callback = libraryOf(code, call)?.callback;
+  return callback ? (call.args ?? []).flatMap(({ constant }) => (constant === undefined ? [] : `${constant}.${callback}`)) : [call.calls];
+}
+
+/** Whether another process runs the call, counted from `around` functions that are given code. */
+export const runsElsewhere = ({ under }: Step, around = 0): boolean => under.slice(around).some((name) => starting.has(name));
+
+const starting = new Set(functionsWhere(({ does, waits }) => does === 'another process' || (does === 'runs on other nodes' && !waits)));
+
+/** The functions of a file by where their names stand. */
+const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by])));
+
+/** The steps of a function in the order of the text. */
+const placesOf = onceFor((by: Summary) => by.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
+
+/** The function in which an expression stands. */
+export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
+  const def = functionClauseOf(file, e)?.def;
+  return def && byName(file).get(def.nameRange.start);
+}
+
+/** A call of the file as a step of its function; undefined where it is none. */
+export function spotOf(file: FileFacts, call: Call | Capture): Spot | undefined {
+  const { start } = call.kind === 'call' ? call.callee : call.range;
+  const by = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
+  const place = by && placesOf(by)[firstFrom(placesOf(by), start, (place) => place.start)];
+  return by && place?.start === start ? { by, at: place.at } : undefined;
+}
+
+/** The calls that stand in an expression of a function and run in its process, in the order of the text. */
+export function spotsIn(file: FileFacts, e: Expr): readonly Spot[] {
+  const by = summaryAround(file, e);
+  if (!by) return [];
+  const places = placesOf(by);
+  const inside: Spot[] = [];
+  for (let next = firstFrom(places, e.range.start, (place) => place.start); (places[next]?.start ?? e.range.end) < e.range.end; next++) {
+    step();
+    const at = places[next]?.at;
+    if (at !== undefined) inside.push({ by, at });
+  }
+  inside.sort((a, b) => a.at - b.at);
+  const around = Math.min(...inside.map((spot) => stepAt(spot).under.length));
+  return inside.filter((spot) => !runsElsewhere(stepAt(spot), around));
+}
+
+/** The first call of a kind that runs when a function does. */
+export function findInFunction(search: Search, code: Code, by: Summary): Spot | undefined {
+  for (const at of by.steps.keys()) {
+    const found = search(code, { by, at });
+    if (found) return found;
+  }
+  return undefined;
+}
+
+/** The first call of a kind that runs when an expression does. */
+export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): Spot | undefined {
+  const inside = spotsIn(file, e);
+  for (const within of [0, hops]) {
+    for (const spot of inside) {
+      const found = search(code, spot, within);
+      if (found) return found;
+    }
+  }
+  return undefined;
+}
+
+/** What runs the call within its function: `catch`, `Task.async`. */
+export function runnersOf(file: FileFacts, call: Call | Capture): readonly string[] {
+  const spot = spotOf(file, call);
+  return spot ? stepAt(spot).under : [];
+}
+
+/** More functions than these are not looked at: what so many use has no callers that would say something about it. */
+export const maxFunctions = 50;
+
+/** The nearest call for which `holds` is true, if every way to this one has such a call. Where it is undefined, the callers decide. */
+export function onEveryWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined): Spot | undefined {
+  const seen = new Set<Summary>();
+  const ways = new Set([call]);
+  let found: Spot | undefined;
+  for (const spot of ways) {
+    const answer = holds(spot);
+    const callers = answer === undefined && seen.add(spot.by).size <= maxFunctions ? callersOf(code, spot) : [];
+    if (answer) found ??= spot;
+    else if (callers.length === 0) return undefined;
+    for (const caller of callers) ways.add(caller);
+  }
+  return found;
+}
+
+/** Whether what runs a call does such a thing, `Repo.transaction(fn -> … end)`: where the call stands, or where its function is called. */
+export const isRunBy = (code: Code, spot: Spot, what: Doing): boolean =>
+  someWayTo(code, spot, (each) => stepAt(each).under.some((name) => runsIn(code, name, what)) || undefined) !== undefined;
+
+/** This call, or one that leads to it, for which `holds` is true. Where it is false, the callers are not asked. */
+export function someWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined, hops = depth): Spot | undefined {
+  const answer = holds(call);
+  if (answer !== undefined || hops === 0) return answer ? call : undefined;
+  for (const caller of callersOf(code, call)) {
+    const found = someWayTo(code, caller, holds, hops - 1);
+    if (found) return found;
+  }
+  return undefined;
+}
+
+/** Whether a function runs what it is given in that way: of a library, or one of the project that hands it on. */
+function runsIn(code: Code, name: string, what: Doing): boolean {
+  const library = libraryOf(code, { calls: name });
+  if (library) return library.does === what;
+  return code
+    .functionsNamed(name)
+    .some(({ steps }) =>
+      steps.some((step) => libraryOf(code, step)?.does === what && step.args.some(({ parameter }) => parameter !== undefined)),
+    );
+}
+
+/** Where a call stands. */
+export const placeOf = ({ by, at }: Spot): Place => ({ path: by.path, range: by.places.steps[at] as Range });
+
+/** Whether a search ended at the call itself. */
+export const isCall = (spot: Spot, { callee }: Call): boolean =>
+  placeOf(spot).range.start === callee.start && placeOf(spot).range.end === callee.end;
+
+/** Whether a call does one of the things: itself, or through functions that it calls. */
+export function does(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): boolean {
+  const library = libraryOf(code, call);
+  if (isOneOf(wanted, library)) return true;
+  return hops > 0 && calleesOf(code, call).some((callee) => doesWithin(code, callee, call, wanted, hops - 1));
+}
+
+const answers = onceForSummary<boolean>();
+
+function doesWithin(code: Code, callee: Summary, call: Asked, wanted: ReadonlySet<Doing>, hops: number): boolean {
+  step();
+  const sent = isServer(callee) ? messageOf(callee, call.args ?? []) : undefined;
+  return answers(code, callee, `${hops} ${[...wanted].join()} ${sent ?? ''}`, () =>
+    apart(() => callee.steps.some((each) => mayTake(callee, each.clause, call) && does(code, each, wanted, hops))),
+  );
+}
+
+export const keyOf = ({ path, module, name, arity }: Summary): string => `${path} ${module}.${name}/${arity}`;
+
+const schemas = onceForSummary<ReadonlySet<string>>();
+const none: ReadonlySet<string> = new Set();
+
+/** The schemas whose rows a function reads or writes: those named where that is done, in it or in the functions that it calls. */
+export function schemasIn(code: Code, by: Summary, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
+  return schemas(code, by, `${hops} ${[...wanted].join()}`, () =>
+    apart(() => {
+      const isHere = by.steps.some((step) => isOneOf(wanted, libraryOf(code, step)));
+      const own = isHere ? schemasNamed(code, by.names) : [];
+      return new Set([...own, ...by.steps.flatMap((step) => [...schemasOf(code, step, wanted, hops)])]);
+    }),
+  );
+}
+
+/** The same of a call: of the functions that it runs, and the schemas that they are given if they do so. */
+export function schemasOf(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
+  if (hops === 0 || !does(code, call, wanted, hops)) return none;
+  const given = schemasNamed(
+    code,
+    (call.args ?? []).flatMap(({ constant }) => constant ?? []),
+  );
+  return new Set([...given, ...calleesOf(code, call).flatMap((callee) => [...schemasIn(code, callee, wanted, hops - 1)])]);
+}
+
+/** Those of the modules that are schemas. */
+export function schemasNamed(code: Code, names: readonly string[]): readonly string[] {
+  return names.filter((name) => /^[A-Z]/.test(name) && code.moduleNamed(name)?.schema);
+}

@@ -1,0 +1,37 @@
+/** Whether anything runs a piece of code. */
+
+import { apart } from '../../elixir/step-budget';
+import { libraryFunctions } from '../../libraries/functions';
+import { type Code, onceInCode } from '../summaries/project-code';
+import type { Summary } from '../summaries/summary';
+import { callersOfFunction, keyOf, maxFunctions } from './call-graph';
+
+const known = onceInCode<string, boolean>();
+
+/** Whether a call, a callback or a name in the project leads to the function. */
+export const isRun = (code: Code, by: Summary): boolean => known(code, keyOf(by), () => apart(() => findsWay(code, by)));
+
+function findsWay(code: Code, by: Summary): boolean {
+  const seen = new Set([by]);
+  for (const each of seen) {
+    if (each.name === '' || seen.size > maxFunctions || isEntered(code, each)) return true;
+    if (code.filesCalling(each).some(({ broken }) => broken)) return true;
+    for (const caller of callersOfFunction(code, each)) seen.add(caller.by);
+  }
+  return false;
+}
+
+/** Whether something else than a call that is written runs the function: a library, or code that has its name as a value. */
+function isEntered(code: Code, { module, name, callback, behaviour }: Summary): boolean {
+  // An application needs no `use Application`: its `mix.exs` names it.
+  if (name === 'start' && code.filesWith(['use Mix.Project', `mod: {${module},`]).length > 0) return true;
+  if (code.functionsOf(module).some(({ steps }) => steps.some(({ calls }) => libraryFunctions.get(calls)?.does === 'prepares a command')))
+    return true;
+  // What takes requests needs no `@behaviour`.
+  const isCallback = callback !== undefined || (name === 'call' && behaviour !== undefined);
+  const mayBeCallback = isCallback || startedWith.has(name) || code.moduleNamed(module)?.hasUnknownCallbacks === true;
+  return mayBeCallback ? code.isNamedElsewhere(module) : code.isNamedAsValue(module, name);
+}
+
+/** What a supervisor calls of a child that is only named: `children = [App.Counter]`. */
+const startedWith: ReadonlySet<string> = new Set(['start_link', 'child_spec']);

@@ -1,0 +1,93 @@
+/** What a value is built from, as plain data: it can be kept with a file, and followed into the functions of other files. */
+
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { splitName } from '../../libraries/functions';
+import type { Code } from '../summaries/project-code';
+import { bindingOf } from '../values/bindings';
+import { callSitesOf, definitionOf, definitionsOf, inputsOf, reachedFrom } from '../values/data-flow';
+import { depth } from './call-graph';
+
+export interface Makeup {
+  /** As `Module.function`. */
+  readonly calls: readonly string[];
+  /** Modules that are values. */
+  readonly modules: readonly string[];
+  /** Atoms and keys, without the colon. */
+  readonly atoms: readonly string[];
+  /** Keys that it sets to a value of their own, not to one that is looked up in other options. */
+  readonly ownKeys: readonly string[];
+  /** The literal parts of strings. */
+  readonly texts: readonly string[];
+  /** A part of it is a parameter that no call in the file supplies. */
+  readonly isGiven: boolean;
+}
+
+/** A value with more parts than these is cut off, the nearest kept: asking for many values stays linear. */
+const maxParts = 300;
+
+/** The arguments that calls in the file pass for a variable; undefined unless it is a parameter, or a part of one. */
+export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefined {
+  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  if (source?.from !== 'parameter') return undefined;
+  const { def } = source.clause;
+  return callSitesOf(file, def).flatMap((call) => (functionClauseOf(file, call)?.def === def ? [] : (call.args[source.index] ?? [])));
+}
+
+/** Through the variables, attributes, functions and parameters of the file. */
+export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
+  let budget = maxParts;
+  const next = (e: Expr) => (budget-- > 0 ? [...inputsOf(file, e), ...definitionsOf(file, e), ...(argumentsFor(file, e) ?? [])] : []);
+  const parts = [...reachedFrom(values, next)];
+  return {
+    calls: parts.flatMap((e) => ((e.kind === 'call' || e.kind === 'capture') && e.module !== undefined ? `${e.module}.${e.name}` : [])),
+    modules: parts.flatMap((e) => (e.kind === 'alias' ? e.name : [])),
+    atoms: parts.flatMap((e) => (e.kind === 'atom' ? e.value : [])),
+    ownKeys: parts.flatMap((e) => ownKeyOf(file, e) ?? []),
+    texts: parts.flatMap((e) =>
+      e.kind === 'string' ? e.parts.filter((part) => typeof part === 'string') : e.kind === 'sigil' ? e.text : [],
+    ),
+    isGiven: parts.some((e) => argumentsFor(file, e)?.length === 0),
+  };
+}
+
+function ownKeyOf(file: FileFacts, e: Expr): string | undefined {
+  const [key, value] = e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
+  if (key?.kind !== 'atom' || !value) return undefined;
+  const made = definitionOf(file, value);
+  const isLookup = made.kind === 'access' || made.kind === 'field' || (made.kind === 'call' && /^(?:Keyword|Map)$/.test(made.module ?? ''));
+  return isLookup ? undefined : key.value;
+}
+
+export const merged = (all: readonly Makeup[]): Makeup => ({
+  calls: all.flatMap(({ calls }) => calls),
+  modules: all.flatMap(({ modules }) => modules),
+  atoms: all.flatMap(({ atoms }) => atoms),
+  ownKeys: all.flatMap(({ ownKeys }) => ownKeys),
+  texts: all.flatMap(({ texts }) => texts),
+  isGiven: all.some(({ isGiven }) => isGiven),
+});
+
+const resultsIn = (file: FileFacts): readonly (Makeup & { readonly name: string })[] =>
+  file.modules.flatMap((module) =>
+    module.functions
+      .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
+      .map((def) => {
+        const bodies = def.clauses.map(({ clause }) => clause.body);
+        return { ...makeupOf(file, bodies), name: `${module.name}.${def.name}` };
+      }),
+  );
+
+/** With what the public functions of the project that it calls return. */
+export function acrossFiles(code: Code, makeup: Makeup): Makeup {
+  const all = [makeup];
+  const seen = new Set<string>();
+  let names = makeup.calls;
+  for (let hops = 0; hops < depth; hops++) {
+    const fresh = names.filter((name) => !seen.has(name) && seen.add(name));
+    const results = fresh.flatMap((name) => code.gatherAt(splitName(name).module, resultsIn).filter((result) => result.name === name));
+    all.push(...results);
+    names = results.flatMap(({ calls }) => calls);
+  }
+  return { ...merged(all), isGiven: makeup.isGiven };
+}

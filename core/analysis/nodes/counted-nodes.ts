@@ -1,0 +1,86 @@
+/** Who is counted: whether a comparison decides for a group of nodes, and whether it counts those that are gone. */
+
+import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
+import { definitionOf, ingredientsOf, sameValue } from '../values/data-flow';
+import { functionWords, wordsIn, wordsOf } from '../values/name-words';
+import type { QuorumComparison } from './quorum-comparison';
+import { shrinkingSourceOf } from './visible-nodes';
+
+const deciding = /^(?:quorum|majority|votes?|elect(?:ed|ion)?|acks?)$/;
+const voting = /^(?:nodes?|members?|replicas?|cluster|alive|reachable|connected)$/;
+const agreeing =
+  /^(?:confirm(?:ed|s|ations?)|acked|acknowledge(?:d|ments)|repl(?:y|ies|ied)|respon(?:ses|ded)|answer(?:s|ed)|success(?:es|ful)?|succeeded|oks?|yes|approv(?:als|ed)|grant(?:s|ed)|accept(?:s|ed)|agree(?:d|ing)|promises|written|writes|healthy|live|up|online|visible|pongs?)$/;
+const cluster = /^(?:nodes?|replicas?|cluster|peers|servers|voters|acceptors)$/;
+const limiting = /^(?:max|min|limit|target)$/;
+
+/** Whether names say that a comparison, or a number, decides for a group of nodes: half of a batch is no quorum. */
+export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): boolean {
+  const { count, total, through, expr } = comparison;
+  const counted = wordsOf(count, ...boundOf(file, count));
+  const totalled = wordsOf(total, ...boundOf(file, total));
+  const around = functionWords(file, expr);
+  if ([counted, totalled, wordsOf(...through), around].some((words) => has(words, deciding))) return true;
+  if (has(totalled, limiting) || has(wordsOf(...through), limiting) || picksOne(file, comparison)) return false;
+  if (choosesLabel(file, comparison)) return false;
+  if (has(counted, voting) && has(totalled, voting)) return true;
+  const asksNodes = ingredientsOf(file, count).some((e) => e.kind === 'call' && (doesAny(e, 'runs on other nodes') || e.name === 'ping'));
+  if (asksNodes) return true;
+  const isModuleAboutIt = has(new Set(wordsIn(moduleOf(file, expr)?.name ?? '')), /^(?:quorum|election|consensus|raft|paxos)$/);
+  if (!has(counted, agreeing) && !has(counted, voting)) return false;
+  // A helper may call its parameter `n`: then the argument says what is counted.
+  const totals = [total, ...through.flatMap((name) => (name.kind === 'call' ? name.args : []))];
+  return (
+    isModuleAboutIt ||
+    totals.some((e) => countsCluster(file, e)) ||
+    (has(totalled, voting) && has(counted, /^(?:confirm|ack|grant|promise|pong)/))
+  );
+}
+
+const countsCluster = (file: FileFacts, total: Expr): boolean =>
+  has(wordsOf(total, ...boundOf(file, total)), cluster) || shrinkingSourceOf(file, total) !== undefined;
+
+/** Whether a threshold with this name, computed from this total, is one of votes or of nodes. */
+export const isAboutVotes = (file: FileFacts, name: string, total: Expr): boolean =>
+  has(new Set(wordsIn(name)), deciding) || countsCluster(file, total);
+
+/** A `cond` that only grades the count: half is one of several bounds, and each gives an atom. */
+function choosesLabel(file: FileFacts, { expr, count, right }: QuorumComparison): boolean {
+  const clause = parentOf(file, expr);
+  const scale = clause && parentOf(file, clause);
+  if (scale?.kind !== 'cond' || !scale.clauses.every(({ body }) => body.kind === 'atom')) return false;
+  return scale.clauses.some(
+    ({ patterns: [step] }) =>
+      step?.kind === 'binary' &&
+      [count, expr.kind === 'binary' ? expr.left : count].some((counted) => sameValue(file, step.left, counted)) &&
+      !sameValue(file, step.right, right),
+  );
+}
+
+/** `if a > b, do: a, else: b`: the larger or the smaller of the two, not a decision. */
+function picksOne(file: FileFacts, { expr, left, right }: QuorumComparison): boolean {
+  const parent = parentOf(file, expr);
+  if (parent?.kind !== 'if' || parent.condition !== expr) return false;
+  const picked = [parent.consequent, parent.alternative].flatMap((branch) => (branch ? [textOf(file, branch.range)] : []));
+  return [left, right].every((side) => picked.includes(textOf(file, side.range)));
+}
+
+/** What a variable was bound to: its words count as evidence too. */
+function boundOf(file: FileFacts, e: Expr): readonly Expr[] {
+  const definition = definitionOf(file, e, 1);
+  return definition === e || definition.kind === 'case' || definition.kind === 'block' ? [] : [definition];
+}
+
+function has(words: ReadonlySet<string>, pattern: RegExp): boolean {
+  for (const word of words) if (pattern.test(word)) return true;
+  return false;
+}
+
+const absent =
+  /^(?:refus.*|reject.*|den(?:y|ied|ials?)|fail.*|lost|down|dead|nacks?|nays?|errors?|missing|missed|unreach.*|absent|against|suspect.*|timeouts?|bad|unavailable|offline|no)$/;
+
+/** Whether the count is of those that are gone or refuse: half of them is enough to block. */
+export function countsAbsent(comparison: QuorumComparison): boolean {
+  return has(wordsOf(comparison.count), absent);
+}

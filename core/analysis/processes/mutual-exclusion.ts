@@ -1,0 +1,42 @@
+/** What guards a piece of code against being run by two processes or nodes at once. */
+
+import type { FileFacts } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import { doesAny, functionsThat, splitName } from '../../libraries/functions';
+import { type Answer, onEveryWayTo, runsElsewhere, type Spot, spotOf, stepAt } from '../calls/call-graph';
+import { lastPart } from '../sources/project-sources';
+import type { Code } from '../summaries/project-code';
+import { namesLock } from '../values/name-words';
+import { isInOwnProcess } from './entry-points';
+
+export interface Protection {
+  /** `transaction`: the store sees to it; `lock`: one holder at a time; `process`: only ever one process runs it. */
+  readonly kind: 'transaction' | 'lock' | 'process';
+  /** The function that does so. */
+  readonly by?: string;
+}
+
+/** What the call stands in, innermost first; else a lock that is held by then, or its one process. */
+export function protectionOf(file: FileFacts, call: Call): Protection | undefined {
+  const spot = spotOf(file, call);
+  return (spot && guardOf(spot)) ?? (isInOwnProcess(file, call) ? { kind: 'process' } : undefined);
+}
+
+function guardOf(spot: Spot): Protection | undefined {
+  const { under, clause } = stepAt(spot);
+  for (const by of [...under].reverse()) {
+    if (doesAny(splitName(by), 'isolates') || /^[^:]*transaction$/.test(by)) return { kind: 'transaction', by };
+    if (by === ':global.trans' || namesLock(lastPart(by))) return { kind: 'lock', by };
+  }
+  const held = spot.by.steps.find((step, at) => at < spot.at && step.clause === clause && !step.inVain && locking.includes(step.calls));
+  return held && { kind: 'lock', by: held.calls };
+}
+
+/** Whether a lock is held on every way to the call. */
+export function isLockedByCallers(code: Code, call: Spot): Answer {
+  const isAlone = (spot: Spot) => guardOf(spot)?.kind === 'lock' || stepAt(spot).under.some((by) => doesAny(splitName(by), 'isolates'));
+  const at = onEveryWayTo(code, call, (spot) => (runsElsewhere(stepAt(spot)) ? false : isAlone(spot) || undefined));
+  return at ? { holds: true, because: 'Every caller holds a lock.', at } : { holds: false };
+}
+
+const locking = [...functionsThat('takes lock'), ':global.set_lock', ':ets.insert_new'];

@@ -1,0 +1,36 @@
+/** Messages that a process takes. */
+
+import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { knownBehaviours, wordsFor } from '../../libraries/functions';
+import type { Code } from '../summaries/project-code';
+import type { ModuleSummary } from '../summaries/summary';
+
+/** Whether any clause of the module, of `handle_info` or another function or a `receive`, takes a tuple of this tag and size. */
+export function takesMessage(file: FileFacts, module: ModuleDef, tag: string, size: number): boolean {
+  return messagesTaken(module, file).has(`${tag}/${size}`);
+}
+
+const messagesTaken = onceFor((module: ModuleDef, file: FileFacts) => {
+  const patterns = exprsIn(file, module).flatMap((e) => (e.kind === 'clause' ? e.patterns : []));
+  return new Set(patterns.flatMap(tagsOf));
+});
+
+function tagsOf(pattern: Expr): readonly string[] {
+  if (pattern.kind === 'match') return [...tagsOf(pattern.pattern), ...tagsOf(pattern.value)];
+  const [first] = pattern.kind === 'tuple' ? pattern.items : [];
+  return first?.kind === 'atom' && pattern.kind === 'tuple' ? [`${first.value}/${pattern.items.length}`] : [];
+}
+
+/** Libraries with known behaviours, by the first part of their names: their `use` brings no clauses of the project's own. */
+const plain = new Set(['Agent', 'Task', ...wordsFor([...knownBehaviours.keys()])]);
+
+/** Whether clauses may come from a macro that is not known. */
+export function mayHaveHiddenClauses(module: ModuleDef | ModuleSummary, code?: Code): boolean {
+  return module.uses.some(({ module: used }) => {
+    if (plain.has(used.replace(/\..*/, ''))) return false;
+    return !code?.moduleNamed(used) || code.gatherAt(used, namesHandleInfo).includes(true);
+  });
+}
+
+const namesHandleInfo = ({ text }: FileFacts) => [text.includes('handle_info')];

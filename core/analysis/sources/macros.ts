@@ -1,0 +1,121 @@
+/** What `use` of one of the project's own modules brings. No macro is run: what its `quote` holds is read as it stands. */
+
+import type { Extract } from '../../elixir/extract';
+import type { FileFacts, FunctionClause, ModuleDef } from '../../elixir/facts';
+import type { Brought } from '../../elixir/scope';
+
+export interface Macros {
+  /** Whether the file has such a macro, or has had one. */
+  standIn(path: string): boolean;
+  /** Every `use` that `broughtBy` has been asked about. */
+  uses(): readonly Use[];
+  /** `which` is the atom of `use AppWeb, :controller`. */
+  broughtBy(module: string, which: string | undefined): Brought | undefined;
+  /** What `derive`, which is always the same, makes of the quoted code: that has the name of its user and stands in the file of the macro. */
+  expansionOf<Data>(module: string, which: string | undefined, user: string, derive: (file: FileFacts) => Data): Data | undefined;
+  /**
+   * With other texts. It stays the same object if all that was asked of `broughtBy` keeps its answer: then no file has to be read again. A file that
+   * does not parse keeps its last text.
+   */
+  with(changes: ReadonlyMap<string, string | undefined>): Macros;
+}
+
+export type Use = Parameters<Macros['broughtBy']>;
+
+export const hasMacro = (text: string): boolean => text.includes('defmacro __using__');
+
+export function macrosIn(given: ReadonlyMap<string, string>, extract: Extract): Macros {
+  let texts = given;
+
+  let last: FileFacts | undefined;
+  const plainFacts = (path: string, text: string): FileFacts => (last?.text === text ? last : (last = extract(path, text)));
+
+  /** `depth`: how many macros stand between the user and this one. */
+  function expand(module: string, which: string | undefined, user: string, depth: number): FileFacts | undefined {
+    if (depth >= deepest) return undefined;
+    for (const path of [...texts.keys()].sort()) {
+      const text = texts.get(path) ?? '';
+      if (!text.includes(`defmodule ${module} do`) || (which !== undefined && text.split('quote do').length > mostQuotes)) continue;
+      const quotes = quotesOf(plainFacts(path, text), module, which);
+      if (quotes.size === 0) continue;
+      const file = extract(path, text, { quotes, user, broughtBy: (...use) => broughtAt(use, depth + 1) });
+      // Some facts are getters, so they are inherited, not copied.
+      return Object.create(file, { modules: { value: file.modules.filter(({ range }) => quotes.has(range.start)) } });
+    }
+    return undefined;
+  }
+
+  const byDepth = new Map<string, Brought | undefined>();
+  function broughtAt(use: Use, depth: number): Brought | undefined {
+    const key = [depth, ...use].join(' ');
+    if (!byDepth.has(key)) byDepth.set(key, broughtIn(expand(...use, anyUser, depth), use));
+    return byDepth.get(key);
+  }
+
+  const known = new Map<string, { readonly use: Use; readonly brought: Brought | undefined }>();
+  const expansions = new Map<string, unknown>();
+  const macros: Macros = {
+    standIn: (path) => texts.has(path),
+    uses: () => [...known.values()].map(({ use }) => use),
+    broughtBy(...use) {
+      const key = use.join(' ');
+      if (!known.has(key)) known.set(key, { use, brought: broughtAt(use, 0) });
+      return known.get(key)?.brought;
+    },
+    expansionOf(module, which, user, derive) {
+      const key = `${module} ${which} ${user}`;
+      const file = expansions.has(key) ? undefined : expand(module, which, user, 0);
+      if (file) expansions.set(key, derive(file));
+      return expansions.get(key) as ReturnType<typeof derive> | undefined;
+    },
+    with(changes) {
+      const changed = [...changes].filter(([path, text = '']) => (texts.has(path) ? !extract(path, text).broken : hasMacro(text)));
+      if (changed.length === 0) return macros;
+      const next = new Map([...texts, ...changed.map(([path, text = '']) => [path, hasMacro(text) ? text : ''] as const)]);
+      const other = macrosIn(next, extract);
+      if ([...known.values()].some(({ use, brought }) => JSON.stringify(brought) !== JSON.stringify(other.broughtBy(...use)))) return other;
+      texts = next;
+      expansions.clear();
+      byDepth.clear();
+      return macros;
+    },
+  };
+  return macros;
+}
+
+const anyUser = '__MODULE__';
+
+/** The file is read once for each `quote` that an atom chooses. */
+const mostQuotes = 100;
+
+/** Macros that use one another are followed this far. */
+const deepest = 3;
+
+function broughtIn(file: FileFacts | undefined, [module, which]: Use): Brought | undefined {
+  if (!file) return undefined;
+  const all = <Item>(of: (quoted: ModuleDef) => readonly Item[]) => [...new Set(file.modules.flatMap(of))];
+  return {
+    aliases: all(({ aliases }) => aliases).filter(([, full]) => !full.startsWith(anyUser)),
+    imports: all(({ imports }) => imports),
+    behaviours: all(({ behaviours }) => behaviours),
+    functions: all(({ functions, inherited }) => [...functions.map(({ name }) => ({ name, module, which })), ...inherited]),
+  };
+}
+
+/** Where the `quote`s begin that certainly make the answer of the macro: of several in branches none is taken. */
+function quotesOf(file: FileFacts, name: string, which: string | undefined): ReadonlySet<number> {
+  const functions = file.modules.find((module) => module.name === name)?.functions ?? [];
+  const clausesOf = (wanted: string | undefined, arity: number) =>
+    functions.find((def) => def.name === wanted && def.arity === arity)?.clauses ?? [];
+  const fits = ({ clause: { patterns } }: FunctionClause): boolean => patterns[0]?.kind !== 'atom' || patterns[0].value === which;
+  const pending = new Set([...clausesOf('__using__', 1).filter(fits).slice(0, 1), ...clausesOf(which, 0)]);
+  const quotes = new Set<number>();
+  for (const { clause } of pending) {
+    const result = clause.body.kind === 'block' ? clause.body.body.at(-1) : clause.body;
+    if (result?.kind !== 'quote') continue;
+    quotes.add(result.range.start);
+    for (const [, helper] of file.text.slice(result.range.start, result.range.end).matchAll(/unquote\((\w+)\(\)\)/g))
+      for (const each of clausesOf(helper, 0)) pending.add(each);
+  }
+  return quotes;
+}

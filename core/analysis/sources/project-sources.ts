@@ -1,0 +1,265 @@
+/** The Elixir files of a project at one moment. A file is found by its text and parsed when it is asked for; what outlives an edit is kept here. */
+
+import type { Extract } from '../../elixir/extract';
+import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
+import { apart } from '../../elixir/step-budget';
+import { memoIn, unrecorded } from '../../incremental/reads';
+import { fingerprintAfter, fingerprintOf, mayHold } from '../../text/fingerprint';
+import { type EditRun, editRun, noteFleeting, typingIn } from './edit-runs';
+import { defineQuestion, defineSearch, wholeText } from './file-queries';
+import { roleOf } from './file-role';
+import { FileTable } from './file-table';
+import { type Macros, macrosIn } from './macros';
+import type { Derive, Recorder, SourceFile, Sources } from './source-file';
+
+export type { Derive, SourceFile, Sources };
+
+/** Characters of the files whose IR is kept because they were asked for last. */
+const keptText = 400_000;
+
+/** Edits after which a test that nobody made again is forgotten: each name that is typed makes one, and it holds the files of its time. */
+const keptEdits = 100;
+
+interface Tested {
+  readonly at: number;
+  readonly test: (source: SourceFile) => boolean;
+  readonly passed: readonly SourceFile[];
+}
+
+const origins = new WeakMap<FileFacts, SourceFile>();
+
+/** The file that the facts are of. */
+export function sourceOf(file: FileFacts): SourceFile {
+  return origins.get(file) ?? aloneIn(file).of(file.path, file.text);
+}
+
+/** A project of this file only. */
+export function aloneIn(file: FileFacts): Sources {
+  return noSources(() => file).with(new Map([[file.path, file.text]]));
+}
+
+/** A project without files. */
+export function noSources(extract: Extract, recorder?: Recorder): Sources {
+  const open = opener(extract, recorder);
+  /** All states of the project share these: when each file was last changed, and when each test was last made. */
+  const changedAt = new Map<string, number>();
+  const tested = new Map<string, Tested>();
+  let clock = 0;
+
+  function stateOf(files: FileTable, macros: Macros, now: number, run: EditRun<Tested>, known?: Homes): Sources {
+    let homes = known;
+    const typing = typingIn(run, now);
+    function fileAt(path: string): SourceFile | undefined {
+      if (path === run.path) noteFleeting();
+      return files.get(path);
+    }
+    const filesOf = (modules: readonly Defined[]) => [...new Set(modules.map(({ path }) => fileAt(path) as SourceFile))];
+    const byLastPart = typing.table<string, readonly Defined[]>('last part');
+    const ending = (last: string): readonly Defined[] =>
+      memoIn(byLastPart, last, () => {
+        homes ??= groupBy(files.all().sort(byPath).flatMap(definedIn), ({ written }) => lastPart(written));
+        const found = homes.get(last) ?? [];
+        const holders = recorder?.search(
+          defining.name,
+          JSON.stringify([last]),
+          (among) => among?.filter(defining.testFor(last)) ?? filesOf(found),
+        );
+        for (const holder of holders ?? []) holder.note?.(moduleNames, last);
+        return found;
+      });
+    const byModule = typing.table<string, readonly SourceFile[]>('homes');
+
+    function testedNow(key: string, testOf: () => Tested['test']): Tested {
+      const before = tested.get(key);
+      if (before?.at === now) return before;
+      const test = before?.test ?? testOf();
+      const isStale = (path: string): boolean => (changedAt.get(path) ?? 0) > Math.min(before?.at ?? 0, now);
+      const stale = before ? [...changedAt.keys()].filter(isStale).flatMap((path) => files.get(path) ?? []) : files.all();
+      const passed = [...(before?.passed.filter(({ path }) => !isStale(path)) ?? []), ...stale.filter(test)].sort(byPath);
+      const after = { at: now, test, passed };
+      tested.set(key, after);
+      return after;
+    }
+
+    function passing(key: string, testOf: () => Tested['test']): readonly SourceFile[] {
+      const search = testedNow(key, testOf);
+      if (run.path === undefined || run.last !== now || run.failed.has(key)) return search.passed;
+      if (search.passed.includes(files.get(run.path) as SourceFile)) noteFleeting();
+      else run.failed.set(key, search);
+      return search.passed;
+    }
+
+    /** The run of edits of the next state, in which only this file is another one. */
+    function runWith(edited: SourceFile, nextMacros: Macros): EditRun<Tested> {
+      const { path } = edited;
+      if (nextMacros !== macros || macros.standIn(path)) return editRun(undefined, clock);
+      const isSame = path === run.path && run.last === now && clock - run.first < keptEdits && namesIn(files.get(path)) === namesIn(edited);
+      if (!isSame || [...run.failed.values()].some(({ test }) => test(edited))) return editRun(path, clock);
+      for (const [key, { test, passed }] of run.failed) tested.set(key, { at: clock, test, passed });
+      run.last = clock;
+      return run;
+    }
+
+    /** A text that is not the file's is often asked about again at once. */
+    let tried: SourceFile | undefined;
+    return {
+      macros,
+      typing,
+      at(path) {
+        const source = fileAt(path);
+        if (!source) recorder?.note(path, wholeText, '');
+        return source;
+      },
+      of(path, text) {
+        const same = [fileAt(path), tried].find((source) => source?.path === path && source.text === text);
+        return same ?? (tried = open(path, text, macros));
+      },
+      where({ name, testFor }, ...given) {
+        const argument = JSON.stringify(given);
+        const find = (among?: readonly SourceFile[]): readonly SourceFile[] =>
+          among?.filter(testFor(...given)) ?? passing(name + argument, () => testFor(...given));
+        return recorder ? recorder.search(name, argument, find) : find();
+      },
+      homesOf: (module) => memoIn(byModule, module, () => filesOf(ending(lastPart(module)).filter((each) => mayBe(each, module)))),
+      homesEndingIn: (last, isNamed) => filesOf(ending(last).filter(({ parts }) => parts.every(isNamed))),
+      with(changes) {
+        const nextMacros = macros.with(changes);
+        const renewed = nextMacros === macros ? [] : files.all().map(({ path, text }) => [path, text] as const);
+        const next = new Map<string, SourceFile | undefined>();
+        let kept = homes;
+        clock++;
+        for (const [key, { at }] of tested) if (at < clock - keptEdits) tested.delete(key);
+        for (const [path, text] of new Map([...renewed, ...changes])) {
+          const good = lastGoodOf(files.get(path));
+          // Opened anew, it does not hold all the texts before it.
+          const earlier = good && (good.earlier || nextMacros !== macros) ? open(path, good.text, nextMacros) : good;
+          next.set(path, text === undefined ? undefined : open(path, text, nextMacros, earlier));
+          if (tested.size > 0 || files.size > 0) changedAt.set(path, clock);
+          if (kept && namesIn(files.get(path)) !== namesIn(next.get(path))) kept = undefined;
+        }
+        const edited = changes.size === 1 ? next.get([...changes.keys()][0] as string) : undefined;
+        return stateOf(files.with(next), nextMacros, clock, edited ? runWith(edited, nextMacros) : editRun(undefined, clock), kept);
+      },
+    };
+  }
+  return stateOf(new FileTable(), macrosIn(new Map(), extract), clock, editRun(undefined, clock));
+}
+
+function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {
+  const wasEdited = source?.earlier && source.earlier.text !== source.text;
+  return wasEdited && source.derived(isBroken) ? source.earlier : source;
+}
+
+const isBroken = ({ broken }: FileFacts): boolean => broken;
+
+function opener(extract: Extract, recorder?: Recorder): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
+  const recent = new Map<SourceFile, FileFacts>();
+  let size = 0;
+
+  function keep(source: SourceFile, facts: FileFacts): void {
+    if (!recent.delete(source)) size += source.text.length;
+    for (const oldest of recent.keys()) {
+      if (size <= keptText) break;
+      recent.delete(oldest);
+      size -= oldest.text.length;
+    }
+    recent.set(source, facts);
+  }
+
+  return (path, text, macros, earlier) => {
+    let data: Map<Derive<unknown>, unknown> | undefined;
+    let fingerprint: Uint8Array | undefined;
+    let handedOut: Pick<WeakRef<FileFacts>, 'deref'> | undefined;
+    const read = (): FileFacts => {
+      const facts = recent.get(source) ?? handedOut?.deref() ?? extract(path, text, macros);
+      if (!origins.has(facts)) origins.set(facts, source);
+      keep(source, facts);
+      return facts;
+    };
+    const source: SourceFile = {
+      path,
+      text,
+      earlier,
+      role: roleOf(path),
+      has: earlier
+        ? remembering(text)
+        : (word) =>
+            typeof word === 'string' ? mayHold((fingerprint ??= fingerprintOf(text)), word) && text.includes(word) : word.test(text),
+      note: recorder && ((question, argument = '') => recorder.note(path, question, argument)),
+      facts() {
+        source.note?.(wholeText);
+        const facts = read();
+        // The configuration of a project is made of the expressions of its scripts.
+        handedOut = path.endsWith('.exs') && source.role === 'setting' ? { deref: () => facts } : new WeakRef(facts);
+        return facts;
+      },
+      derived<Data>(derive: Derive<Data>) {
+        const make = (): Data => {
+          // A file of a project that is looked at alone has the same data.
+          const facts = read();
+          const origin = sourceOf(facts);
+          return origin === source ? apart(() => derive(facts)) : origin.derived(derive);
+        };
+        data ??= new Map();
+        if (!data.has(derive)) data.set(derive, recorder ? recorder.derived(source, derive, () => unrecorded(make)) : make());
+        recorder?.noteDerived(source, derive);
+        return data.get(derive) as Data;
+      },
+    };
+    return source;
+  };
+}
+
+let lastEdited: { readonly text: string; readonly bits: Uint8Array } | undefined;
+
+function fingerprintOfEdited(text: string): Uint8Array {
+  lastEdited = { text, bits: lastEdited ? fingerprintAfter(lastEdited, text) : fingerprintOf(text) };
+  return lastEdited.bits;
+}
+
+/** `has` of an edited file, which all searches test again. Many of them ask for the same words. */
+function remembering(text: string): SourceFile['has'] {
+  const [words, patterns] = [new Map<string, boolean>(), new Map<string, boolean>()];
+  let fingerprint: Uint8Array | undefined;
+  return (word) => {
+    const isWord = typeof word === 'string';
+    if (isWord && !mayHold((fingerprint ??= fingerprintOfEdited(text)), word)) return false;
+    const [known, key] = [isWord ? words : patterns, String(word)];
+    if (!known.has(key)) known.set(key, isWord ? text.includes(word) : word.test(text));
+    return known.get(key) === true;
+  };
+}
+
+/** By the last part of their names. */
+type Homes = ReadonlyMap<string, readonly Defined[]>;
+
+interface Defined {
+  readonly written: string;
+  readonly parts: readonly string[];
+  readonly path: string;
+}
+
+/** The names of the modules in a file, as written: of a nested one the inner part. */
+const definedIn = onceFor(({ text, path }: SourceFile): readonly Defined[] => {
+  const definitions = text.matchAll(/def(?:module|protocol)[\s(]{1,20}(?:(?:__MODULE__|Elixir)\.)?(:?[\w.]{1,300})/g);
+  return [...definitions].map(([, written = '']) => ({ written, parts: written.split('.').slice(0, -1), path }));
+});
+
+const namesIn = (source: SourceFile | undefined): string => (source ? definedIn(source).map(({ written }) => written) : []).join();
+
+const mayBe = ({ written }: Defined, module: string): boolean => module === written || module.endsWith(`.${written}`);
+
+/** Whether the file may define the module. */
+export const isHomeOf = (source: SourceFile, module: string): boolean => definedIn(source).some((each) => mayBe(each, module));
+
+const endingIn = (source: SourceFile, last: string): readonly string[] =>
+  definedIn(source).flatMap(({ written }) => (lastPart(written) === last ? written : []));
+
+const moduleNames = defineQuestion('module names', endingIn);
+
+const defining = defineSearch('defines', (last: string) => (source) => endingIn(source, last).length > 0);
+
+const byPath = (a: SourceFile, b: SourceFile): number => (a.path < b.path ? -1 : 1);
+
+/** `Users` of `Shop.Users`: the part that stands wherever the module is named. */
+export const lastPart = (module: string): string => module.slice(module.lastIndexOf('.') + 1);

@@ -1,0 +1,209 @@
+/**
+ * Which functions may lead to a word, told by the texts alone. It may say yes where the summaries would say no. Most calls lead nowhere,
+ * and their files need not be parsed.
+ */
+
+import { collect, onceFor } from '../../elixir/facts';
+import { answerOf, type Memo, memoIn, unrecorded } from '../../incremental/reads';
+import { noteFleeting, type Table } from './edit-runs';
+import { defineQuestion } from './file-queries';
+import { hasMacro } from './macros';
+import type { SourceFile, Sources } from './project-sources';
+
+/** Whether the word stands in a function of the file, or in one at most `hops` calls away. */
+export type MayReach = (source: SourceFile, name: string, word: RegExp, hops: number) => boolean;
+
+/** The clauses of all functions of one name in a file. */
+interface Piece {
+  readonly source: SourceFile;
+  readonly texts: string[];
+  /** `Users.get`; `get` where no module stands before it. */
+  calls?: readonly string[];
+}
+
+interface Outline {
+  /** Of no other outline. */
+  readonly id: number;
+  readonly source: SourceFile;
+  readonly pieces: ReadonlyMap<string, Piece>;
+  /** The statements that bring names from elsewhere: `import`, `use`, `alias … as:`, `defdelegate` and attributes. */
+  readonly shared: string;
+  /** The modules in these, by their last parts. */
+  readonly sharedNames: readonly string[];
+  readonly sharedWords: Map<RegExp, boolean>;
+  /** Every part of a module's name in the file. */
+  readonly parts: ReadonlySet<string>;
+  readonly isMacro: boolean;
+  /** The names that it gives with `as:`. */
+  readonly renamed: readonly string[];
+}
+
+const definition = /def(?<=(?:^|\n|;|\bdo:?)[ \t]{0,40}def)(?:p|delegate)?[ (]+([a-z_]\w*[?!]?)/g;
+const sharing =
+  /\b(?:import|use|to:)[ (]+[:A-Z_][\w.]*|\b(?:alias|require)[ (][:\w.]+,(?: warn: \w+,)?\s*as: \w+|\n[ \t]*@(?!(?:(?:module|type)?doc|spec|typep?|impl|callback)\b)\w+ +(?:"""[^"]*|.*)/g;
+const call =
+  /\b(?:[A-Z]\w*\.)?[a-z_]\w*[?!]?(?=[(/])|(?<= {2}|= |do: |-> )[a-z_]\w*[?!]?(?= [\w:"%{[&@])|\b[A-Z]\w*\.[a-z_]\w*[?!]?|(?<=\|> |as: :)[a-z_]\w*[?!]?/g;
+const byName = /\b([A-Z]\w*|__MODULE__),\s*:(\w+[?!]?),\s*\[/g;
+
+const prose =
+  /(?:@(?:module|type)?doc (?:~[sS])?|~H)"""(?<!# ?@\w{3,9} (?:~[sS])?""")\r?\n[\s\S]*?(?:"""|$)|\n *# (?!.*netsplit)[^\n#"]*(?=\n)/g;
+
+/** Without documentation, templates and lines of comment, in which no call stands. What is addressed to Netsplit stays. */
+export const withoutProse = (text: string): string => text.replace(prose, '');
+
+let outlines = 0;
+
+const outlineOf = onceFor((source: SourceFile): Outline => {
+  const pieces = new Map<string, Piece>();
+  const { text } = source;
+  const starts = [...text.matchAll(definition)];
+  for (const [at, { 1: name = '', index }] of starts.entries()) {
+    const piece = pieces.get(name) ?? { source, texts: [] };
+    piece.texts.push(text.slice(index, starts[at + 1]?.index));
+    pieces.set(name, piece);
+  }
+  const shared = text.match(sharing)?.join('\n') ?? '';
+  return {
+    id: outlines++,
+    source,
+    pieces,
+    shared,
+    sharedNames: namesIn(shared),
+    sharedWords: new Map(),
+    parts: new Set(text.match(/\b[A-Z]\w*/g)),
+    renamed: shared.match(/(?<=as: )\w+/g) ?? [],
+    isMacro: hasMacro(source.text),
+  };
+});
+
+const functionText = defineQuestion('function text', (source, name) => outlineOf(source).pieces.get(name)?.texts);
+
+const sharedText = defineQuestion('shared text', (source) => [outlineOf(source).shared, outlineOf(source).isMacro]);
+
+const namesPart = defineQuestion('names part', (source, part) => outlineOf(source).parts.has(part));
+
+function pieceIn({ source, pieces }: Outline, name: string): Piece | undefined {
+  source.note?.(functionText, name);
+  return pieces.get(name);
+}
+
+function hasPart({ source, parts }: Outline, part: string): boolean {
+  source.note?.(namesPart, part);
+  return parts.has(part);
+}
+
+/** Of the linted file. */
+export const functionsIn = (source: SourceFile): readonly string[] => [...outlineOf(source).pieces.keys()];
+
+export const defines = (source: SourceFile, name: string): boolean => pieceIn(outlineOf(source), name) !== undefined;
+
+function callsIn(text: string): readonly string[] {
+  const named = [...text.matchAll(byName)].map(([, module, name]) => `${module}.${name}`);
+  const servers = /GenServer|gen_server/.test(text) ? ['__MODULE__', ...namesIn(text)] : [];
+  return [...(text.match(call) ?? []), ...named, ...servers.flatMap((server) => [`${server}.handle_call`, `${server}.handle_cast`])];
+}
+
+/** The last parts of the modules that a text names. */
+const namesIn = (text: string): readonly string[] => [...new Set(text.match(/\b[A-Z]\w*\b(?!\.[A-Z])/g))];
+
+function holds(piece: Piece, word: RegExp): boolean {
+  const { shared, sharedWords } = outlineOf(piece.source);
+  if (!sharedWords.has(word)) sharedWords.set(word, word.test(shared));
+  return sharedWords.get(word) || piece.texts.some((text) => word.test(text) && word.test(withoutProse(text)));
+}
+
+export function outlined(sources: Sources): MayReach {
+  const { typing } = sources;
+  /** The answer about a file, or a piece of it. */
+  const known = <Key, Answer>(table: Table<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
+    const memo = table.get(key);
+    if (memo) return answerOf(memo);
+    return memoIn(table, key, () => {
+      if (path === typing.path) noteFleeting();
+      return work();
+    });
+  };
+
+  const around = typing.table<SourceFile, readonly Outline[]>('outlines around');
+  /** The files in which a function may stand that this one calls without its module: itself, what it imports, and what its macros do. */
+  const outlinesAround = (source: SourceFile): readonly Outline[] =>
+    known(around, source, source, () => {
+      const found = new Set([source]);
+      for (const each of found) {
+        const outline = outlineOf(each);
+        each.note?.(sharedText);
+        if (each !== source && !outline.isMacro) continue;
+        for (const name of outline.sharedNames)
+          for (const home of sources.homesEndingIn(name, (part) => hasPart(outline, part))) found.add(home);
+      }
+      return [...found].map(outlineOf);
+    });
+
+  const named = typing.table<string, readonly Piece[]>('pieces');
+  const piecesOf = (source: SourceFile, name: string): readonly Piece[] =>
+    known(named, `${outlineOf(source).id} ${name}`, source, () =>
+      collect(outlinesAround(source), (outline) => pieceIn(outline, name) ?? []),
+    );
+
+  const homes = typing.table<string, readonly SourceFile[]>('homes in a file');
+  /** The files that `Users` may mean in this one. */
+  const homesFor = (source: SourceFile, last: string): readonly SourceFile[] =>
+    known(homes, `${outlineOf(source).id} ${last}`, source, () => {
+      const naming = outlinesAround(source).filter(({ isMacro }, at) => at === 0 || isMacro);
+      const isHere = last === '__MODULE__' || naming.some(({ renamed }) => renamed.includes(last));
+      return isHere ? [source] : sources.homesEndingIn(last, (part) => naming.some((outline) => hasPart(outline, part)));
+    });
+
+  /** By the text of a clause of the edited file: a keystroke changes one of them. */
+  const typed = typing.table<string, readonly string[]>('calls in a clause');
+  const callsInClause = (text: string, { path }: SourceFile): readonly string[] =>
+    path === typing.path ? memoIn(typed, text, () => callsIn(withoutProse(text))) : callsIn(withoutProse(text));
+
+  const callees = typing.table<Piece, readonly Piece[]>('callees');
+  const calleesOf = (piece: Piece): readonly Piece[] =>
+    known(callees, piece, piece.source, () => {
+      piece.calls ??= [...new Set(collect(piece.texts, (text) => callsInClause(text, piece.source)))];
+      return collect(piece.calls, (written) => {
+        const dot = written.indexOf('.');
+        if (dot < 0) return piecesOf(piece.source, written);
+        return collect(homesFor(piece.source, written.slice(0, dot)), (home) => piecesOf(home, written.slice(dot + 1)));
+      });
+    });
+
+  /** By hops. */
+  const surroundings: Map<Piece, Memo<void>>[] = [];
+  /** Reads all that `reaches` may, for any word. One record of that is far smaller than one for each word. */
+  function readAround(piece: Piece, hops: number): void {
+    if (hops === 0) return;
+    memoIn((surroundings[hops] ??= new Map()), piece, () => {
+      for (const callee of calleesOf(piece)) readAround(callee, hops - 1);
+    });
+  }
+
+  /** By hops. */
+  const answersFor = onceFor((_: RegExp): Table<Piece, boolean>[] => []);
+  function reaches(piece: Piece, word: RegExp, hops: number): boolean {
+    const answers = (answersFor(word)[hops] ??= typing.table(`reaches ${hops} ${word}`));
+    const memo = answers.get(piece);
+    if (memo) return answerOf(memo);
+    const work = (): boolean =>
+      hops === 0 ? holds(piece, word) : reaches(piece, word, 0) || calleesOf(piece).some((callee) => reaches(callee, word, hops - 1));
+    if (typing.path !== undefined || !piece.source.note) return known(answers, piece, piece.source, work);
+    // `readAround` has noted what it reads.
+    const answer = work();
+    answers.set(piece, answer ? yes : no);
+    return answer;
+  }
+
+  return (source, name, word, hops) => {
+    // The outline knows only names in ASCII.
+    if (/[^\w?!]/.test(name)) return true;
+    const pieces = piecesOf(source, name);
+    if (!source.note) return pieces.some((piece) => reaches(piece, word, hops));
+    for (const piece of pieces) readAround(piece, hops);
+    return unrecorded(() => pieces.some((piece) => reaches(piece, word, hops)));
+  };
+}
+
+const yes: Memo<boolean> = { answer: true, read: undefined };
+const no: Memo<boolean> = { answer: false, read: undefined };

@@ -1,0 +1,57 @@
+/** Where a function of the project keeps what it is given. */
+
+import type { Call } from '../../elixir/ir';
+import { modulesThat, splitName } from '../../libraries/functions';
+import { calleesOf, depth, libraryOf, type Spot, searchFor } from '../calls/call-graph';
+import { type Code, onceInCode } from '../summaries/project-code';
+import type { Step } from '../summaries/summary';
+import { privateModules, serverModules } from './operations';
+
+/**
+ * `server`: another process, node or system. `cast`: the same, without waiting. `table`: memory of this node. `private`: a file or the process
+ * dictionary. `unknown`: code that cannot be followed. A pure function has none of them.
+ */
+export type Backing = 'server' | 'cast' | 'table' | 'private' | 'unknown';
+
+type Asked = Pick<Step, 'calls' | 'arity' | 'within'>;
+
+const keeping = new Set(['Agent', ':rpc', ':erpc', ...serverModules, ...modulesThat('writes store')]);
+
+const known = onceInCode<string, ReadonlySet<Backing>>();
+
+export function backingOf(code: Code, call: Asked, hops = depth): ReadonlySet<Backing> {
+  // A name without a module means something else in each module.
+  const within = call.calls.includes('.') ? '' : call.within;
+  return known(code, `${within} ${call.calls}/${call.arity} ${hops}`, () => {
+    const own = backingOfLibrary(code, call);
+    if (own) return new Set(own);
+    const callees = hops > 0 ? calleesOf(code, call) : [];
+    if (callees.length === 0) return new Set(['unknown']);
+    return new Set(callees.flatMap(({ steps }) => steps.flatMap((step) => [...backingOf(code, step, hops - 1)])));
+  });
+}
+
+function backingOfLibrary(code: Code, call: Asked): readonly Backing[] | undefined {
+  const { module, name } = splitName(call.calls);
+  if (/^(?:File|:file|Process)$/.test(module)) return module !== 'Process' || name === 'put' ? ['private'] : [];
+  if (privateModules.has(module) || module === 'GenServer.State') return [];
+  if (/^(?::ets|:dets|:persistent_term|:counters|:atomics)$/.test(module)) return ['table'];
+  if (keeping.has(module)) {
+    return /^(?:cast|pipeline_command)$/.test(name) ? ['cast'] : ['server'];
+  }
+  const does = libraryOf(code, call)?.does;
+  return does && (/(?:store|cache|rows)$|^asks another system$/.test(does) ? ['server'] : ['unknown']);
+}
+
+const externalStores = /Redi[sx]|:eredis|Memcache|Dynamo|[Ee]tcd|Consul|Mongo|Xandra|:erlfdb|Repo\b/;
+const external = searchFor(externalStores, (_, { calls }) => externalStores.test(calls));
+
+/** Whether the call gets to a store outside the BEAM, which nodes share whether or not they are connected. */
+export const isExternal = (code: Code, call: Spot | undefined): boolean => call !== undefined && external(code, call) !== undefined;
+
+/** Whether the call only computes a value, so that it can be repeated or run by another process. */
+export function isPureCall(code: Code, { module, name, args }: Call): boolean {
+  if (module === 'Kernel') return !/^(?:send|spawn|apply)/.test(name);
+  if (module === undefined || module === 'Process' || module === 'IO') return false;
+  return module === 'Money' || backingOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
+}

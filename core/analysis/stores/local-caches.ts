@@ -1,0 +1,373 @@
+/** Copies of rows that each node keeps for itself, and what becomes of them when a row changes. */
+
+import { collect, groupBy } from '../../elixir/facts';
+import { apart } from '../../elixir/step-budget';
+import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wordsFor } from '../../libraries/functions';
+import type { Doing } from '../../libraries/library';
+import {
+  type Answer,
+  calleesOf,
+  callersInModule,
+  callersOf,
+  does,
+  keyOf,
+  libraryCallsIn,
+  libraryOf,
+  maxFunctions,
+  type Spot,
+  schemasIn,
+  schemasNamed,
+  schemasOf,
+  stepAt,
+} from '../calls/call-graph';
+import { lifetimeOf } from '../processes/entry-points';
+import { lastPart } from '../sources/project-sources';
+import { defineCallIndex } from '../summaries/call-index';
+import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
+import type { FileSummary, Step, Summary, Term } from '../summaries/summary';
+import { isRouted } from './routed-caches';
+
+const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
+
+/** What stands in each file that changes a cache. */
+export const cacheTriggers = {
+  words: [...cacheWords, 'GenServer', 'Agent'],
+  pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)`),
+};
+
+/** A call that does something to a cache. */
+interface Touch extends Spot {
+  readonly does: Doing;
+}
+
+/** The cache that a call changes, where its name is written in the code: `Cachex :users`, `Shop.Cache`. */
+export function cacheChangedBy(code: Code, spot: Spot): string | undefined {
+  const library = libraryOf(code, stepAt(spot));
+  return library?.does === 'fills cache' || library?.does === 'clears cache' ? cacheOf(code, spot) : undefined;
+}
+
+function cacheOf(code: Code, spot: Spot): string | undefined {
+  const step = stepAt(spot);
+  const library = libraryOf(code, step);
+  if (!library?.does.endsWith('cache')) return undefined;
+  const module = splitName(step.calls).module;
+  if (library.store === undefined) return module;
+  const given = step.args[library.store];
+  const name = library.does === 'starts cache' ? (given?.options?.name ?? given?.constant) : given?.constant;
+  if (name !== undefined) return `${module} ${name}`;
+  return module === ':ets' && spot.by.behaviour === 'GenServer' ? onlyTableOf(code, spot.by.module) : undefined;
+}
+
+/** The table that a server has in its state, where it makes only one. */
+function onlyTableOf(code: Code, module: string): string | undefined {
+  const [made, other] = code.functionsNamed(`${module}.init`).flatMap(({ steps }) => steps.filter(({ calls }) => calls === ':ets.new'));
+  const name = other ? undefined : made?.args[0]?.constant;
+  return name && `:ets ${name}`;
+}
+
+interface Cache {
+  /** Every call in the project that names it. */
+  readonly touches: readonly Touch[];
+  /** A call that gives it a time after which entries go: itself, or through a function that is given its name. */
+  readonly expiring: Spot | undefined;
+}
+
+/** What a cache has of the database. To tell, the callers of all who fill it are read. */
+interface Contents extends Cache {
+  /** The functions that fill it, or read the rows for that. */
+  readonly fillers: readonly Summary[];
+  /** The functions that look into it, themselves or through another one. */
+  readonly readers: ReadonlySet<Summary>;
+  /** Those of any module that look into it, and read the rows that are put there. */
+  readonly loaders: ReadonlySet<Summary>;
+  readonly holdsRows: boolean;
+  /** Filled where a search in it found nothing: what is taken out comes back from the database. */
+  readonly refills: boolean;
+}
+
+const caches = onceForName<Cache>();
+
+const cacheNamed = (code: Code, name: string): Cache => caches(code, name, () => apart(() => findCache(code, name)));
+
+function filesNaming(code: Code, name: string) {
+  const written = name.split(' ')[1] ?? name;
+  return /^[A-Z][\w.]*$/.test(written) ? code.filesNaming(written) : code.filesWith([lastPart(written)]);
+}
+
+/** The calls in a file by the constants that they are given, as an argument or as `name:`. */
+const callsByConstant = defineCallIndex('calls by constant', ({ args }) => {
+  const given: string[] = [];
+  for (const { constant, options } of args) {
+    if (constant !== undefined) given.push(constant);
+    if (options?.name !== undefined) given.push(options.name);
+  }
+  return given;
+});
+
+const knownTouches = onceForSummary<ReadonlyMap<string | undefined, readonly Touch[]>>();
+
+/** By the name of their cache. */
+const touchesIn = (code: Code, file: FileSummary) =>
+  knownTouches(code, file, '', () => {
+    const touches = collect(libraryCallsIn(file), (spot): Touch | readonly Touch[] => {
+      const does = libraryOf(code, stepAt(spot))?.does;
+      return does?.endsWith('cache') ? { by: spot.by, at: spot.at, does } : [];
+    });
+    return groupBy(touches, (touch) => cacheOf(code, touch));
+  });
+
+function findCache(code: Code, name: string): Cache {
+  const files = filesNaming(code, name);
+  const touches = collect(files, (file) => touchesIn(code, file).get(name) ?? []);
+  const constant = name.slice(name.indexOf(' ') + 1);
+  const naming = collect(files, (file) => callsByConstant(file, constant));
+  // A time that each use renews lets nothing expire that is in use.
+  const slides = naming.some(
+    (spot) => stepAt(spot).calls === ':ets.update_element' && stepAt(spot).args[0]?.constant === constant && keepsTime(code, spot),
+  );
+  const expiring =
+    naming.find((spot) => limits(code, spot.by, `${spot.at} ${name}`, () => hasLimit(spot) || isChildSpec(code, spot, name))) ??
+    touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
+  return { touches, expiring };
+}
+
+const limits = onceForSummary<boolean>();
+
+const contents = onceForName<Contents>();
+
+export const contentsOf = (code: Code, name: string): Contents =>
+  contents(code, name, () => apart(() => findContents(code, cacheNamed(code, name))));
+
+function findContents(code: Code, { touches, expiring }: Cache): Contents {
+  const fills = touches.filter((touch) => touch.does === 'fills cache');
+  const reads = touches.filter((touch) => touch.does === 'reads cache');
+  const readers = new Set(collect(reads, (touch) => nearCallers(code, touch)));
+  // What is computed from its own entry counts something, and has at most its key from the rows of a caller.
+  const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
+  const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
+  const loading = new Set(rows.map(({ by }) => by));
+  const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ by }) => (loading.has(by) ? by : [])) : []);
+  const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((by) => readers.has(by)));
+  const fillers = [...new Set([...fills, ...rows].map(({ by }) => by))];
+  return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
+}
+
+const knownRows = onceForSummary<readonly { calls: string; by: Summary }[]>();
+
+/** The calls that read the rows which a call puts into a cache. */
+const rowsPutBy = (code: Code, fill: Spot, hops: number) =>
+  knownRows(code, fill.by, `${fill.at} ${hops}`, () =>
+    sourcesOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
+      does(code, { calls }, rowsRead, 2),
+    ),
+  );
+
+export const clauseOf = (spot: Spot): string => `${keyOf(spot.by)} ${stepAt(spot).clause}`;
+
+/** The calls, and those that lead to them, the nearest first: one for each clause. */
+export function waysTo(code: Code, spots: readonly Spot[], hops = 6, without?: ReadonlySet<string>): readonly Spot[] {
+  const ways = new Map<string, Spot>();
+  for (let left = hops, next = spots; left >= 0; left--) {
+    next = next.flatMap((spot) => {
+      const key = clauseOf(spot);
+      if (ways.has(key) || without?.has(key)) return [];
+      ways.set(key, spot);
+      return left > 0 && ways.size <= maxFunctions ? callersOf(code, spot) : [];
+    });
+  }
+  return [...ways.values()];
+}
+
+/** `cache_spec(:users, 5)`: a function that names the library without using the cache, and may make an expiry of its other arguments. */
+function isChildSpec(code: Code, spot: Spot, name: string): boolean {
+  const [library = ''] = name.split(' ');
+  const isUse = (step: Step): boolean =>
+    step.calls.startsWith(`${library}.`) && /^(?:reads|fills|clears)/.test(libraryOf(code, step)?.does ?? '');
+  return stepAt(spot).arity > 1 && calleesOf(code, stepAt(spot)).some(({ names, steps }) => names.includes(library) && !steps.some(isUse));
+}
+
+const fillsByItself = (touch: Touch): boolean => libraryFunctions.get(stepAt(touch).calls)?.onMiss === true;
+
+const knownNear = onceForSummary<readonly Summary[]>();
+
+/** The function, and those of its module that get to it in one or two calls. */
+function nearCallers(code: Code, spot: Spot): readonly Summary[] {
+  return knownNear(code, spot.by, `${stepAt(spot).clause}`, () => {
+    const callers = (each: Spot) => callersInModule(code, each);
+    const near = callers(spot);
+    return [spot, ...near, ...near.flatMap(callers)].map(({ by }) => by);
+  });
+}
+
+const changes = ({ touches }: Cache): readonly Touch[] =>
+  touches.filter((touch) => touch.does === 'fills cache' || touch.does === 'clears cache');
+
+/** From here on whoever is shown the old row calls it a bug, not a delay; milliseconds. */
+const tooLong = 3_600_000;
+
+const hasLimit = (spot: Spot): boolean =>
+  stepAt(spot).args.some(({ options }) =>
+    Object.entries(options ?? {}).some(
+      ([key, value]) => /^(?:\w+_)?ttl$|^expir|^gc_interval$/.test(key) && value !== ':infinity' && !(Number(value) >= tooLong),
+    ),
+  );
+
+const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.get(calls)?.does.endsWith(' clock') === true;
+
+const knownTimes = onceForSummary<boolean>();
+
+const keepsTime = (code: Code, spot: Spot): boolean => knownTimes(code, spot.by, `${spot.at}`, () => storesTime(code, spot));
+
+function storesTime(code: Code, spot: Spot): boolean {
+  const { module, names, steps } = spot.by;
+  const used = [...names.map((name) => `${name}.__struct__`), ...steps.map(({ calls }) => calls)];
+  if (used.some((name) => libraryFunctions.get(name)?.does === 'sets expiry')) return true;
+  const sources = stepAt(spot).args.flatMap((term) => sourcesOf(code, spot, term, 1).filter(({ by }) => by.module === module));
+  // `defp now, do: System.monotonic_time()`
+  return sources.some((each) => isClock(each) || calleesOf(code, each).some((by) => by.module === module && by.steps.some(isClock)));
+}
+
+/** Whether the cache that a call changes is known, and keeps its entries for long. */
+export function keepsEntries(code: Code, change: Spot): boolean {
+  const name = cacheOf(code, change);
+  if (name === undefined || cacheNamed(code, name).expiring) return false;
+  // What its module fills without naming it is taken for the same cache.
+  const fills = (spot: Spot): boolean => libraryOf(code, stepAt(spot))?.does === 'fills cache' && cacheOf(code, spot) === undefined;
+  return !code.functionsOf(change.by.module).some((by) => by.steps.some((_, at) => fills({ by, at }) && hasLimit({ by, at })));
+}
+
+/** Whether entries go by themselves, or other nodes see them at once. */
+export function expires(code: Code, name: string): Answer {
+  const use = code.moduleNamed(name)?.uses.find(({ module }) => usedCaches.includes(module));
+  if (use && !isLocalCache(use.module, use.options.adapter))
+    return { holds: true, because: 'Its adapter shares entries between nodes, or may do so.' };
+  if (isRouted(code, name)) return { holds: true, because: 'Its router sends each change to the node that owns the key.' };
+  const at = cacheNamed(code, name).expiring;
+  return at ? { holds: true, because: 'Entries expire.', at } : { holds: false };
+}
+
+/** Whether nothing of the database is kept in it. */
+export function holdsNoRows(code: Code, name: string): Answer {
+  return contentsOf(code, name).holdsRows ? { holds: false } : { holds: true, because: 'It stores no database results.' };
+}
+
+export const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
+
+/** The calls of whose answers a value is made, and where they stand: also in the functions that hand it in, or send it. */
+export function sourcesOf(code: Code, spot: Spot, term: Term | undefined, hops = 3): readonly { calls: string; by: Summary }[] {
+  return (term?.from ?? []).flatMap((source) => {
+    if (typeof source === 'string') return [{ calls: source, by: spot.by }];
+    return (hops > 0 ? callersOf(code, spot) : []).flatMap((caller) => {
+      const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
+      return sourcesOf(code, caller, stepAt(caller).args[isSent ? source + 1 : source], hops - 1);
+    });
+  });
+}
+
+/** Whether other nodes change it as well: on a message that each of them takes, by a remote call, or again and again. */
+export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch[]): Answer {
+  const unread = filesNaming(code, name).find(({ broken }) => broken);
+  if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
+  const cache = contentsOf(code, name);
+  for (const touch of by ?? changes(cache)) {
+    const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, touch.does, cache, new Set());
+    if (at) return { holds: true, because: 'Other nodes refresh it here.', at };
+  }
+  return { holds: false };
+}
+
+const remote: ReadonlySet<Doing> = new Set(['runs on other nodes']);
+
+function heardFrom(code: Code, spot: Spot, what: Doing, cache: Contents, seen: Set<Summary>): Spot | undefined {
+  const { by } = spot;
+  const { under, clause } = stepAt(spot);
+  if (under.some((name) => does(code, { calls: name }, remote))) return spot;
+  // What is put there because it was not there renews nothing.
+  if (what === 'fills cache' && cache.readers.has(by)) return undefined;
+  if (by.name === 'handle_info' && by.arity === 2) {
+    // A page or a channel is open where its user is.
+    const isEverywhere = lifetimeOf({ kind: 'callback', by, through: [] }) === undefined;
+    return isEverywhere && hears(code, by, by.heads[clause]?.[0], what === 'clears cache' && !cache.refills) ? spot : undefined;
+  }
+  if (seen.has(by) || seen.size > maxFunctions) return undefined;
+  seen.add(by);
+  for (const caller of callersOf(code, spot)) {
+    if (libraryOf(code, stepAt(caller))?.does === 'runs on other nodes') return caller;
+    const found = heardFrom(code, caller, what, cache, seen);
+    if (found) return found;
+  }
+  return undefined;
+}
+
+/** Whether a message comes from outside of the process, or from its own timer again and again. */
+function hears(code: Code, by: Summary, message: string | undefined, onlyClears: boolean): boolean {
+  const sent = message === undefined ? undefined : messagesToItself(code, by.module).get(message);
+  return !sent || (sent.has('repeats') && !onlyClears);
+}
+
+const ownMessages = onceForName<ReadonlyMap<string, ReadonlySet<Doing>>>();
+
+/** What the functions of a module send themselves, at once or by a timer. */
+export const messagesToItself = (code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> =>
+  ownMessages(code, module, () => sentToItself(code, module));
+
+function sentToItself(code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> {
+  const sent = new Map<string, Set<Doing>>();
+  for (const step of code.functionsOf(module).flatMap(({ steps }) => steps)) {
+    const what = libraryOf(code, step)?.does;
+    if (what !== 'sends' && what !== 'repeats') continue;
+    for (const { constant } of step.args) if (constant !== undefined) sent.set(constant, (sent.get(constant) ?? new Set()).add(what));
+  }
+  return sent;
+}
+
+const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']);
+const rowsChanged: ReadonlySet<Doing> = new Set(['changes rows']);
+
+interface Write extends Spot {
+  /** Those whose rows may be written. */
+  readonly schemas: readonly string[];
+  readonly onlyInserts: boolean;
+}
+
+const writes = onceForSummary<readonly Write[]>();
+
+/** The calls in a function that write rows, themselves or through other functions. */
+function writesIn(code: Code, by: Summary): readonly Write[] {
+  return by.steps.flatMap((step, at): Write[] => {
+    if (!does(code, step, rowsWritten, 2)) return [];
+    const called = [...schemasOf(code, step, rowsWritten)];
+    const here = called.length > 0 ? called : schemasNamed(code, by.names);
+    // `user |> change(name: name) |> Repo.update()`: the module tells what its rows are.
+    const schemas = here.length > 0 ? here : code.functionsOf(by.module).flatMap((each) => schemasNamed(code, each.names));
+    return [{ by, at, schemas, onlyInserts: !does(code, step, rowsChanged, 2) }];
+  });
+}
+
+/** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
+export function changesAlone(code: Code, name: string, change: Spot): Answer {
+  const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
+  const cached = new Set(fillers.flatMap((by) => [...schemasIn(code, by, rowsRead)]));
+  const fills = touches.some((touch) => touch.by === change.by && touch.at === change.at && touch.does === 'fills cache');
+  const seen = new Set<Summary>();
+  let spots: readonly Spot[] = [change];
+  for (let hops = 0; hops < 3; hops++) {
+    // What fills the cache after a search in it keeps what it has just read.
+    if (fills) spots = spots.filter(({ by }) => !readers.has(by) && !loaders.has(by));
+    for (const spot of spots) {
+      const at = writes(code, spot.by, '', () => writesIn(code, spot.by)).find((write) => {
+        // An entry that is new is on no other node; where they search in vain they look into the database.
+        if (write.at === spot.at || (fills && refills && write.onlyInserts)) return false;
+        if (stepAt(write).clause !== stepAt(spot).clause) return false;
+        return write.schemas.some((schema) => cached.has(schema));
+      });
+      if (at) return { holds: false, shows: 'The row is written here.', at };
+    }
+    spots = spots.flatMap((spot) => {
+      if (seen.has(spot.by)) return [];
+      seen.add(spot.by);
+      return callersOf(code, spot);
+    });
+  }
+  return { holds: true, because: 'The code that changes it writes no database row.' };
+}

@@ -1,0 +1,99 @@
+/** Reads and writes of stores that several processes or nodes share, and the pairs of them that lose updates. */
+
+import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
+import { summaryAround } from '../calls/call-graph';
+import { protectionOf } from '../processes/mutual-exclusion';
+import { plain } from '../summaries/summary';
+import {
+  branchEndsOf,
+  definitionOf,
+  dependenciesOf,
+  dependsOn,
+  inputsOf,
+  precedes,
+  reachedFrom,
+  resultsOf,
+  sameValue,
+} from '../values/data-flow';
+import { namesProcess } from '../values/name-words';
+import { originsOf } from '../values/origins';
+
+export interface StoreAccess {
+  readonly call: Call;
+  /** The table, cache, agent, …; absent where the module itself is the store. */
+  readonly store?: Expr | undefined;
+  /** Absent where the store holds one value. */
+  readonly key?: Expr | undefined;
+  /** What is stored; absent in a read. */
+  readonly value?: Expr | undefined;
+}
+
+/** A value that is read, changed and written back, while somebody else may do the same. */
+export interface LostUpdate {
+  readonly read: StoreAccess;
+  readonly write: StoreAccess & { readonly value: Expr };
+}
+
+/** The reads and writes of one kind of store. */
+export type Api = readonly StoreAccess[];
+
+/** Reads and writes of the same place in the same function, where the written value is computed from the one read and nothing guards both. */
+export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
+  const reads = groupBy(api, ({ call, value }) => (value ? undefined : functionClauseOf(file, call)));
+  return api.flatMap(({ value, ...write }) => {
+    const clause = functionClauseOf(file, write.call);
+    if (!value || !clause || !reads.has(clause) || !summaryAround(file, value)) return [];
+    const inputs = dependenciesOf(file, value);
+    const before = reads.get(clause)?.filter(({ call }) => inputs.has(call) && precedes(file, call, write.call));
+    const read = before?.find((each) => samePlace(file, each, write) && isComputedFrom(file, value, each.call));
+    const update = read && { read, write: { ...write, value } };
+    return update && !isGuarded(file, update) ? update : [];
+  });
+}
+
+/** Whether only one process at a time runs the read and the write for this key. */
+export const isGuarded = (file: FileFacts, { read, write }: LostUpdate): boolean =>
+  isOwnKey(file, write.key) || protectionOf(file, write.call) !== undefined || protectionOf(file, read.call) !== undefined;
+
+/** Whether the value is a changed form of what was read: not that again, a part of it, or a default in its place. */
+export function changesValue(file: FileFacts, value: Expr, read: Call): boolean {
+  const passesOn = (e: Expr): boolean =>
+    e.kind === 'variable' || e.kind === 'field' || branchEndsOf(e) !== undefined || (e.kind === 'binary' && e.operator === '||');
+  const ends = reachedFrom([value], (e) => (passesOn(e) ? inputsOf(file, e) : []));
+  return [...ends].some((e) => e !== read && !passesOn(e) && dependsOn(file, e, read));
+}
+
+/** Whether the value adds to or subtracts from what was read: a counter or a balance. */
+export const isSumOf = (file: FileFacts, value: Expr, read: Call): boolean =>
+  [...dependenciesOf(file, value)].some((e) => (isSum(e) || updatesWithSum(e)) && dependsOn(file, e, read));
+
+/** `Map.update!(account, :balance, &(&1 - amount))`. */
+const updatesWithSum = (e: Expr): boolean =>
+  e.kind === 'call' &&
+  /^update(?:!|_in)?$/.test(e.name) &&
+  e.args.some((fun) => fun.kind === 'fn' && fun.clauses.some(({ body }) => isSum(body)));
+
+const isSum = (e: Expr): boolean =>
+  e.kind === 'binary'
+    ? /^[-+]$/.test(e.operator)
+    : e.kind === 'call' && /^(?:add|sub|subtract|[-+])!?$/.test(e.name) && (plain.has(e.module ?? '') || e.module === 'Money');
+
+function samePlace(file: FileFacts, a: StoreAccess, b: StoreAccess): boolean {
+  return sameOrAbsent(file, a.store, b.store) && sameOrAbsent(file, a.key, b.key);
+}
+
+export function sameOrAbsent(file: FileFacts, a: Expr | undefined, b: Expr | undefined): boolean {
+  return a && b ? sameValue(file, a, b) : a === b;
+}
+
+/** Something that depends on what was read, and is not just that again, is the value. */
+function isComputedFrom(file: FileFacts, value: Expr, read: Call): boolean {
+  return resultsOf(definitionOf(file, value)).some((result) => result !== read && dependsOn(file, result, read));
+}
+
+/** Whether each process writes under a key of its own: the key is, or holds, a pid of the caller. */
+export function isOwnKey(file: FileFacts, key: Expr | undefined): boolean {
+  if (!key) return false;
+  return originsOf(file, key).some((o) => o.kind === 'self') || (key.kind === 'variable' && namesProcess(key.name));
+}

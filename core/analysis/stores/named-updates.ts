@@ -1,0 +1,150 @@
+/** Lost updates through stores that no library describes: a write whose value is computed from a read of the same module and arguments. */
+
+import { collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { libraryFunctionOf } from '../../libraries/functions';
+import type { Code } from '../summaries/project-code';
+import { plain } from '../summaries/summary';
+import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
+import { wordsIn } from '../values/name-words';
+import { originsOf } from '../values/origins';
+import { isArgumentOf, onlyClauseOf } from './agent-updates';
+import { backingOf } from './backing';
+import { changesValue, isGuarded, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
+import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './operations';
+
+export interface NamedUpdate extends LostUpdate {
+  readonly reading: Operation;
+  readonly writing: Operation;
+  /** The arguments of the write before the value. */
+  readonly place: readonly Expr[];
+}
+
+export const isNamed = (update: LostUpdate): update is NamedUpdate => 'writing' in update;
+
+export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[] {
+  return collect(
+    collect([...file.calls.values()], (calls) => calls),
+    (call) => {
+      if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
+      const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
+      if (writes.length === 0 || (call.args[0] && isRebound(file, call, call.args[0]))) return [];
+      const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
+      return update && !isGuarded(file, update) ? update : [];
+    },
+  );
+}
+
+function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] {
+  // The row of a table holds its key.
+  const row = /^:d?ets$/.test(writing.module) ? writing.args[1] : undefined;
+  const args = row?.kind === 'tuple' ? [...writing.args.slice(0, 1), ...row.items] : writing.args;
+  return args.flatMap((given, at) => {
+    const value = writtenValue(file, given);
+    const place = args.slice(0, at);
+    const reads = [...(value ? dependenciesOf(file, value) : [])].flatMap((e) => (e.kind === 'call' ? operationsOf(file, e) : []));
+    return reads.flatMap((reading) => {
+      if (!value || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
+      // Another argument that comes from the read is an expected value or version: a compare-and-set.
+      if (!row && args.some((other) => other !== given && dependsOn(file, other, reading.call))) return [];
+      if (!changesValue(file, value, reading.call) || !isSameThing(reading, writing, isSumOf(file, value, reading.call))) return [];
+      // In `Counter.set(pid, n)` the process is the store, not a key of its own.
+      const isServer = place.length === 1 && place[0]?.kind === 'variable' && place[0].name === 'pid';
+      const store = writing.target ?? (place.length > 1 || isServer ? place[0] : undefined);
+      const key = isServer ? undefined : (place.at(-1) ?? keyOfRecord(reading));
+      return { read: { call: reading.call, store, key }, write: { call: writing.call, store, key, value }, reading, writing, place };
+    });
+  });
+}
+
+const keyOfRecord = ({ via, args }: Operation): Expr | undefined => (via === 'function' ? args[0] : undefined);
+
+/** A function that uses its argument is an atomic update, and has no value to overwrite with. */
+function writtenValue(file: FileFacts, given: Expr): Expr | undefined {
+  const clause = onlyClauseOf(given);
+  if (!clause) return given.kind === 'fn' ? undefined : given;
+  return [...descendants(clause.body)].some((e) => isArgumentOf(file, e, clause)) ? undefined : clause.body;
+}
+
+const isSameStore = (file: FileFacts, a: Operation, b: Operation): boolean =>
+  a.via === b.via && a.module === b.module && sameOrAbsent(file, a.target, b.target);
+
+/** The read may have a default or options after the key, and a record that is saved whole carries its key. */
+function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, place: readonly Expr[], value: Expr): boolean {
+  if (via === 'raft' && name === 'query') return true;
+  if (!place.every((key, at) => sameOrAbsent(file, key, args[at]))) return false;
+  const [extra, ...more] = args.slice(place.length);
+  if (!extra) return true;
+  if (more.length > 0) return false;
+  if (place.length > 0)
+    return !/^(?:variable|field|string)$/.test(extra.kind) || (extra.kind === 'variable' && /default|opt/.test(extra.name));
+  const record = definitionOf(file, value);
+  const changed =
+    record.kind === 'map'
+      ? record.base
+      : record.kind === 'call' && plain.has(record.module ?? '') && /^(?:put|update)/.test(record.name)
+        ? record.args[0]
+        : undefined;
+  return changed !== undefined && dependsOn(file, changed, call) && isSumOf(file, value, call);
+}
+
+/** `get_balance` or `balance` goes with `set_balance`. Other names need a sum, and so does `update`, which may change other fields only. */
+function isSameThing(reading: Operation, writing: Operation, isSum: boolean): boolean {
+  const [read, written] = [nounOfRead(reading.name), nounOfWrite(writing.name)];
+  if (nounOfWrite(reading.name) !== undefined || (writing.name.startsWith('update') && !isSum)) return false;
+  if (/(?:^|_)(?:if|new|unless|cas|version)(?:_|$)/.test(written ?? '')) return false;
+  return (read ?? reading.name) === written || (isSum && (read === '' || written === ''));
+}
+
+/** Whether other processes see the write. */
+function isShared(code: Code, file: FileFacts, { reading, writing, place, write }: NamedUpdate): boolean {
+  const { via, module, call } = writing;
+  if (via !== 'function') return true;
+  const isSum = isSumOf(file, write.value, reading.call);
+  // Settings are merged at start, by one process.
+  if (/^(?:Application|:application)$/.test(module)) return isSum;
+  const steps = code.functionsNamed(`${call.module}.${call.name}`).flatMap((callee) => callee.steps);
+  if (!isSum && steps.some(({ calls }) => /^(?:Application\.put|:application\.set)_env$/.test(calls))) return false;
+  const [first] = place;
+  if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
+  const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
+  const isHandedIn = write.store !== undefined && originsOf(file, write.store).some((o) => o.kind === 'parameter' || o.kind === 'field');
+  if (backing.has('server') || backing.has('cast')) return !isPassedAround(first, module);
+  // A table that is handed in mostly belongs to the process that hands it in.
+  if (backing.has('table')) return !isHandedIn && !isPassedAround(first, module);
+  if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
+  // What Erlang's libraries keep without a row that describes it belongs to a process or is a setting.
+  if (module.startsWith(':') || (!first && !isSum && !storeNames.test(module) && nounOfWrite(writing.name) !== '')) return false;
+  if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, call)) return true;
+  if (isPassedAround(first, module) || isConsumed(file, call)) return false;
+  return storeNames.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
+}
+
+const storeNames = /(?:Store|Storage|Cache|KV|Kv|DB|Redis|Server|Backend|Client)$|store|storage|cache|backend/;
+
+/** `cache = Cache.put(cache, key, value)`: a data structure, whose new version is the result. */
+function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
+  const parent = parentOf(file, call);
+  if (parent?.kind === 'pair') return container.kind === 'field';
+  if (parent?.kind !== 'match' && parent?.kind !== 'arrow') return false;
+  const name = container.kind === 'variable' || container.kind === 'field' ? container.name : undefined;
+  return [...descendants(parent.pattern)].some((e) => e.kind === 'variable' && e.name === name);
+}
+
+/** `conn`, `socket`, or the `vector` of `Vector`. */
+function isPassedAround(first: Expr | undefined, module: string): boolean {
+  if (first?.kind !== 'variable') return false;
+  if (/(?:^|_)(?:conn|socket|changeset|state|acc|ctx|context|opts|map)$/.test(first.name)) return !storeNames.test(module);
+  return first.name === wordsIn(module).at(-1) && !storeNames.test(module) && !/^(?:counter|account|wallet)$/.test(first.name);
+}
+
+/** Its result is dropped, or matched against `:ok`. */
+function isCalledForEffect(file: FileFacts, call: Call): boolean {
+  const parent = parentOf(file, call);
+  if (parent?.kind === 'block') return parent.body.at(-1) !== call;
+  const patterns =
+    parent?.kind === 'case' ? parent.clauses.flatMap((c) => c.patterns) : parent && 'pattern' in parent ? [parent.pattern] : [];
+  return patterns.some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok');
+}
+
+const isConsumed = (file: FileFacts, call: Call): boolean => /^(?:match|call|tuple|pair|list)$/.test(parentOf(file, call)?.kind ?? '');

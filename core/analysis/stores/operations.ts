@@ -1,0 +1,99 @@
+/** Calls that are named like a read or a write of a store, made directly, as a message to a server, or on another node. */
+
+import { type FileFacts, textOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr } from '../../elixir/ir';
+import { libraryFunctionOf, libraryModuleOf, servers } from '../../libraries/functions';
+import { libraries } from '../../libraries/index';
+import { parameterOf, plain } from '../summaries/summary';
+import { clausesCalledBy, definitionOf } from '../values/data-flow';
+
+export interface Operation {
+  readonly call: Call;
+  /** `function`: `Store.put(k, v)`; `message`: `GenServer.call(s, {:put, k, v})`; `rpc`: `:rpc.call(n, Store, :put, [k, v])`; `raft`: a command of `:ra`. */
+  readonly via: 'function' | 'message' | 'rpc' | 'raft';
+  /** The module as it is resolved, or else as it is written (`@store`); empty for a message and for an unknown import. */
+  readonly module: string;
+  /** The server or node that is asked. */
+  readonly target?: Expr | undefined;
+  /** The function, or the tag of the message, without `!`. */
+  readonly name: string;
+  readonly args: readonly Expr[];
+  /** `call` is of a function of this file that does nothing but the operation. */
+  readonly isWrapped?: true;
+}
+
+export const readVerbs = 'get|fetch|read|load|lookup|find|retrieve|current|value|peek|query';
+export const writeVerbs = 'put|set|write|store|save|insert|upsert|persist|update|replace';
+
+const reading = new RegExp(`^(?:${readVerbs})(?:_(\\w+))?$`);
+const writing = new RegExp(`^(?:${writeVerbs})(?:_(\\w+))?$`);
+
+/** What a read is of: `balance` for `get_balance`, empty for `get`, undefined for a name that is no read. */
+export const nounOfRead = (name: string): string | undefined => nounOf(reading, name);
+export const nounOfWrite = (name: string): string | undefined => nounOf(writing, name);
+
+function nounOf(verbs: RegExp, name: string): string | undefined {
+  const match = verbs.exec(name);
+  return match ? (match[1] ?? '') : undefined;
+}
+
+/** Values that are passed around, and what belongs to one process. */
+export const privateModules: ReadonlySet<string> = new Set([
+  ...plain,
+  ...'Process File Module Macro Code System'.split(' '),
+  ...':erlang :maps :lists :array :queue :dict :orddict :proplists :gb_trees :gb_sets :sets :binary :file :io :digraph'.split(' '),
+]);
+
+/** Stores that have rules of their own. */
+const judgedElsewhere = new Set(['Agent', ...libraries.flatMap(({ storesWithOwnRule = [] }) => storesWithOwnRule)]);
+
+export const serverModules = [...servers, ':gen_statem'];
+
+/** What the call is by its own name, and what a function of the file that only passes its arguments on stands for. */
+export function operationsOf(file: FileFacts, call: Call): readonly Operation[] {
+  const [clause, other] = clausesCalledBy(file, call);
+  const body = other ? undefined : clause?.body;
+  const inner = body?.kind === 'binary' && body.operator === '||' ? body.left : body;
+  const wrapped = inner?.kind === 'call' ? operationOf(file, inner) : undefined;
+  const given = (e: Expr): Expr => call.args[parameterOf(file, e) ?? -1] ?? e;
+  const unwrapped = wrapped && {
+    ...wrapped,
+    call,
+    target: wrapped.target && given(wrapped.target),
+    args: wrapped.args.map(given),
+    isWrapped: true as const,
+  };
+  return [operationOf(file, call), unwrapped].filter((operation) => operation !== undefined);
+}
+
+function operationOf(file: FileFacts, call: Call): Operation | undefined {
+  const [target, second, third, fourth] = call.args;
+  const { does, raft } = libraryFunctionOf(call) ?? {};
+  if (serverModules.includes(call.module ?? '') && /^(?:call|cast)$/.test(call.name)) {
+    return second && messageOf(file, call, 'message', second);
+  }
+  if (raft) {
+    if (call.name.endsWith('_query')) return { call, via: 'raft', module: '', target, name: 'query', args: [] };
+    return call.name.endsWith('_command') && second ? messageOf(file, call, 'raft', second) : undefined;
+  }
+  if (does === 'runs on other nodes') {
+    const args = fourth && definitionOf(file, fourth);
+    if (!second || third?.kind !== 'atom' || args?.kind !== 'list' || args.tail) return undefined;
+    const named = definitionOf(file, second);
+    const module = named.kind === 'alias' ? named.name : textOf(file, named.range);
+    if (module === 'GenServer' && args.items[1]) return messageOf(file, call, 'rpc', args.items[1]);
+    return { call, via: 'rpc', module, target, name: withoutBang(third.value), args: args.items };
+  }
+  const module = call.module ?? (call.receiver ? textOf(file, call.receiver.range) : '');
+  if (privateModules.has(module) || judgedElsewhere.has(libraryModuleOf(module))) return undefined;
+  return { call, via: 'function', module, name: withoutBang(call.name), args: call.args };
+}
+
+const withoutBang = (name: string): string => name.replace(/!$/, '');
+
+function messageOf(file: FileFacts, call: Call, via: Operation['via'], given: Expr): Operation | undefined {
+  const message = definitionOf(file, given);
+  const name = atomOrTagOf(message);
+  const args = message.kind === 'tuple' ? message.items.slice(1) : [];
+  return name === undefined ? undefined : { call, via, module: '', target: call.args[0], name, args };
+}

@@ -1,0 +1,36 @@
+/** Cachex caches that route each key to one owner node, so that a change on any node applies to all. */
+
+import { collect, type FileFacts, textOf } from '../../elixir/facts';
+import { type Expr, isAtom } from '../../elixir/ir';
+import { cacheStart } from '../../libraries/cachex';
+import type { Code } from '../summaries/project-code';
+import { evaluate } from '../values/evaluation/evaluate';
+import { keyOf, lookUp, type Value } from '../values/evaluation/value';
+
+/** `cache` is as in `Cachex :users`. A routed cache whose name is computed may be this one. */
+export function isRouted(code: Code, cache: string): boolean {
+  const [, module, name] = /^(\S+) :?(.*)/.exec(cache) ?? [];
+  if (module !== cacheStart.module) return false;
+  return code.gather([cacheStart.module, /\b(?:router|nodes):/], routedCachesIn).some((routed) => (routed.name ?? name) === name);
+}
+
+function routedCachesIn(file: FileFacts): readonly { readonly name: string | undefined }[] {
+  return collect(file.exprs, (e) => {
+    const args = startArguments(e).map((arg) => evaluate(file, arg));
+    // `{Cachex, [:users, [router: …]]}` has the arguments in a list.
+    const values = args.flatMap((arg) => (arg.kind === 'list' ? [arg, ...arg.items] : arg));
+    const option = (key: string): Value | undefined => values.flatMap((value) => lookUp(value, key) ?? [])[0];
+    const router = option('router');
+    const isLocal = router !== undefined && /^(?:router\(\s*module:\s*)?[\w.]*\bLocal\b/.test(textOf(file, router.expr.range));
+    // Cachex 3 has `nodes:` instead of a router.
+    if (router ? isLocal : !option('nodes')) return [];
+    const name = option('name') ?? values.find(({ kind }) => kind !== 'list');
+    return { name: name && keyOf(name) };
+  });
+}
+
+function startArguments(e: Expr): readonly Expr[] {
+  if (e.kind === 'call') return e.module === cacheStart.module && cacheStart.functions.includes(e.name) ? e.args : [];
+  const [module, ...rest] = e.kind === 'tuple' ? e.items : [];
+  return module?.kind === 'alias' && module.name === cacheStart.module ? rest.slice(isAtom(rest[0], 'start_link') ? 1 : 0) : [];
+}

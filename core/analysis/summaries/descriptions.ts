@@ -1,0 +1,42 @@
+/** What a rule needs of one module or function and no summary says. Each file describes its own, as plain data. */
+
+import { type FileFacts, type FunctionDef, findModule, type ModuleDef } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import { sourceOf } from '../sources/project-sources';
+import type { Code, Find } from './project-code';
+
+export interface Callee {
+  readonly module: string | undefined;
+  readonly name: string;
+  readonly arity: number;
+}
+
+export const calleeOf = ({ module, name, args }: Call): Callee => ({ module, name, arity: args.length });
+
+export interface Description<Data> extends Callee {
+  readonly minArity: number;
+  readonly data: Data;
+}
+
+export function perModule<Data>(file: FileFacts, describe: (module: ModuleDef) => Data): readonly Description<Data>[] {
+  return file.modules.map((module) => ({ module: module.name, name: '', arity: 0, minArity: 0, data: describe(module) }));
+}
+
+export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) => Data): readonly Description<Data>[] {
+  return file.modules
+    .flatMap(({ functions }) => functions)
+    .map((def) => ({ module: def.module.name, name: def.name, arity: def.arity, minArity: def.minArity, data: describe(def) }));
+}
+
+/** What `find` says of a module or function. A module of the asking file wins over another of that name. */
+export function described<Data>(
+  from: FileFacts,
+  code: Code | undefined,
+  what: Callee | string | undefined,
+  find: Find<Description<Data>>,
+): Data | undefined {
+  const { module, name, arity } = typeof what === 'object' ? what : { module: what, name: '', arity: 0 };
+  if (module === undefined) return undefined;
+  const all = findModule(from, module) ? sourceOf(from).derived(find) : code?.gatherAt(module, find);
+  return all?.find((each) => each.name === name && each.module === module && each.minArity <= arity && arity <= each.arity)?.data;
+}

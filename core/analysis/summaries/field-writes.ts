@@ -1,0 +1,84 @@
+/** Where the fields of structs, of maps and of a process's state are set. */
+
+import { collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { children } from '../../elixir/ir';
+import { step } from '../../elixir/step-budget';
+import { functionsThat, namesOf } from '../../libraries/functions';
+import type { Code } from './project-code';
+
+/** Where a field of the module's process state (or of maps it builds) is set, by name: `%{s | f: v}`, `Map.put`, struct literals, `assign`. */
+export function fieldWrites(file: FileFacts, within: Expr, name: string): readonly Expr[] {
+  const module = moduleOf(file, within);
+  return module ? fieldWritesIn(file, module, name) : [];
+}
+
+/** Where a field is set in a module of the file. */
+export function fieldWritesIn(file: FileFacts, module: ModuleDef, name: string): readonly Expr[] {
+  return writesIn(module, file).get(name) ?? [];
+}
+
+/** The modules of the project that set a field of this name. */
+export const writersOf = (code: Code, name: string) => code.gather([name], fieldsSetIn).filter(({ fields }) => fields.includes(name));
+
+const fieldsSetIn = (file: FileFacts) =>
+  file.modules.map((module) => ({ module: module.name, fields: [...collectWrites(file, module).keys()] }));
+
+const writesIn = onceFor((module: ModuleDef, file: FileFacts) => collectWrites(file, module));
+const putting: ReadonlySet<string> = new Set([
+  'Map.put',
+  'Map.replace',
+  'Map.replace!',
+  'Map.put_new',
+  'Keyword.put',
+  ...functionsThat('sets field'),
+]);
+
+const imported = namesOf(functionsThat('sets field'));
+
+function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> {
+  const found = new Map<string, Expr[]>();
+  const add = (name: string, value: Expr): void => {
+    const list = found.get(name);
+    if (list) list.push(value);
+    else found.set(name, [value]);
+  };
+  const patterns = patternIds(file);
+  for (const e of exprsIn(file, module)) {
+    if ((e.kind !== 'map' && e.kind !== 'call') || patterns.has(e.id)) continue;
+    if (e.kind === 'map') for (const pair of e.pairs) if (pair.key.kind === 'atom') add(pair.key.value, pair.value);
+    if (e.kind !== 'call') continue;
+    const [, key, value] = e.args;
+    const callName = `${e.module}.${e.name}`;
+    const assigns = e.local && imported.includes(e.name);
+    if ((putting.has(callName) || assigns) && key?.kind === 'atom' && value) add(key.value, value);
+    else if (assigns && key?.kind === 'list')
+      for (const pair of key.items) if (pair.kind === 'pair' && pair.key.kind === 'atom') add(pair.key.value, pair.value);
+    if (callName === 'Kernel.put_in' && e.args.length === 2) {
+      const target = e.args[0];
+      if (target?.kind === 'field' && key) add(target.name, key);
+    }
+    if (callName === 'Kernel.struct' || callName === 'Kernel.struct!') {
+      for (const pair of e.args[1]?.kind === 'list' ? e.args[1].items : []) {
+        if (pair.kind === 'pair' && pair.key.kind === 'atom') add(pair.key.value, pair.value);
+      }
+    }
+  }
+  return found;
+}
+
+/** Ids of every expression that is a pattern or part of one. */
+export const patternIds = onceFor((file: FileFacts): ReadonlySet<number> => {
+  const pending = collect(file.exprs, (e) => {
+    if (e.kind === 'match' || e.kind === 'arrow') return e.pattern;
+    return e.kind === 'clause' && parentOf(file, e)?.kind !== 'cond' ? e.patterns : [];
+  });
+  const ids = new Set<number>();
+  for (const e of pending) {
+    step();
+    // What is pinned is read.
+    if (!ids.has(e.id) && e.kind !== 'unary') for (const part of children(e)) pending.push(part);
+    ids.add(e.id);
+  }
+  return ids;
+});

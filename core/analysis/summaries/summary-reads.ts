@@ -1,0 +1,107 @@
+/** A summary is read in parts, so that an edit to one function, or code that only moves, leaves alone those who read other parts. */
+
+import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
+import { unrecorded } from '../../incremental/reads';
+import { defineQuestion, wholeText } from '../sources/file-queries';
+import { type SourceFile, sourceOf } from '../sources/project-sources';
+import { lastGoodSummary } from './last-good-summary';
+import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
+
+const fullName = ({ module, name }: Summary): string => `${module}.${name}`;
+
+/** The summary, whose places note that they are read. */
+const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): FileSummary => {
+  if (!note) return summary;
+  const functions = summary.functions.map((by): Summary => {
+    const noted = (): Summary['places'] => {
+      note(placesOfFunction, fullName(by));
+      return by.places;
+    };
+    const places = {
+      get name() {
+        return noted().name;
+      },
+      get steps() {
+        return noted().steps;
+      },
+    };
+    return { ...by, places };
+  });
+  return { ...summary, functions };
+});
+
+/** Notes no read: the caller does. */
+export const partsIn = onceFor((source: SourceFile) => {
+  const summary = withNotedPlaces(
+    unrecorded(() => lastGoodSummary(source)),
+    source,
+  );
+  return { summary, byName: groupBy(summary.functions, fullName) };
+});
+
+const called = (source: SourceFile, name: string): readonly Summary[] => partsIn(source).byName.get(name) ?? [];
+const ofModule = (source: SourceFile, name: string): readonly Summary[] =>
+  partsIn(source).summary.functions.filter(({ module }) => module === name);
+const moduleCalled = (source: SourceFile, name: string): ModuleSummary | undefined =>
+  partsIn(source).summary.modules.find((each) => each.name === name);
+export const withoutPlaces = (functions: readonly Summary[]) => functions.map(({ places: _, ...rest }) => rest);
+
+const placesOfFunction = defineQuestion('places', (source, name) => called(source, name).map(({ places }) => places));
+const oneFunction = defineQuestion('function', (source, name) => withoutPlaces(called(source, name)));
+const moduleFunctions = defineQuestion('functions of a module', (source, name) => withoutPlaces(ofModule(source, name)));
+const allFunctions = defineQuestion('functions', (source) => withoutPlaces(partsIn(source).summary.functions));
+const oneModule = defineQuestion('module', moduleCalled);
+const allModules = defineQuestion('modules', (source) => [partsIn(source).summary.modules, partsIn(source).summary.broken]);
+
+/** The functions `Module.function` of a file: one, or several with different arities. */
+export function functionsCalled(source: SourceFile, name: string): readonly Summary[] {
+  source.note?.(oneFunction, name);
+  return called(source, name);
+}
+
+export function functionsOfModule(source: SourceFile, name: string): readonly Summary[] {
+  source.note?.(moduleFunctions, name);
+  return ofModule(source, name);
+}
+
+export function moduleIn(source: SourceFile, name: string): ModuleSummary | undefined {
+  source.note?.(oneModule, name);
+  return moduleCalled(source, name);
+}
+
+const owners = new WeakMap<FileSummary, SourceFile>();
+
+/** Of what `summaryIn` has returned. */
+export const sourceOfSummary = (file: FileSummary): SourceFile | undefined => owners.get(file);
+
+/** The file is parsed only if more than its path is read. */
+export const summaryIn = onceFor((source: SourceFile): FileSummary => {
+  const after = (question: typeof allModules): FileSummary => {
+    source.note?.(question);
+    return partsIn(source).summary;
+  };
+  const summary = {
+    path: source.path,
+    get functions() {
+      return after(allFunctions).functions;
+    },
+    get modules() {
+      return after(allModules).modules;
+    },
+    get broken() {
+      return after(allModules).broken;
+    },
+  };
+  owners.set(summary, source);
+  return summary;
+});
+
+/** The summary of the file that is looked at, as it is now: also where it does not parse. */
+export function summaryOf(file: FileFacts): FileSummary {
+  const source = sourceOf(file);
+  source.note?.(wholeText);
+  return withNotedPlaces(
+    unrecorded(() => source.derived(summarise)),
+    source,
+  );
+}

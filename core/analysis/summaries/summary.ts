@@ -1,0 +1,394 @@
+/** What each function of a file does, as plain data: whom it calls, with what, and under what. Made once from the IR, which it does not hold. */
+
+import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
+import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
+import { apart, OutOfSteps } from '../../elixir/step-budget';
+import { knownBehaviours, libraryModuleOf, splitName } from '../../libraries/functions';
+import { libraries } from '../../libraries/index';
+import type { Range } from '../../text/positions';
+import { bindingOf, boundTo } from '../values/bindings';
+import { definitionOf, inputsOf, resultsOf } from '../values/data-flow';
+import { constantOf, evaluate, numberOf } from '../values/evaluation/evaluate';
+import type { Value } from '../values/evaluation/value';
+import { guardsNothing } from '../values/lock-arguments';
+import { mayMatch } from '../values/pattern-matching';
+import { stateNamed } from '../values/process-state';
+
+export interface FileSummary {
+  readonly path: string;
+  readonly functions: readonly Summary[];
+  readonly modules: readonly ModuleSummary[];
+  /** It does not parse in full, or is too complex: functions and calls may be missing. */
+  readonly broken: boolean;
+}
+
+export interface ModuleSummary {
+  readonly name: string;
+  readonly behaviours: readonly string[];
+  readonly imports: ModuleDef['imports'];
+  readonly inherited: ModuleDef['inherited'];
+  /** Its fields are rows of a database. */
+  readonly schema: boolean;
+  /** Any of its functions may be called by a module that it uses or whose behaviour it has. */
+  readonly hasUnknownCallbacks: boolean;
+  /** `use Module`, with its options where they are constants. */
+  readonly uses: readonly { readonly module: string; readonly options: Options }[];
+}
+
+export interface Summary {
+  readonly path: string;
+  readonly module: string;
+  readonly name: string;
+  readonly arity: number;
+  readonly minArity: number;
+  readonly isPrivate: boolean;
+  /** `GenServer.handle_info/2`. */
+  readonly callback?: string;
+  /** Whose callback it is, or counts as. */
+  readonly behaviour?: string;
+  /** What each parameter of each clause begins with: `:refresh`, or `:DOWN` of `{:DOWN, ref, …}`; undefined where it may be anything. */
+  readonly heads: readonly (readonly (string | undefined)[])[];
+  /** In the order of the text. */
+  readonly steps: readonly Step[];
+  /** Modules that it names, where it calls them or otherwise. */
+  readonly names: readonly string[];
+  /** What it answers, where that is always the same. */
+  readonly answer?: Term;
+  /** Where its name stands, and each of `steps`: apart, so that code which only moves changes nothing else. */
+  readonly places: { readonly name: Range; readonly steps: readonly Range[] };
+}
+
+/** A call that the function makes. */
+export interface Step {
+  /** `Cachex.del`, `Shop.Tenants.update`. */
+  readonly calls: string;
+  readonly arity: number;
+  readonly args: readonly Term[];
+  /** What runs it, outermost first: the functions that are given the code in which it stands, and of a `try` `catch` if it takes exits, `rescue` if errors. */
+  readonly under: readonly string[];
+  /** A lock that lets everybody in, or a transaction that is none. Nothing counts as under it. */
+  readonly inVain?: boolean | undefined;
+  /** The module in which it stands: that says what a name without a module means. */
+  readonly within?: string;
+  /** Index of the clause in which it stands. */
+  readonly clause: number;
+}
+
+/** A call in a function of the project. */
+export interface Spot {
+  readonly by: Summary;
+  /** Index of the step in `by`. */
+  readonly at: number;
+}
+
+/** A value, as far as it can be said without the code around it. */
+export interface Term {
+  /** An atom, a module, a number or a text; of a tuple its first element. */
+  readonly constant?: string;
+  /** The index of the parameter that it is. */
+  readonly parameter?: number;
+  /** A text of which some is only known when it runs, with `*` there; `{0}` is the first parameter, `{id}` the `id` of something: `room:{id}:*`. */
+  readonly template?: string;
+  /** Of a tuple: how many items it has, and the parameter that is the first. */
+  readonly size?: number;
+  readonly first?: number;
+  /** The parameters and the answers of functions that it is made of. */
+  readonly from: readonly (number | string)[];
+  /** The function of another module whose answer it is, and the module of a struct that is written out. */
+  readonly answerOf?: string;
+  readonly struct?: string;
+  /** Of a keyword list. */
+  readonly options?: Options;
+  /** It names something by its id and says nothing else about it: `{:changed, user.id}`. */
+  readonly onlyNames?: boolean;
+}
+
+/** Constants by key; undefined for another value. */
+export type Options = Readonly<Record<string, string | undefined>>;
+
+export function summarise(file: FileFacts): FileSummary {
+  try {
+    return apart(() => ({
+      path: file.path,
+      broken: file.broken,
+      modules: file.modules.map(({ name, schema, uses, behaviours, imports, inherited }) => ({
+        name,
+        behaviours,
+        schema,
+        imports,
+        inherited,
+        hasUnknownCallbacks: [...uses.map(({ module }) => module), ...behaviours].some((module) => !knownBehaviours.has(module)),
+        uses: uses.map(({ module, options }) => ({ module, options: optionsOf(file, options) })),
+      })),
+      functions: [
+        ...file.modules.flatMap((module) => module.functions.filter(isFunction).map((def) => ofFunction(file, module, def))),
+        ofScript(file),
+      ],
+    }));
+  } catch (error) {
+    if (error instanceof OutOfSteps) return { path: file.path, broken: true, modules: [], functions: [] };
+    throw error;
+  }
+}
+
+const isFunction = ({ kind }: FunctionDef): boolean => kind === 'def' || kind === 'defp' || kind === 'defdelegate';
+
+function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summary {
+  const steps: Step[] = [];
+  const names = new Set<string>();
+  const ranges: Range[] = [];
+  for (const [clause, { clause: code }] of def.clauses.entries()) {
+    const add = ({ calls, arity, args, under, inVain }: Omit<Step, 'clause'>, range: Range): void => {
+      steps.push({ calls, arity, args, under, inVain, clause, within: module.name });
+      ranges.push(range);
+    };
+    walk(file, code.body, [], add);
+    for (const e of exprsIn(file, def.clauses[clause] as FunctionClause)) {
+      const name = e.kind === 'alias' ? e.name : e.kind === 'call' ? e.module : undefined;
+      if (name !== undefined && !plain.has(name) && /^[A-Z]/.test(name)) names.add(name);
+    }
+  }
+  const [result, ...others] = collect(def.clauses, ({ clause }) => resultsOf(clause.body));
+  const behaviour = def.clauses.map(behaviourOf).find((each) => each !== undefined);
+  const answer = result && others.length === 0 ? termOf(file, result) : undefined;
+  return {
+    path: file.path,
+    module: module.name,
+    name: def.name,
+    arity: def.arity,
+    minArity: def.minArity,
+    isPrivate: def.kind === 'defp',
+    ...(def.callback !== undefined && { callback: def.callback }),
+    ...(behaviour !== undefined && { behaviour }),
+    heads: def.clauses.map(({ clause }) => clause.patterns.map(headOf)),
+    steps,
+    names: [...names],
+    ...(answer && (answer.constant ?? answer.template) !== undefined && { answer }),
+    // Copies, so that no rule can rely on identity: the file may be parsed again.
+    places: { name: { ...def.nameRange }, steps: ranges.map(({ start, end }) => ({ start, end })) },
+  };
+}
+
+function behaviourOf({ def, clause }: FunctionClause): string | undefined {
+  const byArity = def.module.behaviours.find((name) => def.kind === 'def' && knownBehaviours.get(name)?.anyOfArity === def.arity);
+  return byArity ?? (def.callback && splitName(def.callback).module) ?? clause.patterns.map(behaviourTaking).find(Boolean);
+}
+
+/** The behaviour whose callbacks are known by such a parameter: `conn`. */
+export function behaviourTaking(pattern: Expr | undefined): string | undefined {
+  if (pattern?.kind === 'match') return behaviourTaking(pattern.pattern) ?? behaviourTaking(pattern.value);
+  const named = pattern?.kind === 'map' ? pattern.struct : pattern;
+  return named?.kind === 'alias' || named?.kind === 'variable' ? byParameter.get(named.name) : undefined;
+}
+
+const byParameter = new Map([...knownBehaviours].flatMap(([name, { takes }]) => Object.values(takes ?? {}).map((each) => [each, name])));
+
+/** What the file does outside of its functions, as one without a name: in a script, and in `get "/stock" do … end` of a router. */
+function ofScript(file: FileFacts): Summary {
+  const steps: Step[] = [];
+  const ranges: Range[] = [];
+  for (const code of [file.script, ...file.modules.flatMap(({ body }) => body)]) {
+    walk(file, code, [], (step, range) => {
+      steps.push({ ...step, clause: 0 });
+      ranges.push(range);
+    });
+  }
+  const name = { start: 0, end: 0 };
+  const places = { name, steps: ranges };
+  return { path: file.path, module: '', name: '', arity: 0, minArity: 0, isPrivate: true, heads: [[]], steps, names: [], places };
+}
+
+/** Modules whose functions do nothing that a rule asks for but to run the functions that they are given. */
+export const plain: ReadonlySet<string> = new Set([
+  ...'Access Atom Base Date DateTime Enum Float Integer IO Kernel Keyword List Logger Map MapSet NaiveDateTime'.split(' '),
+  ...'Path Range Regex Stream String Time Tuple URI'.split(' '),
+  ...libraries.flatMap(({ pureModules = [] }) => pureModules),
+]);
+
+/** `App.Store.get`; `repo.get` of a variable, `endpoint.subscribe` of `socket.endpoint`, and `?.get` of what has no name. */
+function nameOf({ module, receiver, name }: Call): string {
+  if (module !== undefined) return `${module}.${name}`;
+  if (!receiver) return name;
+  const isNamed = receiver.kind === 'variable' || (receiver.kind === 'field' && libraryModuleOf(receiver.name) !== receiver.name);
+  return `${isNamed ? receiver.name : '?'}.${name}`;
+}
+
+type Add = (step: Omit<Step, 'clause'>, range: Range) => void;
+
+function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): void {
+  switch (e.kind) {
+    case 'atom':
+    case 'alias':
+    case 'variable':
+      return;
+    case 'pair':
+      walk(file, e.key, under, add);
+      walk(file, e.value, under, add);
+      return;
+    case 'call': {
+      const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
+      if (e.receiver) walk(file, e.receiver, under, add);
+      const inVain = guardsNothing(file, e);
+      const name = isPlain ? '' : nameOf(e);
+      const inside = isPlain || inVain ? under : [...under, name];
+      for (const arg of e.args) {
+        if (arg.kind === 'fn') for (const clause of arg.clauses) walk(file, clause.body, inside, add);
+        else if (arg.kind === 'capture') addCapture(arg, inside, add);
+        else walk(file, arg, under, add);
+      }
+      for (const block of e.blocks ?? []) walk(file, block, inside, add);
+      const state = e.module === 'Map' ? stateNamed(file, e.args[0]) : undefined;
+      if (state !== undefined) {
+        const args = [{ constant: state, from: [] }, ...e.args.slice(1).map((arg) => termOf(file, arg))];
+        add({ calls: `GenServer.State.${e.name}`, arity: args.length, args, under }, e.callee);
+      }
+      if (isPlain) return;
+      add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under, inVain }, e.callee);
+      const given = functionGiven(e);
+      if (given) add({ ...given, args: given.args.map((arg) => termOf(file, arg)), under: inside }, e.callee);
+      return;
+    }
+    case 'capture':
+      addCapture(e, under, add);
+      return;
+    case 'tuple': {
+      // A child specification: `{Cachex, name: :users}`.
+      const [module, options] = e.items;
+      if (module?.kind === 'alias' && options?.kind === 'list' && e.items.length === 2) {
+        add({ calls: `${module.name}.start_link`, arity: 1, args: [termOf(file, options)], under }, module.range);
+      }
+      break;
+    }
+    case 'try':
+      walk(file, e.body, [...under, ...handlersOf(e)], add);
+      for (const clause of [...e.rescue, ...e.catch, ...e.otherwise]) walk(file, clause.body, under, add);
+      if (e.after) walk(file, e.after, under, add);
+      return;
+  }
+  for (const child of children(e)) walk(file, child, under, add);
+}
+
+function handlersOf(e: Try): readonly string[] {
+  const takes = (what: string) => e.catch.some(({ patterns: [kind, reason] }) => reason && mayMatch(kind, what));
+  return [...(takes('exit') ? ['catch'] : []), ...(e.rescue.length > 0 || takes('error') ? ['rescue'] : [])];
+}
+
+function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, under: readonly string[], add: Add): void {
+  if (module !== undefined && !plain.has(module)) add({ calls: `${module}.${name}`, arity, args: [], under }, range);
+}
+
+/** The function that a call is given by its name: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
+function functionGiven({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
+  const at = args.findIndex((arg) => arg.kind === 'alias');
+  if (at < 0) return undefined;
+  const [module, name, list] = args.slice(at);
+  if (module?.kind !== 'alias' || name?.kind !== 'atom' || list?.kind !== 'list') return undefined;
+  return { calls: `${module.name}.${name.value}`, arity: list.items.length, args: list.items };
+}
+
+function termOf(file: FileFacts, e: Expr): Term {
+  const constant = leadingConstant(file, e);
+  const known = constant === undefined ? {} : { constant };
+  if (e.kind === 'tuple') {
+    const [first] = e.items;
+    const parameter = first && parameterOf(file, first);
+    const items = { size: e.items.length, ...(parameter !== undefined && { first: parameter }) };
+    return withSources(file, e, { ...known, ...items, onlyNames: onlyNames(e) });
+  }
+  if (e.kind === 'map' && !e.struct) return withSources(file, e, { ...known, onlyNames: onlyNames(e) });
+  if (constant !== undefined) {
+    const definition = e.kind === 'variable' ? definitionOf(file, e) : e;
+    return definition.kind === 'tuple' ? termOf(file, definition) : { constant, from: [] };
+  }
+  if (e.kind === 'list' && e.items.some((item) => item.kind === 'pair')) return withSources(file, e, { options: optionsOf(file, e) });
+  if (e.kind === 'fn') {
+    // `{:commit, value, ttl: 1_000}`
+    const last = e.clauses
+      .flatMap(({ body }) => resultsOf(body))
+      .flatMap((result) => (result.kind === 'tuple' ? result.items.slice(-1) : []));
+    return withSources(file, e, { options: Object.assign({}, ...last.map((options) => optionsOf(file, options))) });
+  }
+  const made = e.kind === 'variable' ? (boundTo(file, e) ?? e) : e;
+  if (made.kind === 'map' && made.struct?.kind === 'alias') return withSources(file, e, { struct: made.struct.name });
+  if (made.kind === 'call' && !made.local && made.module && !plain.has(made.module))
+    return withSources(file, e, { answerOf: nameOf(made) });
+  const parameter = parameterOf(file, e);
+  if (parameter !== undefined) return { parameter, from: sourcesOf(file, e) };
+  const template = templateOf(file, made);
+  return template === undefined ? { from: sourcesOf(file, e) } : { template, from: sourcesOf(file, e) };
+}
+
+/** The index of the parameter that a variable is. */
+export function parameterOf(file: FileFacts, e: Expr): number | undefined {
+  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  return source?.from === 'parameter' && source.path.length === 0 ? source.index : undefined;
+}
+
+const isOwnId = (e: Expr): boolean => e.kind === 'field' && e.name === 'id';
+
+/** `room:{0}` of `"room:#{id}"`, also where a function of the file puts it together. */
+function templateOf(file: FileFacts, e: Expr): string | undefined {
+  if (isOwnId(e)) return '{id}';
+  if (e.kind !== 'string' && !(e.kind === 'binary' && e.operator === '<>') && !(e.kind === 'call' && e.local)) return undefined;
+  const value = evaluate(file, e);
+  if (value.kind !== 'text') return undefined;
+  const shown = (part: Value): string => {
+    // What stands in another function is a parameter of that one.
+    const parameter = e.kind === 'call' ? undefined : parameterOf(file, part.expr);
+    if (isOwnId(part.expr)) return '{id}';
+    return parameter === undefined ? '*' : `{${parameter}}`;
+  };
+  return value.parts.map((part) => (typeof part === 'string' ? part : shown(part))).join('');
+}
+
+const withSources = (file: FileFacts, e: Expr, term: Omit<Term, 'from'>): Term => Object.assign(term, { from: sourcesOf(file, e) });
+
+function onlyNames(message: Expr): boolean {
+  const parts = partsOf(message);
+  return parts.some(isId) && parts.every((part) => isId(part) || part.kind === 'atom' || part.kind === 'string');
+}
+
+function partsOf(e: Expr): readonly Expr[] {
+  if (e.kind === 'tuple') return collect(e.items, partsOf);
+  return e.kind === 'map' && !e.struct ? collect(e.pairs, ({ value }) => partsOf(value)) : [e];
+}
+
+const isId = (e: Expr): boolean => (e.kind === 'variable' || e.kind === 'field') && /(?:^|_)u?u?id$/.test(e.name);
+
+/** Of a tuple its first element. */
+function leadingConstant(file: FileFacts, e: Expr, hops = 4): string | undefined {
+  const made = definitionOf(file, e, 2);
+  if (made.kind === 'binary' ? made.operator === '*' : made.kind === 'call' && made.module === ':timer')
+    return numberOf(file, made)?.toString();
+  return made.kind === 'tuple' && hops > 0 ? made.items[0] && leadingConstant(file, made.items[0], hops - 1) : constantOf(file, made);
+}
+
+function optionsOf(file: FileFacts, e: Expr | undefined): Options {
+  // `expiration(default: :timer.hours(24))`
+  const inside = (value: Expr) => (value.kind === 'call' ? keywordValue(value.args.at(-1), 'default') : undefined);
+  const pairs: [string, string | undefined][] = [];
+  for (const { key, value } of pairsOf(e)) if (key.kind === 'atom') pairs.push([key.value, leadingConstant(file, inside(value) ?? value)]);
+  return Object.fromEntries(pairs);
+}
+
+/** Parts of a value that are looked at: what a long chain of changes began with says little about it. */
+const maxParts = 100;
+
+function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
+  const found = new Set<number | string>();
+  const parts = new Set([e]);
+  for (const each of parts) {
+    if (each.kind === 'call' && each.module !== undefined && (!plain.has(each.module) || each.name === 'utc_now' || each.name === 'random'))
+      found.add(`${each.module}.${each.name}`);
+    const source = each.kind === 'variable' ? bindingOf(file, each)?.source : undefined;
+    if (source?.from === 'parameter') found.add(source.index);
+    if (parts.size < maxParts) for (const input of inputsOf(file, each)) parts.add(input);
+  }
+  return [...found];
+}
+
+function headOf(pattern: Expr): string | undefined {
+  if (pattern.kind === 'match') return headOf(pattern.pattern) ?? headOf(pattern.value);
+  const tag = pattern.kind === 'tuple' ? pattern.items[0] : pattern;
+  return tag?.kind === 'atom' ? `:${tag.value}` : undefined;
+}

@@ -1,0 +1,310 @@
+/** Following values: definitions, results, structural equality, dependence, order. */
+
+import { ancestorsOf, callsTo, collect, type FileFacts, type FunctionDef, findFunction, findModule, onceFor } from '../../elixir/facts';
+import { type Call, type Clause, children, type Expr, keywordValue } from '../../elixir/ir';
+import { step } from '../../elixir/step-budget';
+import { type Binding, bindingOf, type Path, type Step } from './bindings';
+import { writtenTo } from './evaluation/attributes';
+
+/** The expressions whose value can be the value of `e`: the ends of its branches. */
+export function resultsOf(e: Expr): readonly Expr[] {
+  const results: Expr[] = [];
+  addResults(e, results);
+  return results;
+}
+
+function addResults(e: Expr | undefined, results: Expr[]): void {
+  if (!e) return;
+  step();
+  switch (e.kind) {
+    case 'block':
+      if (e.body.length > 0) addResults(e.body.at(-1), results);
+      else results.push(e);
+      break;
+    case 'match':
+      addResults(e.value, results);
+      break;
+    case 'if':
+      addResults(e.consequent, results);
+      addResults(e.alternative, results);
+      break;
+    case 'case':
+    case 'cond':
+      addResultsOfClauses(e.clauses, results);
+      break;
+    case 'with':
+      addResults(e.body, results);
+      addResultsOfClauses(e.otherwise, results);
+      break;
+    case 'receive':
+      addResultsOfClauses(e.clauses, results);
+      addResults(e.after?.body, results);
+      break;
+    case 'try':
+      if (e.otherwise.length > 0) addResultsOfClauses(e.otherwise, results);
+      else addResults(e.body, results);
+      addResultsOfClauses(e.rescue, results);
+      addResultsOfClauses(e.catch, results);
+      break;
+    default:
+      results.push(e);
+  }
+}
+
+function addResultsOfClauses(clauses: readonly Clause[], results: Expr[]): void {
+  for (const { body } of clauses) addResults(body, results);
+}
+
+/** The same, but undefined for an expression that is its own result. */
+export function branchEndsOf(e: Expr): readonly Expr[] | undefined {
+  const results = resultsOf(e);
+  return results[0] === e ? undefined : results;
+}
+
+/** The function of the same module that a call runs. */
+export function calledFunction(file: FileFacts, call: Call): FunctionDef | undefined {
+  const module = findModule(file, call.module);
+  return module && findFunction(module, call.name, call.args.length);
+}
+
+/** Calls of a function within its file. Complete for a private function unless it is captured. */
+export const callSitesOf = (file: FileFacts, def: FunctionDef): readonly Call[] => callsOf(def, file);
+
+const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: FileFacts) =>
+  callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
+);
+
+/** Without the clauses that ask for another atom than the call gives. */
+export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
+  const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
+  if (e.kind !== 'call' || !def) return [];
+  const differs = (pattern: Expr, given?: Expr) => pattern.kind === 'atom' && given?.kind === 'atom' && pattern.value !== given.value;
+  const clauses = def.clauses.map(({ clause }) => clause);
+  return clauses.filter(({ patterns }) => patterns.length !== e.args.length || !patterns.some((each, at) => differs(each, e.args[at])));
+}
+
+/** Whether every call of the function is seen: it is private, and no one holds a reference to it. */
+export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
+  return def.kind === 'defp' && !file.captures.has(`${def.module.name}.${def.name}`);
+}
+
+/**
+ * The expression that a name stands for: follows variables bound to a whole value, module attributes and calls of
+ * functions of the module with one clause and one result. Returns `e` itself where there is nothing to follow.
+ */
+export function definitionOf(file: FileFacts, e: Expr, hops = 8): Expr {
+  const next = hops > 0 ? defining(file, e) : undefined;
+  return next && next !== e ? definitionOf(file, next, hops - 1) : e;
+}
+
+function defining(file: FileFacts, e: Expr): Expr | undefined {
+  if (e.kind === 'match') return e.value;
+  if (e.kind === 'block') return e.body.at(-1);
+  const definitions = definitionsOf(file, e);
+  const only = definitions.length === 1 ? definitions[0] : undefined;
+  if (!only || e.kind !== 'call') return only;
+  const results = resultsOf(only);
+  return results.length === 1 ? results[0] : undefined;
+}
+
+/** One step from a name: the value of a variable or an attribute, the bodies of a function of the file. None for anything else. */
+export function definitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
+  if (e.kind === 'call') return clausesCalledBy(file, e).map(({ body }) => body);
+  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  const value = e.kind === 'attribute' ? writtenTo(file, e) : source?.from === 'value' && partOf(source.expr, source.path);
+  return value ? [value] : [];
+}
+
+/** The expression that is the part `path` of `e`, where `e` is written as a constructor of that shape. */
+export function partOf(e: Expr, path: Path): Expr | undefined {
+  let at: Expr | undefined = e;
+  for (const step of path) at = at && directPart(at, step);
+  return at;
+}
+
+function directPart(e: Expr, step: Step): Expr | undefined {
+  if (e.kind === 'match') return directPart(e.value, step);
+  if (e.kind === 'block') {
+    const last = e.body.at(-1);
+    return last && directPart(last, step);
+  }
+  if (step.step === 'tuple') return e.kind === 'tuple' && e.items.length === step.size ? e.items[step.index] : undefined;
+  if (step.step === 'list') return e.kind === 'list' ? e.items[step.index] : undefined;
+  return step.step === 'key' ? keywordValue(e, step.key) : undefined;
+}
+
+/** Whether two expressions are the same code with the same values: equal structure, variables of the same binding. */
+export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
+  step();
+  if (a === b) return true;
+  const left = followed(file, a);
+  const right = followed(file, b);
+  if (left === right) return true;
+  if (left.kind !== right.kind) return false;
+  switch (left.kind) {
+    case 'variable':
+      if (right.kind !== 'variable' || left.name !== right.name) return false;
+      return bindingOf(file, left) === bindingOf(file, right) && bindingOf(file, left) !== undefined;
+    case 'atom':
+      return right.kind === 'atom' && left.value === right.value;
+    case 'alias':
+    case 'attribute':
+      return right.kind === left.kind && left.name === right.name;
+    case 'integer':
+    case 'float':
+      return right.kind === left.kind && left.value === right.value;
+    case 'string':
+    case 'charlist': {
+      if (right.kind !== left.kind || left.parts.length !== right.parts.length) return false;
+      return left.parts.every((part, i) => {
+        const other = (right as typeof left).parts[i];
+        return typeof part === 'string' || typeof other === 'string' || other === undefined ? part === other : sameValue(file, part, other);
+      });
+    }
+    case 'field':
+      if (right.kind !== 'field' || left.name !== right.name) return false;
+      break;
+    case 'binary':
+    case 'unary':
+      if (right.kind !== left.kind || left.operator !== right.operator) return false;
+      break;
+    case 'call':
+      if (right.kind !== 'call' || left.name !== right.name || left.module !== right.module || !!left.receiver !== !!right.receiver)
+        return false;
+      break;
+    case 'tuple':
+    case 'list':
+    case 'pair':
+    case 'map':
+    case 'access':
+      break;
+    default:
+      return false;
+  }
+  const [mine, theirs] = [children(left), children(right)];
+  return mine.length === theirs.length && mine.every((child, i) => sameValue(file, child, theirs[i] as Expr));
+}
+
+/** Through variables that only rename another variable or a literal: `k = key` is `key`. */
+function followed(file: FileFacts, e: Expr): Expr {
+  const [value] = e.kind === 'variable' ? definitionsOf(file, e) : [];
+  if (value === undefined) return e;
+  if (value.kind === 'variable') return followed(file, value);
+  return value.kind === 'call' || value.kind === 'case' || value.kind === 'if' || value.kind === 'block' ? e : value;
+}
+
+/**
+ * Whether the value of `e` is computed from the value of `source` (an expression of the same function): through bindings, calls and
+ * the results of branches. What only decides which branch runs is not part of the value.
+ */
+export function dependsOn(file: FileFacts, e: Expr, source: Expr): boolean {
+  return dependenciesOf(file, e).has(source);
+}
+
+/** Every expression from whose value that of `e` is computed, in the sense of `dependsOn`; `e` is one of them. */
+export const dependenciesOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => inputsOf(file, at));
+
+/** The same, also through attributes and the functions of the file; not past `isEnd`. */
+export const ingredientsOf = (file: FileFacts, e: Expr, isEnd?: (at: Expr) => boolean): readonly Expr[] => [
+  ...reachedFrom([e], (at) => (isEnd?.(at) ? [] : [...inputsOf(file, at), ...definitionsOf(file, at)])),
+];
+
+/** The items and all that `next` leads to, each once, the nearest first. */
+export function reachedFrom<Item>(start: Iterable<Item>, next: (item: Item) => Iterable<Item>): ReadonlySet<Item> {
+  const reached = new Set(start);
+  for (const item of reached) {
+    step();
+    for (const each of next(item)) reached.add(each);
+  }
+  return reached;
+}
+
+/** For what no summary says: the code, and that of the file's functions which it calls, in the order of the text. */
+export function exprsRunBy(file: FileFacts, code: readonly Expr[], isLeftOut?: (e: Expr) => boolean): readonly Expr[] {
+  const reached = reachedFrom(code, (e) => [...children(e), ...clausesCalledBy(file, e)].filter((part) => !isLeftOut?.(part)));
+  return [...reached].sort((a, b) => a.range.start - b.range.start || a.id - b.id);
+}
+
+/** The expressions from which the value of `e` is directly computed. */
+export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
+  switch (e.kind) {
+    case 'variable': {
+      const binding = bindingOf(file, e);
+      return binding ? sourcesOf(binding) : [];
+    }
+    case 'call':
+    case 'field':
+    case 'pair':
+    case 'atom':
+      step();
+      return children(e);
+    case 'clause':
+      return resultsOf(e.body);
+    case 'fn':
+      return collect(e.clauses, (c) => resultsOf(c.body));
+    case 'for':
+      return [
+        ...resultsOf(e.body),
+        ...e.clauses.flatMap((c) => resultsOf(c.body)),
+        ...e.steps.flatMap((s) => (s.kind === 'arrow' ? [s.value] : [])),
+      ];
+    default:
+      return branchEndsOf(e) ?? children(e);
+  }
+}
+
+function sourcesOf(binding: Binding): readonly Expr[] {
+  const { source } = binding;
+  if (source.from === 'value' || source.from === 'element') {
+    // Of a literal constructor only the part that is bound counts.
+    const part = source.from === 'value' ? partOf(source.expr, source.path) : undefined;
+    return [part ?? source.expr];
+  }
+  return source.from === 'accumulator' ? [source.initial] : [];
+}
+
+/**
+ * Whether `first` is evaluated before `second` on some path through their function: false when they stand in different branches, or
+ * the other way round.
+ */
+export function precedes(file: FileFacts, first: Expr, second: Expr): boolean {
+  // What is evaluated later is lowered later.
+  if (second.id < first.id) return false;
+  const above = new Map<number, Expr>();
+  let below: Expr = first;
+  for (const ancestor of ancestorsOf(file, first)) {
+    // Arguments are evaluated before the call that takes them.
+    if (ancestor === second) return true;
+    above.set(ancestor.id, below);
+    below = ancestor;
+  }
+  below = second;
+  for (const ancestor of ancestorsOf(file, second)) {
+    const left = above.get(ancestor.id);
+    if (left) return ordered(ancestor, left, below);
+    below = ancestor;
+  }
+  return false;
+}
+
+function ordered(parent: Expr, first: Expr, second: Expr): boolean {
+  if (first === second) return false;
+  if (isBranch(parent, first) && isBranch(parent, second)) return false;
+  const parts = children(parent);
+  return parts.indexOf(first) < parts.indexOf(second);
+}
+
+function isBranch(parent: Expr, child: Expr): boolean {
+  if (child.kind === 'clause') return parent.kind !== 'for';
+  if (parent.kind === 'if') return child !== parent.condition;
+  return parent.kind === 'with' ? child === parent.body : parent.kind === 'receive' && child === parent.after?.body;
+}
+
+/** The clause of a branch around `e`, innermost first, with what is branched on. */
+export function* branchesAround(file: FileFacts, e: Expr): Generator<{ readonly branch: Expr; readonly within: Expr | Clause }> {
+  let below = e;
+  for (const ancestor of ancestorsOf(file, e)) {
+    if (isBranch(ancestor, below)) yield { branch: ancestor, within: below };
+    below = ancestor;
+  }
+}

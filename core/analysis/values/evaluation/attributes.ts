@@ -1,0 +1,29 @@
+/** What a module attribute stands for where it is read. */
+
+import { type FileFacts, firstFrom, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import type { Attribute, Expr } from '../../../elixir/ir';
+import { contains } from '../../../text/positions';
+
+/** The value last written to an attribute before it is read; undefined for attributes that collect, and where a branch decides. */
+export function writtenTo(file: FileFacts, e: Attribute): Expr | undefined {
+  const module = moduleOf(file, e);
+  if (!module || accumulatingIn(module).has(e.name)) return undefined;
+  const writes = module.attributes.get(e.name) ?? [];
+  let index = firstFrom(writes, e.range.start, (w) => w.range.start) - 1;
+  // `@a @a ++ [1]` reads what was written before.
+  while (index >= 0 && (writes[index] as Expr).range.end >= e.range.end) index--;
+  const last = writes[index];
+  const around = last && index > 0 ? module.body[firstFrom(module.body, last.range.start, ({ range }) => range.end)] : undefined;
+  const isChosen = last && around && /^(?:if|case|cond)$/.test(around.kind) && contains(around.range, last.range);
+  return isChosen && !contains(around.range, e.range) ? undefined : last;
+}
+
+/** Attributes that collect all values written to them. */
+const accumulatingIn = onceFor((module: ModuleDef): ReadonlySet<string> => {
+  const names = new Set<string>();
+  for (const statement of module.body) {
+    const attribute = statement.kind === 'call' && statement.name === 'register_attribute' ? statement.args[1] : undefined;
+    if (attribute?.kind === 'atom') names.add(attribute.value);
+  }
+  return names;
+});

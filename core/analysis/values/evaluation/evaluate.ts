@@ -1,0 +1,255 @@
+/**
+ * What expressions come to: literals, the variables, attributes and functions of the same file that name them,
+ * and the few functions that configuration is put together with. Anything else is unknown, never guessed.
+ *
+ * Total: every expression of a file is evaluated at most once; cycles and deep chains are unknown.
+ */
+
+import { type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
+import type { Access, Binary, Expr, For, Pair, Variable } from '../../../elixir/ir';
+import { children } from '../../../elixir/ir';
+import { directoryOf } from '../../../text/paths';
+import { contains } from '../../../text/positions';
+import { bindingOf } from '../bindings';
+import { branchesAround, definitionsOf } from '../data-flow';
+import { callValue, operationOf } from './functions';
+import {
+  concat,
+  type Entry,
+  entryOf,
+  isNil,
+  join,
+  keyOf,
+  list,
+  listOf,
+  lookUp,
+  merge,
+  optionsOf,
+  piecesOf,
+  range,
+  type TupleValue,
+  text,
+  textOf,
+  unknown,
+  type Value,
+} from './value';
+
+const depthLimit = 200;
+
+interface State {
+  readonly file: FileFacts;
+  /** By the id of the expression. */
+  readonly values: Map<number, Value>;
+  readonly at: (e: Expr) => Value;
+  readonly taken: Taken | undefined;
+  depth: number;
+}
+
+/** The part that a branching expression comes to, where that is assumed; null for a branch that is not written. */
+export type Taken = (branching: Expr) => Expr | null | undefined;
+
+const stateOf = onceFor((file: FileFacts) => newState(file));
+
+/** The value of an expression of the file. */
+export function evaluate(file: FileFacts, e: Expr): Value {
+  return valueIn(stateOf(file), e);
+}
+
+/** The atom, module, number or text that an expression comes to: `:users`, `Shop.Cache`, `5000`. */
+export function constantOf(file: FileFacts, e: Expr | undefined): string | undefined {
+  const value = !e || e.kind === 'map' || e.kind === 'list' || e.kind === 'fn' ? undefined : evaluate(file, e);
+  return value?.kind === 'atom' ? `:${value.value}` : value?.kind === 'number' ? String(value.value) : textOf(value);
+}
+
+export function numberOf(file: FileFacts, e: Expr | undefined): number | undefined {
+  const value = e && evaluate(file, e);
+  return value?.kind === 'number' ? value.value : undefined;
+}
+
+/** What is written for each option, however the list or struct is put together: `[{:name, n} | rest]`, `Keyword.put(options, :name, n)`. */
+export function optionsIn(file: FileFacts, options: Expr | undefined): ReadonlyMap<string, Expr> {
+  if (!options) return new Map();
+  // Options of two branches never hold together.
+  const isCertain = ({ expr }: Value) => [...branchesAround(file, expr)].every(({ within }) => contains(within.range, options.range));
+  const entries = listOf(evaluate(file, options)).items.flatMap((item) => (isCertain(item) && entryOf(item)) || []);
+  return new Map(
+    [...groupBy(entries, ({ name }) => name)].map(([name, [first]]) => [name, children((first as Entry).expr).at(-1) as Expr]),
+  );
+}
+
+/** Evaluates expressions of the file as they are when some of its branches are taken. */
+export function evaluatorWhere(file: FileFacts, taken: Taken): (e: Expr) => Value {
+  return newState(file, taken).at;
+}
+
+function newState(file: FileFacts, taken?: Taken): State {
+  const state: State = { file, values: new Map(), at: (e) => valueIn(state, e), taken, depth: 0 };
+  return state;
+}
+
+function valueIn(state: State, e: Expr): Value {
+  const known = state.values.get(e.id);
+  if (known) return known;
+  if (state.depth >= depthLimit) return unknown(e);
+  state.values.set(e.id, unknown(e));
+  state.depth++;
+  let value: Value | undefined;
+  try {
+    value = compute(state, e);
+    return value;
+  } finally {
+    state.depth--;
+    // Where the budget of a rule ran out, the next one asks again.
+    if (value) state.values.set(e.id, value);
+    else state.values.delete(e.id);
+  }
+}
+
+function compute(state: State, e: Expr): Value {
+  const { at } = state;
+  const taken = state.taken?.(e);
+  if (taken !== undefined) return taken ? at(taken) : nil(e);
+  const operation = operationOf(e);
+  if (operation) {
+    const [a = 0, b = 0] = operation.operands.map(at).map((each) => (each.kind === 'number' ? each.value : Number.NaN));
+    const value = operation.compute(a, b);
+    return Number.isFinite(a + b + value) ? { kind: 'number', value, expr: e } : unknown(e);
+  }
+  switch (e.kind) {
+    case 'atom':
+      return e.value.startsWith('Elixir.')
+        ? { kind: 'module', name: e.value.slice('Elixir.'.length), expr: e }
+        : { kind: 'atom', value: e.value, expr: e };
+    case 'alias':
+      return { kind: 'module', name: e.name, expr: e };
+    case 'integer':
+    case 'float':
+      return { kind: 'number', value: e.value, expr: e };
+    case 'string':
+    case 'charlist':
+      return text(
+        e,
+        e.parts.flatMap((p) => (typeof p === 'string' ? [p] : piecesOf(at(p)))),
+      );
+    case 'sigil':
+      return /^[sSC]$/.test(e.name) && e.parts.length === 0 ? text(e, [e.text]) : unknown(e);
+    case 'variable':
+      return e.name === '__DIR__' ? text(e, [`/${directoryOf(state.file.path)}`]) : variable(state, e);
+    case 'attribute':
+      return defined(state, e);
+    case 'attribute-write':
+    case 'match':
+      return at(e.value);
+    case 'tuple':
+      return { kind: 'tuple', items: e.items.map(at), expr: e };
+    case 'pair':
+      return pair(e, at);
+    case 'list':
+      return e.tail ? concat(e, [list(e, e.items.map(at), false), at(e.tail)]) : list(e, e.items.map(at), false);
+    case 'map': {
+      const own = list(
+        e,
+        e.pairs.map((p) => pair(p, at)),
+        false,
+      );
+      const whole = e.base ? merge(e, at(e.base), own) : own;
+      const items = whole.items.filter((i) => i.kind === 'tuple');
+      return { kind: 'map', items, open: whole.open, expr: e, ...(e.struct?.kind === 'alias' && { struct: e.struct.name }) };
+    }
+    case 'binary':
+      return binary(e, at);
+    case 'block': {
+      const last = e.body.at(-1);
+      return last ? at(last) : nil(e);
+    }
+    case 'if':
+      return join(e, [e.consequent ? at(e.consequent) : nil(e), e.alternative ? at(e.alternative) : nil(e)]);
+    case 'case':
+    case 'cond':
+      return join(
+        e,
+        e.clauses.map((c) => at(c.body)),
+      );
+    case 'with':
+      return join(e, [at(e.body), ...(e.otherwise.length > 0 ? e.otherwise.map((c) => at(c.body)) : [unknown(e)])]);
+    case 'try':
+      return join(e, [at(e.body), ...e.rescue.map((c) => at(c.body)), ...e.catch.map((c) => at(c.body))]);
+    case 'for':
+      return comprehension(e, at);
+    case 'access':
+      return access(e, at);
+    case 'field':
+      return lookUp(at(e.subject), e.name) ?? unknown(e);
+    case 'call':
+      return callValue(e, at) ?? defined(state, e);
+    default:
+      return unknown(e);
+  }
+}
+
+/** `a || b || c` falls back on `b` before `c`. */
+function withFallback(e: Expr, value: Value | undefined, last: Value, depth = 0): Value {
+  if (!value || isNil(value) || (value.kind === 'atom' && value.value === 'false')) return last;
+  if (value.kind !== 'unknown' || !value.source) return value;
+  return depth > 8 ? unknown(e) : unknown(e, value.source, withFallback(e, value.fallback, last, depth + 1));
+}
+
+const nil = (expr: Expr): Value => ({ kind: 'atom', value: 'nil', expr });
+
+const pair = (e: Pair, at: (e: Expr) => Value): TupleValue => ({ kind: 'tuple', items: [at(e.key), at(e.value)], expr: e });
+
+function binary(e: Binary, at: (e: Expr) => Value): Value {
+  switch (e.operator) {
+    case '++':
+      return concat(e, [at(e.left), at(e.right)]);
+    case '--':
+      return { ...listOf(at(e.left)), open: true, expr: e };
+    case '<>':
+      return text(e, [...piecesOf(at(e.left)), ...piecesOf(at(e.right))]);
+    case '||':
+    case 'or': {
+      const left = at(e.left);
+      if (left.kind === 'unknown' && left.source) return withFallback(e, left, at(e.right));
+      const some = optionsOf(left).filter((o) => !isNil(o));
+      const certain = some.length === 1 && left === some[0] && left.kind !== 'unknown';
+      return certain ? left : join(e, [...some, at(e.right)]);
+    }
+    case '&&':
+    case 'and':
+      return join(e, [nil(e), at(e.right)]);
+    case '..':
+      return range(e, at(e.left), at(e.right));
+    default:
+      return unknown(e);
+  }
+}
+
+/** `for x <- list, do: body` has as many items as the list; a filter may drop some. */
+function comprehension(e: For, at: (e: Expr) => Value): Value {
+  if (e.clauses.length > 0 || e.options.length > 0) return unknown(e);
+  const body = at(e.body);
+  const [only, ...others] = e.steps;
+  const source = only?.kind === 'arrow' ? listOf(at(only.value)) : undefined;
+  if (!source || others.length > 0) return list(e, [body], true);
+  return list(
+    e,
+    source.items.map(() => body),
+    source.open,
+  );
+}
+
+function access(e: Access, at: (e: Expr) => Value): Value {
+  const key = keyOf(at(e.key));
+  return (key === undefined ? undefined : lookUp(at(e.subject), key)) ?? unknown(e);
+}
+
+function variable(state: State, e: Variable): Value {
+  const source = bindingOf(state.file, e)?.source;
+  return source?.from === 'element' && source.path.length === 0 ? join(e, listOf(valueIn(state, source.expr)).items) : defined(state, e);
+}
+
+/** A function of the same file is what its clauses come to; parameters are unknown. */
+function defined(state: State, e: Expr): Value {
+  const values = definitionsOf(state.file, e).map(state.at);
+  return values.length === 1 ? (values[0] as Value) : join(e, values);
+}

@@ -1,0 +1,57 @@
+/** Whom a lock of `:global`, or an activity of Mnesia, keeps out. */
+
+import { type FileFacts, textOf } from '../../elixir/facts';
+import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import { libraryFunctionOf } from '../../libraries/functions';
+import { definitionOf } from './data-flow';
+import { type Origin, originsOf } from './origins';
+
+export const guardsNothing = (file: FileFacts, call: Call): boolean =>
+  call.module === ':global' ? /^(?:trans|set_lock)$/.test(call.name) && !hasRealRequester(file, call) : isExempt(call);
+
+/** Whether the row of the function does not hold for this first argument. */
+export const isExempt = (call: Call): boolean => libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
+
+/** Names that a requester has whose value differs from caller to caller. */
+const requesterName = /pid|owner|from|ref|requester|node|caller|holder/i;
+
+/** Whether the lock id of `:global.trans` or `:global.set_lock` names a requester that differs from caller to caller, or may do so. */
+export function hasRealRequester(file: FileFacts, call: Call): boolean {
+  const id = call.args[0] && definitionOf(file, call.args[0]);
+  const requester = id?.kind === 'tuple' && id.items.length === 2 ? id.items[1] : undefined;
+  return requester === undefined || differs(file, requester);
+}
+
+/** A lock of `:global` on `[node()]` alone is one of this node. */
+export function isLocalLock(file: FileFacts, call: Call): boolean {
+  if (call.module !== ':global' || !/^(?:trans|set_lock|del_lock)$/.test(call.name)) return false;
+  const given = call.args[call.name === 'trans' ? 2 : 1];
+  const nodes = given && definitionOf(file, given);
+  const [only, ...others] = nodes?.kind === 'list' && !nodes.tail ? nodes.items : [];
+  return only?.kind === 'call' && (only.name === 'node' || only.name === 'self') && only.args.length === 0 && others.length === 0;
+}
+
+const differs = (file: FileFacts, e: Expr): boolean => originsOf(file, e).some((origin) => mayDiffer(file, e, origin));
+
+function mayDiffer(file: FileFacts, requester: Expr, origin: Origin): boolean {
+  if (origin.kind === 'constant')
+    return (origin.at.kind === 'tuple' || origin.at.kind === 'list') && origin.at.items.some((item) => differs(file, item));
+  if (origin.kind === 'setting') return false;
+  if (origin.kind === 'call') return !isKeyOf(file, requester, origin.at);
+  if (origin.kind !== 'parameter' && origin.kind !== 'field') return true;
+  if (origin.kind === 'field' && requesterName.test(origin.name)) return true;
+  const last = origin.kind === 'parameter' ? origin.path.at(-1) : undefined;
+  if (last?.step === 'key') return requesterName.test(last.key);
+  return requesterName.test(requester.kind === 'variable' ? requester.name : textOf(file, requester.range));
+}
+
+/** Names of what is locked rather than of who locks it. */
+const keyName = /(?:^|_)(?:name|key)$/;
+
+/** Whether a call computes a key from what its caller was given, and so gives every caller the same one: `table_name(module)`. */
+function isKeyOf(file: FileFacts, requester: Expr, call: Call): boolean {
+  const isNamed = keyName.test(call.name) || (requester.kind === 'variable' && keyName.test(requester.name));
+  const says = `${call.name} ${requester.kind === 'variable' ? requester.name : ''}`;
+  if (!isNamed || call.args.length === 0 || requesterName.test(says)) return false;
+  return call.args.every((arg) => !differs(file, arg));
+}

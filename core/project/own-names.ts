@@ -1,0 +1,44 @@
+/** Finds what a project calls the modules and processes that the commands of an investigation name. */
+import { roleOf } from '../analysis/sources/file-role';
+import { declaredKinds } from '../libraries/kinds';
+import { findParts } from './parts';
+import type { ProjectFacts } from './project';
+import { type Site, startsOf, usesOf } from './sites';
+
+/** A name is known only if the project has exactly one candidate: a command on the wrong process would mislead. */
+export function ownNamesOf(project: ProjectFacts): Readonly<Record<string, string>> {
+  const around = { project };
+  const inProduction = <Item extends { readonly path: string }>(items: readonly Item[]) =>
+    items.filter(({ path }) => roleOf(path) === 'production');
+  const users = (...modules: readonly string[]) =>
+    inProduction(modules.flatMap((module) => usesOf(module, around))).map(({ within }) => within);
+  const started = (module: string) => inProduction(startsOf(module, around)).map(nameOf);
+  const definers = (name: string, arity: number) =>
+    inProduction(project.code.filesWith([name]).flatMap(({ functions }) => functions))
+      .filter((one) => one.name === name && one.minArity <= arity && arity <= one.arity && !one.isPrivate)
+      .map(({ module }) => module);
+  const globalNames = declaredKinds.filter(({ id }) => id === 'global-name').flatMap((kind) => findParts(kind, around));
+  const candidates: Readonly<Record<string, readonly (string | undefined)[]>> = {
+    my_app: project.releaseNames,
+    'MyApp.Repo': users('Ecto.Repo'),
+    'MyApp.PubSub': started('Phoenix.PubSub'),
+    'MyApp.Presence': users('Phoenix.Presence'),
+    'MyApp.Scheduler': users('Quantum', 'Quantum.Scheduler'),
+    'MyApp.Supervisor': started('Horde.DynamicSupervisor'),
+    'MyApp.Map': started('DeltaCrdt'),
+    'MyApp.Counters': started('DeltaCrdt'),
+    'MyApp.Leader': definers('leader?', 0),
+    'MyApp.Singleton': globalNames.map(nameOf),
+  };
+  return Object.fromEntries(
+    Object.entries(candidates).flatMap(([role, names]) => {
+      const [name, ...others] = new Set(names);
+      return name !== undefined && others.length === 0 && /^:?[\w.]+$/.test(name) ? [[role, name]] : [];
+    }),
+  );
+}
+
+/** The `name:` of a site, if it is a module or an atom and not a tuple that begins with one. */
+function nameOf({ given: { name } }: Site): string | undefined {
+  return name?.constants.find((constant) => name.shown === `\`${constant}\``);
+}

@@ -1,0 +1,134 @@
+/** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
+
+import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
+import { type Clock, clockOf } from '../../../analysis/values/known-functions';
+import { allOrigins, type Origin, originsOf } from '../../../analysis/values/origins';
+import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
+import type { Binary, Call, Expr } from '../../../elixir/ir';
+import { doesAny, modulesThat } from '../../../libraries/functions';
+
+/** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
+export interface Difference {
+  readonly expr: Binary | Call;
+  readonly left: Expr;
+  readonly right: Expr;
+}
+
+/** `left < right`, `DateTime.compare(left, right)`, `DateTime.after?(left, right)`. */
+export interface Comparison {
+  readonly expr: Binary | Call;
+  readonly left: Expr;
+  readonly right: Expr;
+}
+
+const dates = modulesThat('shifts time').join('|');
+const comparisonCalls = new RegExp(String.raw`^(?:${dates})\.(?:compare|after\?|before\?)$`);
+const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
+
+/** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
+export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
+
+export const differencesIn = onceFor((file: FileFacts): readonly Difference[] => {
+  const found: Difference[] = [];
+  for (const expr of file.exprs) {
+    if (expr.kind === 'binary' && expr.operator === '-') {
+      for (const left of addends(expr.left)) found.push({ expr, left, right: expr.right });
+    } else if (expr.kind === 'call' && doesAny(expr, 'subtracts time')) {
+      const [left, right] = expr.args;
+      if (left && right) found.push({ expr, left, right });
+    }
+  }
+  return found;
+});
+
+/** `total + now - started` is also the difference of `now` and `started`. */
+function addends(e: Expr): readonly Expr[] {
+  return e.kind === 'binary' && e.operator === '+' ? [...addends(e.left), ...addends(e.right)] : [e];
+}
+
+export function comparisonsIn(file: FileFacts): readonly Comparison[] {
+  const found: Comparison[] = [];
+  for (const expr of file.exprs) {
+    if (expr.kind === 'binary' && comparisons.has(expr.operator)) found.push({ expr, left: expr.left, right: expr.right });
+    else if (expr.kind === 'call' && comparisonCalls.test(`${expr.module}.${expr.name}`)) {
+      const [left, right] = expr.args;
+      if (left && right) found.push({ expr, left, right });
+    }
+  }
+  return found;
+}
+
+/** Whether the value is certainly a reading of the clock, as it was read. */
+export function isReading(file: FileFacts, e: Expr, clock: Clock): boolean {
+  return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && !o.shifted);
+}
+
+/** Whether the value is certainly a reading of the clock moved by something: a deadline, the start of a window. */
+export function isShiftedReading(file: FileFacts, e: Expr, clock: Clock): boolean {
+  return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && o.shifted);
+}
+
+/** The first reading of a clock from which the value comes. */
+export function readingOf(file: FileFacts, e: Expr): Call | undefined {
+  const origin = originsOf(file, e).find((o) => o.kind === 'clock');
+  return origin?.kind === 'clock' ? origin.at : undefined;
+}
+
+/** Both are readings of the wall clock, at two moments of one run. */
+export function isWallElapsed(file: FileFacts, { left, right }: Difference): boolean {
+  if (sameValue(file, left, right)) return false;
+  return (isReading(file, left, 'wall') && isPassedReading(file, right)) || (isReading(file, right, 'wall') && isPassedReading(file, left));
+}
+
+/** A reading of the wall clock, at least in one call of the function: what other callers pass is not known. */
+function isPassedReading(file: FileFacts, e: Expr): boolean {
+  const value = definitionOf(file, e);
+  // Of `stored || now` only what was stored makes a difference.
+  if (value.kind === 'binary' && value.operator === '||') return isPassedReading(file, value.left);
+  const origins = originsOf(file, e);
+  const isWall = (o: Origin): boolean => o.kind === 'clock' && o.clock === 'wall' && !o.shifted;
+  return origins.some(isWall) && origins.every((o) => isWall(o) || o.kind === 'parameter' || o.kind === 'message');
+}
+
+/** The clock reading that the expression is: written right here, or bound whole to the variable that it is. */
+export function directReading(file: FileFacts, e: Expr): Call | undefined {
+  if (e.kind === 'call') return clockOf(e) ? e : undefined;
+  if (e.kind !== 'variable') return undefined;
+  const source = bindingOf(file, e)?.source;
+  if (source?.from !== 'value' || source.path.length > 0 || source.expr.kind !== 'call' || !clockOf(source.expr)) return undefined;
+  return functionClauseOf(file, source.expr) === functionClauseOf(file, e) ? source.expr : undefined;
+}
+
+/** Everything that reads the variable to which a clock reading is bound; none when it is used where it stands. */
+export function readersOf(file: FileFacts, reading: Call): readonly Expr[] | undefined {
+  const parent = parentOf(file, reading);
+  if (parent?.kind !== 'match' || parent.pattern.kind !== 'variable') return [];
+  const holder = parentOf(file, parent);
+  if (holder?.kind !== 'block' || holder.body.at(-1) === parent) return undefined;
+  const binding = bindingAt(file, parent.pattern);
+  return binding ? usesOf(file, binding) : [];
+}
+
+/** Whether something else than arithmetic, comparison or logging is done with the value: it is sent, stored, shown. */
+export const leaves = (file: FileFacts, e: Expr): boolean => knownLeaving(e, file);
+
+const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
+  let below = e;
+  for (const parent of ancestorsOf(file, e)) {
+    if ((parent.kind === 'call' && doesAny(parent, 'subtracts time')) || comparisonCalls.test(callName(parent))) return false;
+    if (parent.kind === 'binary' && (comparisons.has(parent.operator) || /^[-=!]/.test(parent.operator))) return false;
+    if (parent.kind === 'call')
+      return !new RegExp(`^(?:Logger|Kernel|Process|System|${dates}|:telemetry|:erlang)\\.`).test(callName(parent));
+    if (parent.kind === 'tuple' || parent.kind === 'list' || parent.kind === 'pair') return true;
+    if (parent.kind === 'block' || parent.kind === 'clause' || parent.kind === 'fn')
+      return parent.kind === 'block' && parent.body.at(-1) === below;
+    if (parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond') return false;
+    below = parent;
+  }
+  return true;
+});
+
+function callName(e: Expr): string {
+  return e.kind === 'call' ? `${e.module}.${e.name}` : '';
+}

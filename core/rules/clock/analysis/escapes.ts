@@ -1,0 +1,109 @@
+/** The wall-clock readings that leave their module. Code that is not seen may store them, send them or take them for dates, so they stay wall-clock time. */
+
+import { nounOfWrite } from '../../../analysis/stores/operations';
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import {
+  callsTo,
+  collect,
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  isProcess,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+} from '../../../elixir/facts';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import type { ProjectFacts } from '../../../project/project';
+import { sinksIn } from '../../../project/usage/sinks';
+import { everything, type Part } from './containers';
+import { placesIn, storedBy } from './places';
+import { isStandard, type Trace, traceAll } from './time-flow';
+
+/** The readings that these values hold, at any depth. */
+const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet<Call> =>
+  traceAll(
+    file,
+    exprs.map((e): Part => [e, [everything]]),
+  ).readings;
+
+/** Modules that show a value or compute with it, and keep nothing. */
+const keepingNothing =
+  /^(?:Logger|IO|:logger|:io|:telemetry|(?:Naive)?DateTime|Date|Time|Calendar|:calendar|Integer|Float|String|:lists|:maps)$/;
+
+function passedOutBy(file: FileFacts, e: Expr): readonly Expr[] {
+  if (e.kind === 'apply') return e.args;
+  if (e.kind !== 'call' || storedBy(file, e).length > 0) return [];
+  if (isStandard(e)) return /^(?:apply|send)$/.test(e.name) ? e.args : [];
+  const def = calledFunction(file, e);
+  const stays = def ? def.kind !== 'defdelegate' : keepingNothing.test(e.module ?? '') || (e.local && e.name === 'assign');
+  return stays || doesAny(e, 'sets field', 'shifts time', 'subtracts time') ? [] : e.args;
+}
+
+/** The readings that are sent, persisted, or passed to another module or to a dynamic call. */
+export const passedOutReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
+  const patterns = patternIds(file);
+  const passed = collect(file.exprs, (e) => (patterns.has(e.id) ? [] : passedOutBy(file, e)));
+  return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...passed]);
+});
+
+const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
+  const written = collect(file.exprs, (e) =>
+    e.kind === 'call' && nounOfWrite(e.name.replace(/!$/, '')) !== undefined ? passedOutBy(file, e) : [],
+  );
+  return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);
+});
+
+/** Whether the time is sent to another node or written to a store. Only the wall clock means anything there. */
+export const isShared = (file: FileFacts, { readings }: Trace): boolean =>
+  [...readings].some((reading) => sharedReadings(file).has(reading));
+
+/** The readings in the result of a clause; of a callback, in its reply. */
+export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {
+  if (def.callback === undefined) return readingsIn(file, [clause.body]);
+  const results = resultsOf(clause.body).map((result) => definitionOf(file, result));
+  return readingsIn(
+    file,
+    results.flatMap((e) => (e.kind === 'tuple' && tagOf(e) === 'reply' ? e.items.slice(1, 2) : [])),
+  );
+});
+
+/**
+ * The clauses through which a module returns what it stores. A module that stores nothing has none: its callers only hold its records, as in
+ * `grant` and `valid?`, and pass them back.
+ */
+const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
+  const stores = isProcess(module) || [...placesIn(module, file).keys()].some((place) => !place.startsWith('.'));
+  return stores ? module.functions.filter(({ kind }) => kind === 'def').flatMap(({ clauses }) => clauses) : [];
+});
+
+/** The stored readings that a public function or a reply returns. */
+export const returnedReadings = (file: FileFacts, module: ModuleDef): readonly Call[] =>
+  gettersOf(module, file).flatMap((getter) => [...readingsReturnedBy(getter, file)]);
+
+const requestOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : tagOf(e));
+
+/** Whether another module calls the function; for `handle_call`, sends the request or calls a function that does. */
+function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, project: ProjectFacts | undefined): boolean {
+  const { module } = def;
+  const isNamed = (word: string): boolean =>
+    project?.code.filesWith([module.name.split('.').at(-1) ?? '', word]).some(({ path }) => path !== file.path) ?? false;
+  const isCalled = ({ name }: FunctionDef): boolean =>
+    isNamed(`.${name}`) || callsTo(file, [`${module.name}.${name}`]).some((call) => moduleOf(file, call) !== module);
+  if (def.callback === undefined) return isCalled(def);
+  const request = requestOf(clause.patterns[0]);
+  const asks = (client: FunctionClause): boolean =>
+    callsTo(file, ['GenServer.call'], client).some(({ args }) => requestOf(args[1]) === request);
+  return isNamed(`:${request}`) || module.functions.some((client) => client.clauses.some(asks) && isCalled(client));
+}
+
+/** Whether the time that is checked at `at` is passed out of its module, or returned to another module of the project. */
+export function escapes(file: FileFacts, at: Expr, { readings }: Trace, project: ProjectFacts | undefined): boolean {
+  const holdsIt = (held: ReadonlySet<Call>): boolean => [...readings].some((reading) => held.has(reading));
+  const module = moduleOf(file, at);
+  if (!module || readings.size === 0) return false;
+  if (holdsIt(passedOutReadings(file))) return true;
+  return gettersOf(module, file).some((getter) => holdsIt(readingsReturnedBy(getter, file)) && isUsedByOthers(file, getter, project));
+}

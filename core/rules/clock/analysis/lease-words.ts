@@ -1,0 +1,117 @@
+/** Words that tell a lease, lock or leadership from other things that expire. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { reachedFrom } from '../../../analysis/values/data-flow';
+import { functionWords, namesLease, wordsIn } from '../../../analysis/values/name-words';
+import { originsOf } from '../../../analysis/values/origins';
+import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { descendants, type Expr, stringValue, tagOf } from '../../../elixir/ir';
+import { isReading } from './clocks';
+import { purposeOf } from './purposes';
+import type { TimeCheck } from './time-checks';
+import { isRecorded } from './time-flow';
+
+/** Expiries of which somebody outside decides, in wall-clock time: credentials and accounts. */
+const outside = /^(?:jwks|tokens?|sessions?|users?)$/;
+
+/** Whether the value is named after something whose expiry is decided elsewhere. */
+export function outsideWords(file: FileFacts, e: Expr): boolean {
+  const clause = functionClauseOf(file, e);
+  return [...namesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) =>
+    wordsIn(name).some((word) => outside.test(word)),
+  );
+}
+
+/** Certificates and tokens are valid between dates, and a replay window has to move with the dates that it accepts. */
+const credentialWords = /^(?:certs?|certificates?|x509|token|jwt|signed|signature|issued|replay|nonces?)$/;
+
+/** Whether the value, its function or its module is named after a credential. A token bucket is none. */
+export function isCredential(file: FileFacts, e: Expr): boolean {
+  const module = moduleOf(file, e)?.name.split('.').at(-1) ?? '';
+  const words = [...namesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(wordsIn);
+  return words.some((word) => credentialWords.test(word)) && !words.some((word) => /^(?:bucket|refill(?:ed)?)$/.test(word));
+}
+
+/** Whether the value, its function or the last part of its module is named after a lease, a lock or leadership. */
+export function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
+  const clause = functionClauseOf(file, at);
+  const module = moduleOf(file, at)?.name.split('.').at(-1) ?? '';
+  return [
+    ...namesOf(file, e),
+    clause?.def.name ?? '',
+    tagOf(clause?.clause.patterns[0]) ?? '',
+    module.replace(/Lock(?:s|er)$/, 'Lock'),
+  ].some(namesLease);
+}
+
+/** Names of a point in time until which something holds, or at which it was granted. */
+const untilWords = /expir|until|deadline|renew|acquired|granted|obtained/;
+const waitingWords = /^(?:acquire|a?wait|retry|try|poll)$/;
+
+/** A comparison decides something unless it is only shown; a difference has to be compared. */
+export const decides = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
+  isDifference ? purposeOf(file, expr) === 'decides' : purposeOf(file, expr) !== 'shown';
+
+/** Whether the check decides that a lease, a lock or leadership still holds; how long to wait for one is another question. */
+export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
+  const { expr, time, trace } = check;
+  if (!leaseWordsAround(file, expr, time) || outsideWords(file, time)) return false;
+  const names = namesOf(file, time);
+  if (names.some((name) => /^(?:inserted|updated)_at$/.test(name)) && !isRecorded(trace)) return false;
+  if (names.some(namesLease)) return isRecorded(trace) || decides(file, check) || names.some((name) => untilWords.test(name));
+  if (!names.some((name) => untilWords.test(name)) && throttlesOutput(file, expr, names)) return false;
+  if (!trace.isStored && [...functionWords(file, expr)].some((word) => waitingWords.test(word))) return false;
+  return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
+}
+
+/** Whether the time is that of the last log line or metric: by its name, or because a branch only logs and records it anew. */
+function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[]): boolean {
+  if (names.flatMap(wordsIn).some((word) => /^(?:log(?:ged)?|warn(?:ed|ing)?|report(?:ed)?|metrics?|alert(?:ed)?)$/.test(word)))
+    return true;
+  const branch = [...ancestorsOf(file, check)].find(({ kind }) => kind !== 'binary' && kind !== 'unary');
+  if (branch?.kind !== 'if') return false;
+  const parts = [branch.consequent, branch.alternative].flatMap((body) => (body ? [...descendants(body)] : []));
+  const keys = parts.flatMap((e) => (e.kind === 'pair' && e.key.kind === 'atom' ? e.key.value : []));
+  const acts = parts.filter((e) => e.kind === 'call' && !isReading(file, e, 'wall'));
+  const onlyLogs = acts.length > 0 && acts.every((e) => e.kind === 'call' && e.module === 'Logger');
+  return onlyLogs && keys.length > 0 && keys.every((key) => names.includes(key));
+}
+
+/** The names by which a value is reached: `lease.expiry` is `lease` and `expiry`, of a variable also what it was taken out of. */
+export function namesOf(file: FileFacts, e: Expr): readonly string[] {
+  const names = new Set<string>();
+  reachedFrom([e], (at) => partsNamedIn(file, at, names));
+  return [...names];
+}
+
+/** Adds the names that stand in `e` itself, and returns what else it is reached by. */
+function partsNamedIn(file: FileFacts, e: Expr, names: Set<string>): readonly Expr[] {
+  switch (e.kind) {
+    case 'variable': {
+      const source = bindingOf(file, e)?.source;
+      names.add(e.name);
+      if (source && 'path' in source) for (const at of source.path) if (at.step === 'key') names.add(at.key);
+      return source?.from === 'value' && source.expr.kind !== 'variable' ? [source.expr] : [];
+    }
+    case 'field':
+      names.add(e.name);
+      return [e.subject];
+    case 'access':
+      names.add(e.key.kind === 'atom' ? e.key.value : (stringValue(e.key) ?? ''));
+      return [e.subject];
+    case 'call': {
+      const looksUp = e.name === 'get' || e.name === 'fetch!';
+      if (!looksUp) names.add(e.name);
+      for (const argument of looksUp ? e.args : []) if (argument.kind === 'atom') names.add(argument.value);
+      return looksUp ? e.args.filter((argument) => argument.kind !== 'atom') : [];
+    }
+    case 'binary':
+      return [e.left, e.right];
+    case 'attribute':
+      names.add(e.name);
+      return [];
+    default:
+      for (const origin of originsOf(file, e)) if (origin.kind === 'field') names.add(origin.name);
+      return [];
+  }
+}

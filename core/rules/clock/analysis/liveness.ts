@@ -1,0 +1,53 @@
+/** Tells a failure detector from an age or a throttle: events refresh the time, and its expiry removes, stops or marks something down. */
+
+import { branchesAround, callSitesOf } from '../../../analysis/values/data-flow';
+import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { decides, namesOf } from './lease-words';
+import type { TimeCheck } from './time-checks';
+
+const livenessWords =
+  /^(?:heartbeats?|beats?|pongs?|alive|dead|liveness|peers?|suspect(?:ed|s)?|unreachable|failover|election|follower|nodes?)$/;
+const startWords = /^(?:init|new|mount|start(?:ed)?|created|boot(?:ed)?|joined|connected)$/;
+const expiryWords =
+  /^(?:remove|delete|drop|reject|filter|evict|prune|purge|detach|stop|exit|kill|close|terminate|shutdown|(?:dis|re)connect|failover|election|down|up|dead|alive|offline|unreachable|unhealthy|failed|suspect(?:ed|s)?)$/;
+
+/** The name of a function, and of the message that the clause handles. */
+function headOf(own: FunctionClause | undefined): readonly string[] {
+  const [message] = own?.clause.patterns ?? [];
+  return [own?.def.name ?? '', tagOf(message) ?? (message?.kind === 'atom' ? message.value : '')];
+}
+
+const hasWord = (names: readonly string[], words: RegExp): boolean => names.flatMap(wordsIn).some((word) => words.test(word));
+
+/** Whether the check decides that a peer, a connection or a process is dead. */
+export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
+  const { expr, time, trace } = check;
+  const own = functionClauseOf(file, expr);
+  if (!own || !decides(file, check)) return false;
+  const heads = [expr, ...trace.readings].flatMap((e) => headOf(functionClauseOf(file, e)));
+  const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
+  const disconnects = callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
+  if (!disconnects && !hasWord(names, livenessWords)) return false;
+  const isRefreshed =
+    !hasWord([...trace.fields.keys()], startWords) && [...trace.readings].some((reading) => refreshes(file, reading, own));
+  return isRefreshed && hasWord(consequencesOf(file, expr, own), expiryWords);
+}
+
+/** Not a reading at the start, nor one with which the checking clause resets its own throttle. */
+function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): boolean {
+  if ([...branchesAround(file, reading)][0]?.branch.kind === 'receive') return true;
+  const own = functionClauseOf(file, reading);
+  return own !== undefined && own !== checking && !hasWord([own.def.name], startWords);
+}
+
+/** The names in the branches that the check chooses between; where it is no condition, those of its function and of the callers. */
+function consequencesOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
+  const around = [expr, ...ancestorsOf(file, expr)];
+  const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));
+  const captures = file.captures.get(`${own.def.module.name}.${own.def.name}`) ?? [];
+  const callers = [...callSitesOf(file, own.def), ...captures].flatMap((use) => functionClauseOf(file, use) ?? []);
+  const branches = branch?.kind === 'if' ? [branch.consequent ?? [], branch.alternative ?? []].flat() : undefined;
+  return [...headOf(own), ...wordsOf(...(branches ?? [own, ...callers].map(({ clause }) => clause.body)))];
+}

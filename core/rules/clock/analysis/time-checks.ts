@@ -1,0 +1,157 @@
+/** Where a module checks a time against the wall clock, what depends on that, and where else its readings go. */
+
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
+import { everything, type Part, resultParts, unnamed } from './containers';
+import { passedOutReadings, returnedReadings } from './escapes';
+import { placeRead, rowsOf, storedBy } from './places';
+import { convertsShiftedDate, isDuration, isRecorded, isStandard, type Trace, traceAll, traceOf } from './time-flow';
+
+/** Two values that are compared or subtracted. */
+export interface Operation {
+  readonly expr: Expr;
+  readonly left: Expr;
+  readonly right: Expr;
+  readonly isDifference: boolean;
+}
+
+/** An operation of which one side is the current wall-clock time, possibly moved by a duration. */
+export interface TimeCheck extends Operation {
+  readonly now: Expr;
+  readonly time: Expr;
+  /** Of `time`. */
+  readonly trace: Trace;
+}
+
+/** Differences first. The guards of ETS match specifications, `{:<, :"$1", cutoff}`, are comparisons too. */
+export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
+  ...differencesIn(file).map((difference) => ({ ...difference, isDifference: true })),
+  ...comparisonsIn(file).map((comparison) => ({ ...comparison, isDifference: false })),
+  ...collect(file.exprs, (expr) => {
+    if (expr.kind !== 'tuple' || !/^(?:<|>|=<|>=)$/.test(tagOf(expr) ?? '')) return [];
+    const [, left, right] = expr.items;
+    return left && right ? [{ expr, left, right, isDifference: false }] : [];
+  }),
+]);
+
+export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
+  const checks = new Map<Expr, TimeCheck>();
+  for (const operation of operationsIn(file)) {
+    const { expr, left, right, isDifference } = operation;
+    if (checks.has(expr) || moduleOf(file, expr)?.schema) continue;
+    const [ofLeft, ofRight] = [freshness(file, left), freshness(file, right)];
+    const [now, time] = ofLeft >= ofRight ? [left, right] : [right, left];
+    if (Math.max(ofLeft, ofRight) === 0 || isDuration(file, time) || (ofLeft === ofRight && !isDifference)) continue;
+    checks.set(expr, { ...operation, now, time, trace: traceOf(file, time) });
+  }
+  return [...checks.values()];
+});
+
+/** 2 for a reading that was not stored, 1 for one that is moved by a duration, 0 for anything else. */
+function freshness(file: FileFacts, e: Expr): number {
+  if (isReading(file, e, 'wall')) return 2;
+  if (isShiftedReading(file, e, 'wall')) return 1;
+  if (e.kind !== 'variable' && e.kind !== 'binary') return 0;
+  const trace = traceOf(file, e);
+  return !isRecorded(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
+}
+
+/** The readings of either clock that a value may be. */
+export const readingsOf = ({ readings, monotonic }: Trace): readonly Call[] => [...readings, ...monotonic];
+
+const tracesOf = (file: FileFacts, { left, right }: Operation): readonly Trace[] => [traceOf(file, left), traceOf(file, right)];
+
+/** The operations in which each reading takes part; moving it by a duration is none. */
+const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonly Operation[]> => {
+  const found = new Map<Call, Operation[]>();
+  for (const operation of operationsIn(file)) {
+    if (operation.expr.kind === 'binary' && operation.expr.operator === '-' && isDuration(file, operation.right)) continue;
+    for (const reading of tracesOf(file, operation).flatMap(readingsOf))
+      found.get(reading)?.push(operation) ?? found.set(reading, [operation]);
+  }
+  return found;
+});
+
+/** An edit of more operations than this is not offered. */
+const groupLimit = 40;
+
+/** The operations that share a reading with `start` or with `readings`, directly or through another one, and their operands. */
+export function connectedTo(file: FileFacts, start: readonly Operation[], readings: readonly Call[] = []) {
+  const operations = new Map(start.map((operation) => [operation.expr, operation]));
+  const own = (operation: Operation) => tracesOf(file, operation).flatMap(readingsOf);
+  const reached = new Set([...readings, ...start.flatMap(own)]);
+  for (const reading of reached) {
+    for (const other of operationsByReading(file).get(reading) ?? []) {
+      if (operations.has(other.expr)) continue;
+      if (operations.set(other.expr, other).size > groupLimit) return undefined;
+      for (const next of own(other)) reached.add(next);
+    }
+  }
+  const all = [...operations.values()];
+  return { operations: all, traces: all.flatMap((operation) => tracesOf(file, operation)), readings: [...reached] };
+}
+
+/** Names the recorded time of a check, for `Finding.about`: its field and the readings that set it. */
+export function recordedTimeOf(file: FileFacts, { expr, trace }: TimeCheck): string {
+  const [field = ''] = trace.fields.keys();
+  const readings = [...trace.readings].map(({ id }) => id).sort();
+  return field === '' && readings.length === 0 ? `${expr.id}` : `${moduleOf(file, expr)?.name} ${field} ${readings.join()}`;
+}
+
+/** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
+export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
+  const operations = new Set(operationsIn(file).map(({ expr }) => expr));
+  const patterns = patternIds(file);
+  const uses = exprsIn(file, module).flatMap((e) => (operations.has(e) || patterns.has(e.id) ? [] : exposedBy(file, module, e)));
+  const results = module.functions
+    .filter(({ kind, callback }) => kind === 'def' && callback === undefined)
+    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => resultsOf(clause.body)));
+  const returned = results.flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
+  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
+});
+
+function exposedBy(file: FileFacts, module: ModuleDef, e: Expr): readonly Part[] {
+  const all = (exprs: readonly (Expr | string | undefined)[], depth = unnamed) =>
+    exprs.flatMap((part) => (typeof part === 'object' ? [[part, [depth]] as const] : []));
+  switch (e.kind) {
+    case 'string':
+      return all(e.parts);
+    case 'bitstring':
+      return all(e.items);
+    case 'apply':
+      return all(e.args);
+    case 'tuple':
+      return tagOf(e) === 'reply' ? all([e.items[1]]) : [];
+    case 'binary':
+      return /^(?:[*/]|[=!]==?)$/.test(e.operator) && !isAtom(e.right, 'nil') ? [e.left, e.right].map((side) => [side, []]) : [];
+    case 'call': {
+      const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
+      const def = calledFunction(file, e);
+      if (convertsShiftedDate(e)) return [];
+      if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time', 'sets field') || (e.local && e.name === 'assign'))
+        return [];
+      if (e.module === ':ets')
+        return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, module, e, [unnamed]) : updated(e);
+      return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
+    }
+    default:
+      return [];
+  }
+}
+
+const updated = (call: Call): readonly Part[] => (call.name.startsWith('update') ? call.args.map((arg) => [arg, [unnamed]]) : []);
+
+function hasGuard(file: FileFacts, { args: [, spec] }: Call): boolean {
+  const range = spec && definitionOf(file, spec).range;
+  return operationsIn(file).some(
+    ({ expr }) => range && expr.kind === 'tuple' && range.start <= expr.range.start && expr.range.end <= range.end,
+  );
+}
+
+const checksByExpr = onceFor((file: FileFacts) => new Map(timeChecksIn(file).map((check) => [check.expr, check])));
+
+export const timeCheckAt = (file: FileFacts, e: Expr): TimeCheck | undefined => checksByExpr(file).get(e);

@@ -1,0 +1,48 @@
+/** Suggestions for a difference of two wall-clock readings that has no safe fix. */
+
+import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, parentOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { freshName } from '../../../lint/edits/names';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+import { indentationAt } from '../../../text/positions';
+import type { Difference } from '../analysis/clocks';
+import type { Operation } from '../analysis/time-checks';
+import { wallReadingIn } from '../analysis/time-flow';
+import { switchBothEnds } from './monotonic';
+import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
+
+export function elapsedSuggestions(file: FileFacts, difference: Difference, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const operation = { ...difference, isDifference: true };
+  const suggestion = switchBothEnds(file, operation, project) ?? measureBeside(file, operation);
+  return suggestion ? [suggestion] : [];
+}
+
+/** Keeps a reading that is also used as a date, and adds a monotonic one on the next line. */
+function measureBeside(file: FileFacts, operation: Operation): Suggestion | undefined {
+  const rewrite = new MonotonicRewrite(file, [operation], []);
+  for (const side of [operation.left, operation.right]) {
+    const binding = side.kind === 'variable' ? bindingOf(file, side) : undefined;
+    const reading = binding ? definitionOf(file, side, 1) : side;
+    if (reading.kind !== 'call' || !wallReadingIn(file, reading)) return undefined;
+    const statement = binding && parentOf(file, binding.at);
+    if (!binding || usesOf(file, binding).length === 1) rewrite.set(reading, rewrite.clock(reading));
+    else if (statement?.kind === 'match' && parentOf(file, statement)?.kind === 'block') {
+      const name = freshName(file, side, `${binding.name}_monotonic`);
+      const added = `\n${indentationAt(file.text, statement.range.start)}${name} = ${rewrite.clock(reading)}`;
+      rewrite.set(statement, file.text.slice(statement.range.start, statement.range.end) + added);
+      rewrite.set(side, name);
+    } else return undefined;
+  }
+  return rewrite.isComplete ? { title: 'Measure with monotonic time, and keep the date', edits: rewrite.edits() } : undefined;
+}
+
+/** For a public function that only reads the clock as an integer. */
+export function helperSuggestions(file: FileFacts, reading: Expr, name: string): readonly Suggestion[] {
+  const unit = reading.kind === 'call' ? integerUnitOf(file, reading) : undefined;
+  const title = `Return monotonic time (check that no caller of \`${name}\` needs a date)`;
+  return unit === undefined ? [] : [{ title, edits: [replace(reading.range, `System.monotonic_time(${unit})`)] }];
+}

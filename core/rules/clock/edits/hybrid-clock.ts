@@ -1,0 +1,96 @@
+/** Turns a last-write-wins timestamp into a hybrid logical clock: a write is always later than the copy that it replaces. */
+
+import type { Step } from '../../../analysis/values/bindings';
+import { callSitesOf, definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Expr, keywordValue } from '../../../elixir/ir';
+import { suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { TextEdit } from '../../../text/positions';
+import type { Comparison } from '../analysis/clocks';
+import { wallReadingIn } from '../analysis/time-flow';
+import { commentAbove } from './monotonic';
+import { integerUnitOf } from './monotonic-rewrite';
+
+const title = 'Use a hybrid logical clock';
+/** An edit of more writes than this is not offered. */
+const writeLimit = 20;
+
+/** `writes` are the wall-clock values that the module puts into the compared part. */
+export function hybridClockSuggestions(
+  file: FileFacts,
+  comparison: Comparison,
+  part: Step,
+  writes: readonly Expr[],
+): readonly Suggestion[] {
+  if (writes.length > writeLimit) return [];
+  const tieBreak = breakTies(file, comparison, writes);
+  const updates = writes.flatMap((write) => {
+    const previous = previousOf(file, write, part);
+    return previous === undefined ? [] : [laterThan(file, write, previous)];
+  });
+  // Beside updates, a literal is the first version of a value.
+  if (updates.length > 0) return suggest(title, ...updates, ...tieBreak);
+  const [write] = writes;
+  const own = write && functionClauseOf(file, write);
+  const last = own?.clause.patterns.at(-1);
+  if (!write || !own || !last || writes.length > 1 || own.def.callback || own.def.clauses.length > 1 || own.defaults.size > 0) return [];
+  if (callSitesOf(file, own.def).length > 0 || file.text.includes(`@spec ${own.def.name}(`)) return [];
+  const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
+  return suggest(
+    `${title} (pass the time of the replaced copy to \`${own.def.name}\`)`,
+    commentAbove(file, own.clause, `${name}: the timestamp of the copy being replaced, or the Unix epoch for a first write.`),
+    insertAt(last.range.end, `, ${tabStop(name)}`),
+    laterThan(file, write, { code: tabStop(name), mayBeNil: false }),
+    ...tieBreak,
+  );
+}
+
+interface Previous {
+  readonly code: string;
+  readonly mayBeNil: boolean;
+}
+
+/** The time of the copy that a write replaces, where the write shows that copy. */
+function previousOf(file: FileFacts, write: Expr, part: Step): Previous | undefined {
+  const holder = parentOf(file, write);
+  const outer = holder && parentOf(file, holder);
+  if (part.step === 'key') {
+    const base = holder?.kind === 'call' ? holder.args[0] : outer?.kind === 'map' ? outer.base : undefined;
+    const struct = moduleOf(file, write)?.struct;
+    if (base?.kind === 'variable' || base?.kind === 'field') {
+      const [copy, initial] = [textOf(file, base.range), struct?.get(part.key)];
+      if (holder?.kind === 'call') return { code: `Map.get(${copy}, :${part.key})`, mayBeNil: true };
+      return { code: `${copy}.${part.key}`, mayBeNil: struct?.has(part.key) === true && initial?.kind !== 'integer' };
+    }
+  }
+  const put = holder?.kind === 'pair' && outer ? parentOf(file, outer) : outer;
+  const [map, key] = put?.kind === 'call' && put.module === 'Map' && put.name === 'put' ? put.args : [];
+  if (!map || !key || map.kind === 'call' || key.kind === 'call') return undefined;
+  const [entries, name] = [textOf(file, map.range), textOf(file, key.range)];
+  if (part.step === 'key') return { code: `get_in(${entries}, [${name}, Access.key(:${part.key})])`, mayBeNil: true };
+  return part.step === 'tuple' ? { code: `get_in(${entries}, [${name}, Access.elem(${part.index})])`, mayBeNil: true } : undefined;
+}
+
+function laterThan(file: FileFacts, write: Expr, { code, mayBeNil }: Previous): TextEdit | undefined {
+  const reading = wallReadingIn(file, write.kind === 'variable' ? definitionOf(file, write, 1) : write);
+  const now = textOf(file, write.range);
+  if (!reading) return undefined;
+  if (integerUnitOf(file, reading) !== undefined) return replace(write.range, `max(${now}, ${mayBeNil ? `(${code} || 0)` : code} + 1)`);
+  const { module = '', args } = reading;
+  if (!/^(?:Naive)?DateTime$/.test(module) || args.length > 0) return undefined;
+  const epoch = module === 'DateTime' ? '~U[1970-01-01 00:00:00Z]' : '~N[1970-01-01 00:00:00]';
+  return replace(write.range, `Enum.max([${now}, ${module}.add(${mayBeNil ? `${code} || ${epoch}` : code}, 1, :microsecond)], ${module})`);
+}
+
+/** With equal times every node has to pick the same copy: by the node that wrote it, or else by the term itself. */
+function breakTies(file: FileFacts, { expr, left, right }: Comparison, writes: readonly Expr[]): readonly TextEdit[] {
+  if (expr.kind !== 'binary' || left.kind !== 'field' || right.kind !== 'field') return [];
+  const hasNode = writes.every((write) => keywordValue(parentOf(file, parentOf(file, write) ?? write), 'node'));
+  return [left, right].map(({ range, subject }) =>
+    replace(range, `{${textOf(file, range)}, ${textOf(file, subject.range)}${hasNode ? '.node' : ''}}`),
+  );
+}

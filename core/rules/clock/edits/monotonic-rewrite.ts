@@ -1,0 +1,202 @@
+/** Rewrites readings, date arithmetic and comparisons of the wall clock as integer arithmetic on monotonic time. */
+
+import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { replace } from '../../../lint/fix';
+import { contains, type TextEdit } from '../../../text/positions';
+import type { Operation } from '../analysis/time-checks';
+import { shiftedTime, wallReadingIn } from '../analysis/time-flow';
+import { parenthesised } from './monotonic-fix';
+
+const microseconds: Readonly<Record<string, number>> = {
+  microsecond: 1,
+  millisecond: 1e3,
+  second: 1e6,
+  minute: 6e7,
+  hour: 3.6e9,
+  day: 8.64e10,
+};
+
+/** The unit of a reading that is an integer, as the code for it: `:millisecond`, or nothing for the native one. Undefined for a date. */
+export function integerUnitOf(file: FileFacts, reading: Call): string | undefined {
+  const call = wallReadingIn(file, reading);
+  if (!call || !/^(?:system_time|os_time|to_unix)$/.test(call.name)) return undefined;
+  const unit = call.args[call.name === 'to_unix' ? 1 : 0];
+  if (!unit) return call.name === 'to_unix' ? ':second' : '';
+  // Erlang takes `:milli_seconds` and the like, of which Elixir warns.
+  return textOf(file, unit.range).replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
+}
+
+/** The unit in which `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2` counts. */
+function unitOfCall({ module, name, args }: Call): string | undefined {
+  const unit = args[name === 'to_unix' ? 1 : 2];
+  if (module === ':timer') return 'microsecond';
+  if (!/^(?:Naive)?(?:Date)?Time$/.test(module ?? '') || name === 'shift') return undefined;
+  const written = unit ? (unit.kind === 'atom' ? unit.value.replace(/s$/, '') : '') : 'second';
+  return written in microseconds ? written : undefined;
+}
+
+const operators: Readonly<Record<string, string>> = {
+  '== lt': '<',
+  '== gt': '>',
+  '!= lt': '>=',
+  '!= gt': '<=',
+  'in eq,lt': '<=',
+  'in eq,gt': '>=',
+};
+
+const predicates: Readonly<Record<string, string>> = { 'before?': '<', 'after?': '>' };
+
+/** Collects replacements that may be nested in each other. `isComplete` turns false where something has no translation. */
+export class MonotonicRewrite {
+  isComplete = true;
+  /** What dates become. */
+  readonly unit: string;
+  private readonly file: FileFacts;
+  private readonly replacements = new Map<Expr, () => string>();
+  /** Calls of `compare/2` that are replaced together with the test of their result. */
+  private readonly comparisons = new Set<Expr>();
+
+  constructor(file: FileFacts, operations: readonly Operation[], shifts: Iterable<Expr>) {
+    this.file = file;
+    const moved = [...shifts].filter((e) => e.kind === 'call');
+    const calls = [...moved, ...operations.flatMap(({ expr, isDifference }) => (isDifference && expr.kind === 'call' ? expr : []))];
+    const units = new Set(calls.map(unitOfCall));
+    const onlySeconds = units.size === 1 && units.has('second') && moved.length === 0;
+    const [unix, otherUnix] = new Set(moved.filter(({ name }) => name === 'to_unix').map(unitOfCall));
+    this.unit = unix ?? (units.has('microsecond') ? 'microsecond' : onlySeconds ? 'second' : 'millisecond');
+    this.isComplete = !units.has(undefined) && !otherUnix && calls.every((call) => this.factor(call) >= 1);
+    for (const call of moved) this.shift(call);
+    for (const operation of operations) this.operation(operation);
+  }
+
+  /** The monotonic reading that takes the place of a wall-clock one. */
+  clock(reading: Call): string {
+    return `System.monotonic_time(${integerUnitOf(this.file, reading) ?? `:${this.unit}`})`;
+  }
+
+  set(e: Expr, code: string | (() => string)): void {
+    this.replacements.set(e, typeof code === 'string' ? () => code : code);
+  }
+
+  edits(): readonly TextEdit[] {
+    return this.outermost([...this.replacements.keys()]).map((e) => replace(e.range, this.code(e)));
+  }
+
+  /** The code of an expression with the replacements in it. */
+  code(e: Expr): string {
+    const own = this.replacements.get(e);
+    if (own) return own();
+    let [text, at] = ['', e.range.start];
+    for (const inner of this.outermost([...this.replacements.keys()].filter(({ range }) => contains(e.range, range)))) {
+      text += this.file.text.slice(at, inner.range.start) + this.code(inner);
+      at = inner.range.end;
+    }
+    return text + this.file.text.slice(at, e.range.end);
+  }
+
+  private outermost(exprs: Expr[]): readonly Expr[] {
+    let end = -1;
+    return exprs
+      .sort((a, b) => a.range.start - b.range.start || b.range.end - a.range.end)
+      .filter(({ range }) => range.start >= end && (end = range.end) >= 0);
+  }
+
+  /** The code of an operand, in parentheses unless it binds at least as tightly as `tight`. */
+  private operand(e: Expr, tight: RegExp): string {
+    const code = this.code(e);
+    const isShift = e.kind === 'call' && /^(?:add|to_unix)$/.test(e.name) && !wallReadingIn(this.file, e) && this.replacements.has(e);
+    const operator = isShift
+      ? '+'
+      : e.kind === 'binary'
+        ? e.operator
+        : e.kind === 'call' && e.piped && !this.replacements.has(e)
+          ? '|>'
+          : '';
+    return operator === '' || tight.test(operator) ? code : `(${code})`;
+  }
+
+  private factor(call: Call): number {
+    return (microseconds[unitOfCall(call) ?? ''] ?? 1) / (microseconds[this.unit] ?? 1);
+  }
+
+  /** `time`, moved as `shift` moves its own time. */
+  shifted(time: string, shift: Expr | undefined): string {
+    if (shift?.kind === 'binary') {
+      const amount = shiftedTime(this.file, shift) === shift.left ? shift.right : shift.left;
+      return `${time} ${shift.operator} ${this.operand(amount, /^\*$/)}`;
+    }
+    const amount = shift?.kind === 'call' ? shift.args[1] : undefined;
+    if (shift?.kind !== 'call' || !amount) return time;
+    const [unit, factor] = [unitOfCall(shift), this.factor(shift)];
+    if (!unit || factor < 1) this.isComplete = false;
+    const isBack = amount.kind === 'unary' ? amount.operator === '-' : amount.kind === 'integer' && amount.value < 0;
+    const size = amount.kind === 'unary' && isBack ? amount.operand : amount;
+    const hasHelper = this.unit === 'millisecond' && /^(?:second|minute|hour)$/.test(unit ?? '');
+    const written = hasHelper ? this.code(size) : this.operand(size, /^\*$/);
+    const count = isBack && size === amount ? written.slice(1) : written;
+    const scaled = hasHelper ? `:timer.${unit}s(${count})` : factor === 1 ? count : `${count} * ${numeral(factor)}`;
+    return `${time} ${isBack ? '-' : '+'} ${scaled}`;
+  }
+
+  /** Writes `a < b` as `a - b < 0`, which raises for `nil`. */
+  compareByDifference({ expr, left, right }: Operation): boolean {
+    const test = expr.kind === 'call' && expr.name === 'compare' ? parentOf(this.file, expr) : expr;
+    const operator =
+      expr.kind === 'binary' ? expr.operator : test === expr && expr.kind === 'call' ? predicates[expr.name] : operatorOf(test);
+    if (test && operator) this.set(test, () => `${this.joined(left, '-', right)} ${operator} 0`);
+    return operator !== undefined;
+  }
+
+  private joined(left: Expr, operator: string, right: Expr): string {
+    return `${this.operand(left, /^[-+*]$/)} ${operator} ${this.operand(right, operator === '-' ? /^\*$/ : /^[-+*]$/)}`;
+  }
+
+  private shift(call: Call): void {
+    const [time] = call.args;
+    if (!time) return;
+    this.set(call, () => {
+      const sum = call.name === 'to_unix' ? this.code(time) : this.shifted(this.operand(time, /^[-+*]$/), call);
+      const parent = parentOf(this.file, call);
+      return parent && (this.replacements.has(parent) || this.comparisons.has(parent)) ? sum : parenthesised(this.file, call, sum);
+    });
+  }
+
+  private operation({ expr, left, right, isDifference }: Operation): void {
+    if (expr.kind !== 'call') return;
+    const joined = (operator: string) => this.joined(left, operator, right);
+    if (isDifference) {
+      const factor = this.factor(expr);
+      this.set(expr, () => (factor === 1 ? parenthesised(this.file, expr, joined('-')) : `div(${joined('-')}, ${numeral(factor)})`));
+      return;
+    }
+    const test = expr.name === 'compare' ? parentOf(this.file, expr) : expr;
+    const operator = expr.name === 'compare' ? operatorOf(test) : predicates[expr.name];
+    this.comparisons.add(expr);
+    if (test && operator) this.set(test, () => (test === expr ? parenthesised(this.file, expr, joined(operator)) : joined(operator)));
+    else if (test?.kind === 'case') this.branches(test, joined);
+    else this.isComplete = false;
+  }
+
+  /** `case DateTime.compare(a, b) do :lt -> …; _ -> … end` branches on a boolean. */
+  private branches({ subject, clauses }: Expr & { kind: 'case' }, joined: (operator: string) => string): void {
+    const [first, second] = clauses.map(({ patterns }) => patterns[0]);
+    const operator = first?.kind === 'atom' ? operators[`== ${first.value}`] : undefined;
+    if (!first || !operator || clauses.length !== 2 || second?.kind !== 'variable' || !second.name.startsWith('_')) {
+      this.isComplete = false;
+      return;
+    }
+    this.set(subject, () => joined(operator));
+    this.set(first, 'true');
+    this.set(second, 'false');
+  }
+}
+
+function operatorOf(test: Expr | undefined): string | undefined {
+  if (test?.kind !== 'binary') return undefined;
+  const atoms = (test.right.kind === 'list' ? test.right.items : [test.right]).map((e) => (e.kind === 'atom' ? e.value : ''));
+  return operators[`${test.operator.slice(0, 2)} ${atoms.sort().join()}`];
+}
+
+/** As `mix format` writes it. */
+const numeral = (value: number): string => (value < 1e5 ? `${value}` : value.toLocaleString('en-US').replaceAll(',', '_'));

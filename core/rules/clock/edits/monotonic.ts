@@ -1,0 +1,238 @@
+/** Suggestions that move a recorded time to the monotonic clock. Changing only the reader would leave a deadline that never passes. */
+
+import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
+import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { calledFunction, callSitesOf, definitionOf } from '../../../analysis/values/data-flow';
+import {
+  exprsIn,
+  type FileFacts,
+  functionClauseOf,
+  isProcess,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { statementOf } from '../../../lint/edits/statements';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import { indentationAt, type TextEdit } from '../../../text/positions';
+import { connectedTo, exposedReadings, type Operation, type TimeCheck } from '../analysis/time-checks';
+import { isRecorded, shiftedTime, type Trace, traceOf, wallReadingIn } from '../analysis/time-flow';
+import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
+
+/** Before every monotonic time, and known at compile time. */
+const longAgo = '-Integer.pow(2, 63)';
+
+/** Both ends where the module owns them, else a monotonic field beside the date. Not for a time that is shared. */
+export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const suggestion = switchBothEnds(file, check, project) ?? readMonotonicField(file, check);
+  return suggestion ? [suggestion] : [];
+}
+
+/** Changes every reading that meets this operation, directly or through another one. */
+export function switchBothEnds(file: FileFacts, start: Operation, project: ProjectFacts | undefined): Suggestion | undefined {
+  const module = moduleOf(file, start.expr);
+  const group = connectedTo(file, [start]);
+  if (!module || !group) return undefined;
+  const { operations, traces } = group;
+  if (!traces.every(isRecorded) || traces.some((trace) => isUsedElsewhere(file, module, trace, project))) return undefined;
+  const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
+  const [first] = readings;
+  const exposed = exposedReadings(module, file);
+  if (!first || [...readings].some((reading) => exposed.has(reading))) return undefined;
+  const rewrite = new MonotonicRewrite(file, operations, new Set(traces.flatMap(({ shifts }) => [...shifts])));
+  const helpers: string[] = [];
+  for (const reading of readings) {
+    const helper = calledFunction(file, reading);
+    const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).every((call) => readings.has(call));
+    if (isOnlyForThis) helpers.push(helper.name);
+    rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
+  }
+  const comments = new Map<number, TextEdit>();
+  for (const zero of traces.flatMap(({ defaults }) => [...defaults])) {
+    const unit = integerUnitOf(file, first);
+    if (textOf(file, zero.range) !== '0' || unit === undefined || matchesZero(file, module)) return undefined;
+    rewrite.set(zero, functionClauseOf(file, zero) ? `-System.time_offset(${unit})` : longAgo);
+    const comment = commentAbove(file, zero, 'Monotonic time is usually negative, so 0 cannot stand for "long ago".');
+    comments.set(comment.range.start, comment);
+  }
+  const title = 'Use monotonic time where this time is recorded and where it is checked';
+  return rewrite.isComplete
+    ? { title, edits: [...comments.values(), ...retyped(file, module, traces, helpers), ...rewrite.edits()] }
+    : undefined;
+}
+
+const timeType = String.raw`(?:(?:Naive)?DateTime\.t|non_neg_integer|pos_integer)(?:\(\))?`;
+
+/** The types of fields and clock helpers in a module: `expiry: DateTime.t()`, `@spec now() :: non_neg_integer()`. */
+const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts) => [
+  ...textOf(file, module.range).matchAll(new RegExp(String.raw`\b(\w+)(?::|(?:\(\))? ::) (${timeType})`, 'g')),
+]);
+
+/** Monotonic time is an integer, and usually negative. */
+function retyped(file: FileFacts, module: ModuleDef, traces: readonly Trace[], helpers: readonly string[]): readonly TextEdit[] {
+  return timeTypesIn(module, file).flatMap(({ 0: whole, 1: name = '', 2: type = '', index }) => {
+    const end = module.range.start + index + whole.length;
+    const isChanged = helpers.includes(name) || traces.some(({ fields }) => fields.has(name));
+    return isChanged ? [replace({ start: end - type.length, end }, 'integer()')] : [];
+  });
+}
+
+const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
+  exprsIn(file, module).some((e) => e.kind === 'integer' && e.value === 0 && patternIds(file).has(e.id));
+
+/** Whether other files pass such a time in, or name a field that holds it. */
+function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
+  if (!project) return false;
+  const name = module.name.split('.').at(-1) ?? '';
+  const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : trace.fields.keys())];
+  return words.some((word) => project.code.filesWith([name, word]).some(({ path }) => path !== file.path));
+}
+
+/** The time that an operand moves by durations, through variables, and the shifts on the way. */
+function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
+  const value = e.kind === 'variable' && soleUse(file, e) ? definitionOf(file, e, 1) : e;
+  const time = shiftedTime(file, value);
+  if (!time) return value;
+  shifts.push(value);
+  return baseOf(file, time, shifts);
+}
+
+function soleUse(file: FileFacts, e: Expr): boolean {
+  const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
+  return binding !== undefined && usesOf(file, binding).length === 1;
+}
+
+/**
+ * Reads `expiry_monotonic` in place of `expiry`, and sets it where the module sets that. Where others set it, the code raises until they set the
+ * new field too.
+ */
+function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | undefined {
+  const module = moduleOf(file, check.expr);
+  const shifts: Expr[] = [];
+  const time = baseOf(file, check.time, shifts);
+  const isEnd = shifts.length === 0 && /expir|until|deadline|end|_to\b/.test(textOf(file, time.range) + fieldNameOf(file, time));
+  const now = baseOf(file, check.now, shifts);
+  const { readings, shifts: moved } = traceOf(file, now);
+  const [reading] = readings;
+  const isInGuard = statementOf(file, check.expr).kind === 'clause';
+  // A parameter that is only used here changes where it is read: in its default, or in the callers.
+  const isParameter = soleUse(file, now);
+  if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && isInGuard && !isParameter)) return undefined;
+  if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, each, check)))
+    return undefined;
+  const name = fieldNameOf(file, time);
+  const isOfOtherRecord = (call: Call): boolean => traceOf(file, check.time).readings.has(call) && !check.trace.readings.has(call);
+  const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
+  const besides = writes
+    .map((write) => ({ write, ...recordedAs(file, write) }))
+    .filter(({ base }) => base?.kind !== 'call' || !isOfOtherRecord(base));
+  const setsAll =
+    isRecorded(check.trace) && besides.length > 0 && besides.every(({ write, base }) => base && parentOf(file, write)?.kind === 'pair');
+  const rewrite = new MonotonicRewrite(file, [check], shifts);
+  const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
+  const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).length === 1;
+  const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, now)) || now];
+  for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
+  const field = `${name}_monotonic`;
+  const edits: TextEdit[] = [];
+  if (!renameRead(file, rewrite, time, setsAll ? field : tabStop(field), edits) || !rewrite.isComplete) return undefined;
+  if (name !== undefined && module.struct?.has(name)) {
+    const declared = declarationOf(file, module, name);
+    if (!declared) return undefined;
+    edits.push(
+      insertAt(
+        declared.range.end,
+        declared.kind === 'pair' ? `, ${field}: ${setsAll && declared.value.kind === 'integer' ? longAgo : 'nil'}` : `, :${field}`,
+      ),
+    );
+    // A number is less than `nil`: only arithmetic raises while the field is not set.
+    if (!check.isDifference && !rewrite.compareByDifference(check)) return undefined;
+  }
+  if (setsAll) {
+    for (const { write, base, shift } of besides) {
+      const value = base?.kind === 'call' ? rewrite.shifted(rewrite.clock(reading), shift) : 'nil';
+      edits.push(insertAt(write.range.end, `, ${field}: ${value}`));
+    }
+    return rewrite.isComplete
+      ? { title: `Record monotonic time in \`${field}\` next to the date, and check that field`, edits: [...rewrite.edits(), ...edits] }
+      : undefined;
+  }
+  const value = `${rewrite.clock(reading)}${isEnd ? ' + ttl' : ''}`;
+  const [title, comment] =
+    name === undefined
+      ? ['Accept a monotonic time (update the callers)', `Callers on this node pass {:monotonic, ${value}}.`]
+      : [`Compare monotonic time (set \`${field}\` where \`${name}\` is set)`, `Set ${field} on this node: ${value}`];
+  return { title, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
+}
+
+const isOnlyCheckedBy = (file: FileFacts, reading: Call, { expr }: TimeCheck): boolean =>
+  connectedTo(file, [], [reading])?.operations.every((operation) => operation.expr === expr) ?? false;
+
+/** A comment above the line on which the statement around `e` begins. */
+export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdit {
+  const { start } = statementOf(file, e).range;
+  const indentation = indentationAt(file.text, start);
+  return insertAt(file.text.lastIndexOf('\n', start - 1) + 1, `${indentation}# ${comment}\n`);
+}
+
+/** A write as a reading or `nil`, and the one shift of it. */
+function recordedAs(file: FileFacts, write: Expr): { readonly base?: Expr; readonly shift?: Expr } {
+  const value = write.kind === 'variable' ? definitionOf(file, write, 1) : write;
+  const time = shiftedTime(file, value);
+  const base = definitionOf(file, time ?? value);
+  if (!wallReadingIn(file, base) && !(base.kind === 'atom' && base.value === 'nil')) return {};
+  return { base, ...(time && { shift: value }) };
+}
+
+/** The atom that names the field which `e` reads: in `lease[:expiry]`, `Map.get(lease, :expiry)` or the pattern that binds it. */
+function keyOf(file: FileFacts, e: Expr): Expr | undefined {
+  if (e.kind === 'access') return e.key;
+  if (e.kind === 'call') return e.module === 'Map' && /^(?:get|fetch!)$/.test(e.name) ? e.args[1] : undefined;
+  const bound = e.kind === 'variable' ? bindingOf(file, e)?.at : undefined;
+  const pair = bound && parentOf(file, bound);
+  return pair?.kind === 'pair' ? pair.key : undefined;
+}
+
+function fieldNameOf(file: FileFacts, e: Expr): string | undefined {
+  const key = keyOf(file, e);
+  return e.kind === 'field' ? e.name : key?.kind === 'atom' ? key.value : undefined;
+}
+
+/** Makes `time` read the new field in a way that raises where it is missing. */
+function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, field: string, edits: TextEdit[]): boolean {
+  const name = fieldNameOf(file, time);
+  const holder = time.kind === 'call' ? time.args[0] : 'subject' in time ? time.subject : undefined;
+  if (holder && name !== undefined) {
+    rewrite.set(time, `${textOf(file, holder.range)}.${field}`);
+    return holder.kind === 'variable' || holder.kind === 'field';
+  }
+  const binding = time.kind === 'variable' && soleUse(file, time) ? bindingOf(file, time) : undefined;
+  if (!binding) return false;
+  const pair = parentOf(file, binding.at);
+  if (pair?.kind === 'pair' && name !== undefined) {
+    const map = parentOf(file, pair);
+    rewrite.set(pair, `${field}: ${binding.name}`);
+    return map?.kind === 'map' && (!map.struct || (map.struct.kind === 'alias' && map.struct.name === moduleOf(file, time)?.name));
+  }
+  const { source } = binding;
+  if (source.from !== 'parameter' || source.path.some(({ step }) => step !== 'tuple') || callSitesOf(file, source.clause.def).length > 0)
+    return false;
+  edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
+  return source.clause.def.clauses.length === 1 && source.clause.def.callback === undefined;
+}
+
+/** The entry of `defstruct` for a field. */
+function declarationOf(file: FileFacts, module: ModuleDef, name: string): Expr | undefined {
+  const start = file.text.indexOf('defstruct', module.range.start);
+  const entry = exprsIn(file, module).find(
+    (e) => e.kind === 'atom' && e.value === name && e.range.start > start && !functionClauseOf(file, e),
+  );
+  const pair = entry && parentOf(file, entry);
+  return pair?.kind === 'pair' ? pair : entry;
+}

@@ -1,0 +1,75 @@
+/** Topologies that the project chooses only outside of production, by a name of its own for the environment. */
+
+import { bindingAt, usesOf } from '../../../analysis/values/bindings';
+import { callSitesOf } from '../../../analysis/values/data-flow';
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { listOf, textOf } from '../../../analysis/values/evaluation/value';
+import { exprsIn, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
+import { bitOf, environmentOf, environmentsAt } from '../../../project/environment';
+import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
+
+/** Whether the topology is for tests, or for development where the file has another one for production. */
+export function isForRunningAlone(file: FileFacts, topology: TopologyExpr): boolean {
+  const stages = topology.environment === 'test' ? bitOf('test') : stagesAt(file, topology.options);
+  return stages === bitOf('test') || ((stages & bitOf('prod')) === 0 && topologiesIn(file).length > 1);
+}
+
+const all = bitOf('dev') | bitOf('test') | bitOf('prod');
+
+/** The environments in which the value is used, by the names that select it. */
+function stagesAt(file: FileFacts, e: Expr, hops = 3): number {
+  const environment = environmentOf(environmentsAt(file, e));
+  let stages = environment ? bitOf(environment) : all;
+  const whereUsed = (uses: readonly Expr[]): number =>
+    uses.length === 0 || uses.length > maxUses || hops === 0 ? all : uses.reduce((sum, use) => sum | stagesAt(file, use, hops - 1), 0);
+  for (let [child, parent] = [e, parentOf(file, e)]; parent; [child, parent] = [parent, parentOf(file, parent)]) {
+    stages &= selectedBy(file, parent, child) & whereUsed(readsOf(file, parent));
+  }
+  const own = functionClauseOf(file, e);
+  if (!own) return stages;
+  const clauses = own.def.clauses.map(({ clause }) => clause);
+  return stages & ofClause(file, own.clause, clauses) & (own.def.kind === 'defp' ? whereUsed(callSitesOf(file, own.def)) : all);
+}
+
+const maxUses = 8;
+
+/** The uses of the variable or attribute that an expression sets. */
+function readsOf(file: FileFacts, e: Expr): readonly Expr[] {
+  if (e.kind === 'attribute-write')
+    return exprsIn(file, moduleOf(file, e) ?? file).filter((read) => read.kind === 'attribute' && read.name === e.name);
+  const binding = e.kind === 'match' && e.pattern.kind === 'variable' ? bindingAt(file, e.pattern) : undefined;
+  return binding ? usesOf(file, binding) : [];
+}
+
+const stageOf = (file: FileFacts, e: Expr | undefined): number => (e && e.kind !== 'variable' ? bitOf(textOf(evaluate(file, e)) ?? '') : 0);
+
+function selectedBy(file: FileFacts, parent: Expr, child: Expr): number {
+  if (child.kind === 'pair') {
+    // One topology that happens to be named `test` is started everywhere.
+    const own = stageOf(file, child.key);
+    return own && pairsOf(parent).some(({ key }) => stageOf(file, key) & ~own) ? own : all;
+  }
+  if (parent.kind === 'if' && child !== parent.condition) {
+    const { stages, holds } = testedBy(file, parent.condition);
+    return stages === 0 ? all : holds === (child === parent.consequent) ? stages : all & ~stages;
+  }
+  return (parent.kind === 'case' || parent.kind === 'cond') && child.kind === 'clause' ? ofClause(file, child, parent.clauses) : all;
+}
+
+/** The environments that a clause names; of a catch-all, those that the other clauses leave. */
+function ofClause(file: FileFacts, clause: Clause, clauses: readonly Clause[]): number {
+  const named = ({ patterns, guard }: Clause): number =>
+    [...patterns, ...(guard ? [guard] : [])].reduce((sum, part) => {
+      const { stages, holds } = testedBy(file, part);
+      return sum | stageOf(file, part) | (holds ? stages : 0);
+    }, 0);
+  return named(clause) || all & ~clauses.slice(0, maxUses).reduce((sum, other) => sum | named(other), 0);
+}
+
+/** Of `stage == :test`, `stage != :prod` and `stage in [:dev, :test]`: the environments named, and whether they make it true. */
+function testedBy(file: FileFacts, e: Expr): { readonly stages: number; readonly holds: boolean } {
+  if (e.kind !== 'binary' || !/^(?:[=!]==?|in|not in)$/.test(e.operator)) return { stages: 0, holds: true };
+  const values = e.operator.endsWith('in') ? listOf(evaluate(file, e.right)).items.map(({ expr }) => expr) : [e.left, e.right];
+  return { stages: values.reduce((sum, value) => sum | stageOf(file, value), 0), holds: !/^(?:!|not)/.test(e.operator) };
+}

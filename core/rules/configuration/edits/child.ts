@@ -1,0 +1,71 @@
+/** Edits that add a child to the supervision tree of an application. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { callsTo, type FileFacts, findFunction } from '../../../elixir/facts';
+import type { Expr, List } from '../../../elixir/ir';
+import { supervisor } from '../../../libraries/libcluster';
+import { addItems, editIn } from '../../../lint/edits/lists';
+import { insertAt } from '../../../lint/fix';
+import type { SuggestedEdit } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+import { indentationAt, type Place, type Range } from '../../../text/positions';
+
+interface ChildList extends Place {
+  /** The application's module. */
+  readonly module: string;
+  readonly items: readonly { readonly range: Range }[];
+}
+
+/** The literal list that the children of `start/2` begin with. */
+function childListsIn(file: FileFacts): readonly ChildList[] {
+  return file.modules.flatMap((module) => {
+    const [start] = module.behaviours.includes('Application') ? (findFunction(module, 'start', 2)?.clauses ?? []) : [];
+    const children = start && callsTo(file, ['Supervisor.start_link'], start)[0]?.args[0];
+    const list = children && leadingList(file, children, 6);
+    return list ? [{ module: module.name, path: file.path, range: list.range, items: list.items.map(({ range }) => ({ range })) }] : [];
+  });
+}
+
+function leadingList(file: FileFacts, e: Expr, steps: number): List | undefined {
+  const value = definitionOf(file, e);
+  if (value.kind === 'list') return value;
+  if (steps === 0) return undefined;
+  if (value.kind === 'binary' && value.operator === '++')
+    return leadingList(file, value.left, steps - 1) ?? leadingList(file, value.right, steps - 1);
+  const [first] = value.kind === 'call' && /^(?:reject|filter|flatten|concat)$/.test(value.name) ? value.args : [];
+  return first && leadingList(file, first, steps - 1);
+}
+
+/**
+ * Adds children at the start of an application's list, or behind the child that connects the nodes if they need the other nodes. `children` gets
+ * the application's namespace: `Shop` of `Shop.Application`.
+ */
+export function addChildren(
+  project: ProjectFacts,
+  app: string | undefined,
+  children: (namespace: string) => readonly string[],
+  needsNodes = false,
+): SuggestedEdit | undefined {
+  const root = project.apps.find(({ name }) => name === app)?.root ?? '';
+  const lists = project.code.gather([/Application\b(?!\.)/, 'Supervisor'], childListsIn);
+  const [list, ...others] = lists.filter(({ path }) => path.startsWith(root === '' ? 'lib/' : `${root}/lib/`));
+  if (!list || others.length > 0) return undefined;
+  const added = children(list.module.replace(/\.Application$/, ''));
+  return editIn(project, list.path, (text) => {
+    const inside = list.range.start + 1;
+    const [first] = list.items;
+    if (needsNodes) {
+      const last = list.items.findIndex(({ range }) =>
+        [supervisor, 'DNSCluster'].some((name) => text.slice(range.start, range.end).includes(name)),
+      );
+      return last < 0 ? undefined : addItems(text, { ...list, items: list.items.slice(0, last + 1) }, added);
+    }
+    if (!first) return insertAt(inside, added.join(', '));
+    const line = text.slice(inside, first.range.start).includes('\n') && `\n${indentationAt(text, first.range.start)}`;
+    return insertAt(inside, added.map((child) => (line ? `${line}${child},` : `${child}, `)).join(''));
+  });
+}
+
+/** The application of the project that a file belongs to. */
+export const appAt = ({ apps }: ProjectFacts, path: string): string | undefined =>
+  (apps.find(({ root }) => root !== '' && path.startsWith(`${root}/`)) ?? apps.find(({ root }) => root === ''))?.name;

@@ -1,0 +1,112 @@
+/** Suggestions that complete or correct the options of a libcluster topology. */
+
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { type Expr, keywordPair, type List, type Pair, pairsOf } from '../../../elixir/ir';
+import { baseNames, strategies } from '../../../libraries/libcluster';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { addItemAfter, addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import type { TopologyExpr } from '../../../project/topologies';
+import type { TextEdit } from '../../../text/positions';
+
+function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
+  const list = config && evaluate(file, config.value).expr;
+  return list?.kind === 'list' ? list : undefined;
+}
+
+/** Adds pairs under `config:`, and `config:` itself where it is missing. */
+function addToConfig(file: FileFacts, topology: TopologyExpr, pairs: readonly string[]): TextEdit | undefined {
+  const list = configOf(file, topology);
+  if (topology.config) return list && addItems(file.text, list, pairs);
+  return topology.strategy && addItemAfter(file.text, topology.strategy.range, `config: [${pairs.join(', ')}]`);
+}
+
+/** A key with a conventional value, for the user to confirm. */
+function samplePair(key: string, project: ProjectFacts | undefined): string {
+  const app = project?.releaseNames[0] ?? 'my_app';
+  const label = app.replaceAll('_', '-');
+  if (key === 'hosts') return `hosts: [${tabStop(`:"${app}@10.0.0.1", :"${app}@10.0.0.2"`)}]`;
+  const samples: Record<string, string> = { query: `${label}.internal`, kubernetes_selector: `app=${label}`, namespace: 'default' };
+  return `${key}: "${tabStop(baseNames.includes(key) ? app : (samples[key] ?? `${label}-headless`))}"`;
+}
+
+const listed = (keys: readonly string[]): string => keys.map((key) => `\`${key}\``).join(' and ');
+
+export function withKeys(
+  file: FileFacts,
+  topology: TopologyExpr,
+  keys: readonly string[],
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const pairs = keys.map((key) => samplePair(key, project));
+  // Without a timeout, `Epmd` connects only once.
+  if (keys.includes('hosts') && !keywordPair(configOf(file, topology), 'timeout')) pairs.push('timeout: 30_000');
+  return suggestionOf(`Add ${listed(keys)} (fill in the ${keys.length > 1 ? 'values' : 'value'})`, [addToConfig(file, topology, pairs)]);
+}
+
+/** Replaces a value with an atom. The mode `:hostname` also needs the name of the service. */
+export function withValue(
+  file: FileFacts,
+  topology: TopologyExpr,
+  value: Expr,
+  atom: string,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const [title, edit, service] = [`Use \`:${atom}\``, replace(value.range, `:${atom}`), 'kubernetes_service_name'];
+  if (atom !== 'hostname' || keywordPair(configOf(file, topology), service)) return suggestionOf(title, [edit]);
+  return suggestionOf(`${title} (fill in the service)`, [edit, addToConfig(file, topology, [samplePair(service, project)])]);
+}
+
+export function withoutKey(file: FileFacts, entry: Expr, name: string): readonly Suggestion[] {
+  return suggestionOf(`Remove \`${name}\``, parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range)] : []);
+}
+
+/** Moves a key that stands beside `config:` into it, under the name that the strategy reads. */
+export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: Pair, name: string): readonly Suggestion[] {
+  if (keywordPair(configOf(file, topology), name)) return withoutKey(file, pair, name);
+  const code = `${name}: ${codeOf(file, pair.value.range)}`;
+  const edits = topology.config
+    ? [addToConfig(file, topology, [code]), removeItem(file.text, pair.range)]
+    : [replaceCode(file, pair.range, `config: [${code}]`)];
+  return suggestionOf(`Move \`${name}\` under \`config:\``, edits);
+}
+
+/** Moves an option of the topology itself, such as `connect:`, out of `config:`. */
+export function movedOutOfConfig(file: FileFacts, topology: TopologyExpr, entry: Expr, name: string): readonly Suggestion[] {
+  const { strategy, options } = topology;
+  if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return withoutKey(file, entry, name);
+  const edits = [addItemAfter(file.text, strategy.range, codeOf(file, entry.range)), removeItem(file.text, entry.range)];
+  return suggestionOf(`Move \`${name}\` out of \`config:\``, edits);
+}
+
+/** Uses the strategy that was meant, with the keys that it needs. Without one, each strategy whose keys are all there. */
+export function withStrategy(
+  file: FileFacts,
+  topology: TopologyExpr,
+  meant: string | undefined,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const list = configOf(file, topology);
+  const given = topology.strategy && evaluate(file, topology.strategy.value).expr;
+  if (given?.kind !== 'alias') return [];
+  const fitting = [...strategies].filter(([, { required }]) => required.length > 0 && required.every((key) => keywordPair(list, key)));
+  return (meant === undefined ? fitting.map(([name]) => name) : [meant]).flatMap((name) => {
+    const strategy = strategies.get(name);
+    if (!strategy) return suggestionOf(`Use \`${name}\` (needs its package and its options)`, [replace(given.range, name)]);
+    const renamed = new Map<string, TextEdit>();
+    for (const { key } of pairsOf(list)) {
+      const to = key.kind === 'atom' ? strategy.renamed[key.value] : undefined;
+      if (to && !keywordPair(list, to)) renamed.set(to, replace(key.range, textOf(file, key.range).replace(/\w+/, to)));
+    }
+    const isKnown = list !== undefined || !topology.config;
+    const missing = strategy.required.filter((key) => isKnown && !keywordPair(list, key) && !renamed.has(key));
+    const pairs = missing.map((key) => samplePair(key, project));
+    const added = missing.length > 0 ? [addToConfig(file, topology, pairs)] : [];
+    const title = `Use \`${name}\`${missing.length > 0 ? ` (fill in ${listed(missing)})` : ''}`;
+    return suggestionOf(title, [replace(given.range, name), ...renamed.values(), ...added]);
+  });
+}

@@ -1,0 +1,75 @@
+/** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
+
+import { definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef } from '../../../elixir/facts';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { argumentOf, functionsThat } from '../../../libraries/functions';
+import { machineTags } from '../../../libraries/ra';
+import type { ProjectContext } from '../../../project/project';
+
+/** Modules that are `:ra` machines: by behaviour, or named as one where a server is started in this file or the project. */
+export function machinesIn(file: FileFacts, context: ProjectContext): readonly ModuleDef[] {
+  const isStarted = (name: string): boolean =>
+    [...startedMachines(file), ...(context.project?.code.gather([':module,', /:ra\b/], startedMachines) ?? [])].includes(name);
+  return file.modules.filter((m) => findFunction(m, 'apply', 3) && (m.behaviours.includes(':ra_machine') || isStarted(m.name)));
+}
+
+/** Modules of `{:module, Machine, config}` in calls that start `:ra` servers. */
+function startedMachines(file: FileFacts): readonly string[] {
+  const names = new Set<string>();
+  for (const call of callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server'])) {
+    for (const arg of call.args) {
+      const [tag, module] = arg.kind === 'tuple' ? arg.items : [];
+      if (tag?.kind === 'atom' && tag.value === 'module' && module?.kind === 'alias') names.add(module.name);
+    }
+  }
+  return [...names];
+}
+
+/** The calls that each replica runs for `apply/3`, by what is wrong with them, so that one cause is told once. */
+export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
+  const clauses = findFunction(machine, 'apply', 3)?.clauses.map(({ clause }) => clause) ?? [];
+  const calls = exprsRunBy(file, clauses, (e) => isEffect(file, e)).filter((e) => e.kind === 'call');
+  for (const [cause, [first, ...others]] of groupBy(calls, causeOf)) if (cause && first) yield [cause, [first, ...others]] as const;
+}
+
+/** A function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */
+const isEffect = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'fn' && [...ancestorsOf(file, e)].some((around) => /^(?:log|log_ext|mod_call|aux)$/.test(tagOf(around) ?? ''));
+
+/** Starts of clusters and servers that are given the machine and, behind it, the first members. */
+function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly members: Expr }[] {
+  return callsTo(file, functionsThat('starts voters')).flatMap((call) => {
+    const members = argumentOf(call, 'members');
+    const machine = members && call.args[call.args.indexOf(members) - 1];
+    return members && machine && machineTags.includes(tagOf(definitionOf(file, machine)) ?? '') ? [{ machine, members }] : [];
+  });
+}
+
+/** The last element of `{:module, Machine, config}` wherever a server is given one, with what is written there. */
+export function machineArguments(file: FileFacts): readonly Expr[] {
+  const machines = raStarts(file).map(({ machine }) => machine);
+  for (const e of file.exprs) {
+    if (e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === 'machine') machines.push(e.value);
+  }
+  const found = machines.flatMap((machine) => {
+    const value = definitionOf(file, machine);
+    const [tag, module, config] = value.kind === 'tuple' && value.items.length === 3 ? value.items : [];
+    return config && tag?.kind === 'atom' && tag.value === 'module' && (module?.kind === 'alias' || module?.kind === 'atom')
+      ? [config]
+      : [];
+  });
+  return [...new Set(found)];
+}
+
+/** Where the first members of a cluster are given: to a start, or as `initial_members:` in the configuration of a server. */
+export function firstMembers(file: FileFacts): readonly Expr[] {
+  const given = raStarts(file).map(({ members }) => members);
+  if (!file.calls.has(':ra.start_server') && !file.calls.has(':ra.start_cluster')) return given;
+  const configured = collect(file.exprs, (e) =>
+    e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === 'initial_members' ? [e.value] : [],
+  );
+  return [...given, ...configured];
+}
+
+export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);

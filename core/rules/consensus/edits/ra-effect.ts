@@ -1,0 +1,138 @@
+/** Turns a side effect in `apply/3` into an effect that the machine returns. */
+
+import { calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
+import { mayMatch } from '../../../analysis/values/pattern-matching';
+import {
+  callsIn,
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  findFunction,
+  type ModuleDef,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { argumentCodeOf, codeOf, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
+
+/** A call in `apply/3` whose result is not used: the side effect itself, or a function of the machine that has it. */
+interface Site {
+  readonly call: Call;
+  readonly effect: string;
+  /** What holds the call in the block that ends with the result: the call, or an `if` or loop around it. */
+  readonly statement: Expr;
+  readonly helper?: FunctionDef | undefined;
+}
+
+/** For every clause that runs one of the calls. Offered only if none of them stays. */
+export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
+  const edits: TextEdit[] = [];
+  const helpers = new Set<FunctionDef>();
+  for (const clause of findFunction(machine, 'apply', 3)?.clauses ?? []) {
+    const sites: Site[] = [];
+    for (const call of callsIn(file, clause)) {
+      const helper = calledFunction(file, call);
+      const bodies = helper?.clauses.map((each) => each.clause) ?? [];
+      const run = calls.includes(call) ? [call] : exprsRunBy(file, bodies).filter((e): e is Call => calls.includes(e as Call));
+      if (run.length === 0) continue;
+      const effect = run.every((each) => effectOf(file, clause, each)) && effectOf(file, clause, call);
+      const statement = discardingStatement(file, call);
+      if (!effect || !statement) return [];
+      sites.push({ call, effect, statement, helper });
+      if (helper?.kind === 'defp') helpers.add(helper);
+    }
+    const returned = sites.length > 0 ? returnEffects(file, clause, sites) : [];
+    if (!returned) return [];
+    edits.push(...returned);
+  }
+  // `:mod_call` needs an exported function.
+  for (const { clause } of [...helpers].flatMap(({ clauses }) => clauses))
+    edits.push(replace({ start: clause.range.start, end: clause.range.start + 'defp'.length }, 'def'));
+  return edits.length > 0 ? [{ title: 'Return it as an effect, which only the leader runs', edits }] : [];
+}
+
+/** What has to happen on each replica, returns a value that matters, or would block the leader on itself. */
+const noEffect =
+  /^(?::ets\.|Process\.put|:persistent_term\.|:timer\.(?:sleep|tc)|:telemetry\.span|:ra\.process_command|Node\.monitor|:erlang\.monitor)/;
+
+function effectOf(file: FileFacts, { def }: FunctionClause, call: Call): string | undefined {
+  const [name, args] = [`${call.module}.${call.name}`, call.args.map((arg) => argumentCodeOf(file, arg))];
+  if (noEffect.test(name) || call.applied || call.blocks || (args.includes('self()') && /send|timer/.test(name))) return undefined;
+  if (/^(?:Kernel|:erlang|Process)\.send$/.test(name)) return `{:send_msg, ${args[0]}, ${args[1]}}`;
+  if (name === 'Process.monitor') {
+    const takesDown = def.clauses.some(({ clause }) => mayMatch(clause.patterns[1], ['down', undefined, undefined]));
+    return takesDown ? `{:monitor, :process, ${args[0]}}` : undefined;
+  }
+  const written = textOf(file, call.callee).slice(0, -call.name.length - 1);
+  const module = call.module === def.module.name ? '__MODULE__' : call.local ? call.module : written;
+  return module && `{:mod_call, ${module}, :${call.name}, [${args.join(', ')}]}`;
+}
+
+function discardingStatement(file: FileFacts, call: Call): Expr | undefined {
+  if (statementOf(file, call) !== call) return undefined;
+  if (statementsAfter(file, call).length > 0) return call;
+  const parent = parentOf(file, call);
+  const body = parent?.kind === 'block' ? parent : call;
+  const holder = parentOf(file, body);
+  const each = holder?.kind === 'clause' ? parentOf(file, parentOf(file, holder) ?? holder) : undefined;
+  const isEach = each?.kind === 'call' && each.module === 'Enum' && each.name === 'each' && resultsOfFn(each) === 1;
+  const isIf = holder?.kind === 'if' && !(holder.consequent && holder.alternative);
+  const statement = isEach ? each : isIf || (holder?.kind === 'for' && holder.options.length === 0) ? holder : undefined;
+  return statement && statementOf(file, statement) === statement && statementsAfter(file, statement).length > 0 ? statement : undefined;
+}
+
+const resultsOfFn = ({ args: [, fn] }: Call): number => (fn?.kind === 'fn' ? fn.clauses.length : 0);
+
+function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: readonly Site[]): readonly TextEdit[] | undefined {
+  const edits: TextEdit[] = [];
+  const pending = new Map<Expr, { readonly code: string; readonly isList: boolean }[]>();
+  for (const [index, { call, effect, statement }] of sites.entries()) {
+    const after = statementsAfter(file, statement);
+    const results = resultsOf(after.at(-1) as Expr);
+    if (!results.every((result) => result.kind === 'tuple' && result.items.length > 1 && resultsOf(clause.body).includes(result)))
+      return undefined;
+    const isList = statement !== call;
+    // With nothing but effects up to the result, no variable can be bound anew in between.
+    const isInlined =
+      !isList && results[0] === after.at(-1) && after.slice(0, -1).every((next) => sites.some((site) => site.call === next));
+    const code = isInlined ? effect : freshName(file, call, (isList ? 'effects' : 'effect') + (index > 0 ? index + 1 : ''));
+    if (isInlined) edits.push(removeLine(file, statement));
+    else edits.push(replaceCode(file, statement.range, bindEffect(file, code, call, effect, statement)));
+    const item = { code: statement.kind === 'if' ? `List.wrap(${code})` : code, isList };
+    for (const result of results) pending.set(result, [...(pending.get(result) ?? []), item]);
+  }
+  for (const [result, items] of pending) {
+    const [, reply, given] = result.kind === 'tuple' ? result.items : [];
+    const code = given ? codeOf(file, given.range) : '';
+    const rest =
+      given?.kind === 'list' && !given.tail
+        ? given.items.map((e) => ({ code: codeOf(file, e.range), isList: false }))
+        : given
+          ? [{ code: given.kind === 'tuple' ? code : `List.wrap(${code})`, isList: given.kind !== 'tuple' }]
+          : [];
+    const list = [...items, ...rest].map((item) => (item.isList ? item.code : `[${item.code}]`)).reduce(concatenated);
+    edits.push(given ? replaceCode(file, given.range, list) : insertAt((reply as Expr).range.end, `, ${list}`));
+  }
+  return edits;
+}
+
+const concatenated = (left: string, right: string): string =>
+  left.endsWith(']') && right.startsWith('[') ? `${left.slice(0, -1)}, ${right.slice(1)}` : `${left} ++ ${right}`;
+
+/** Up to what follows, so that the removals of neighbours do not overlap. */
+const removeLine = ({ text }: FileFacts, { range: { start, end } }: Expr): TextEdit =>
+  replace({ start, end: end + text.slice(end).search(/[^\s;]/) }, '');
+
+function bindEffect(file: FileFacts, name: string, call: Call, effect: string, statement: Expr): string {
+  const toMap =
+    statement.kind === 'call' && statement !== call
+      ? [replace({ start: statement.callee.end - 'each'.length, end: statement.callee.end }, 'map')]
+      : [];
+  const code = statement === call ? effect : codeOf(file, statement.range, [replace(call.range, effect), ...toMap]);
+  return code.includes('\n') ? `${name} =\n${code.replace(/^(?=.)/gm, '  ')}` : `${name} = ${code}`;
+}

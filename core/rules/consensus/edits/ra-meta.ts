@@ -1,0 +1,175 @@
+/** Replaces what differs between the replicas of a machine with what the leader decided: a field of `meta`, or a part of the command. */
+
+import { callSitesOf, everyCallSeen, reachedFrom } from '../../../analysis/values/data-flow';
+import { clockOf } from '../../../analysis/values/known-functions';
+import { originsOf } from '../../../analysis/values/origins';
+import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, descendants, type Expr } from '../../../elixir/ir';
+import { freshName } from '../../../lint/edits/names';
+import { insertAt, replace } from '../../../lint/fix';
+import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import type { TextEdit } from '../../../text/positions';
+
+/** For all calls of one cause: a machine that mixes two clocks is worse than before. */
+export function determinismSuggestions(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  machine: ModuleDef,
+  calls: readonly Call[],
+): readonly Suggestion[] {
+  return [fromMeta(file, machine, calls), fromCommand(file, project, calls)].flatMap((suggestion) => suggestion ?? []);
+}
+
+const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && def.arity === 3;
+const isRepeated = (file: FileFacts, e: Expr): boolean => [...ancestorsOf(file, e)].some(({ kind }) => kind === 'for' || kind === 'fn');
+
+function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Suggestion | undefined {
+  const isClock = calls.every(clockOf);
+  // The time is the same throughout a command, so it cannot measure one.
+  const measures = calls.some((call) => clockOf(call) === 'monotonic' && !isOnlyOne(file, call, calls));
+  const passed = !measures && passMeta(file, machine, calls);
+  if (!passed) return undefined;
+  const edits = [...passed.edits];
+  for (const call of calls) {
+    const meta = passed.nameAt(call);
+    const code = isClock
+      ? timeOf(file, call, `${meta}.system_time`)
+      : isOncePerCommand(file, call, calls) && indexOf(call, `${meta}.index`);
+    if (!code) return undefined;
+    edits.push(replace(call.range, code));
+  }
+  return {
+    title: isClock ? "Use the leader's time, `meta.system_time`" : "Use the command's index, `meta.index`, as the unique value",
+    edits,
+  };
+}
+
+function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
+  const clause = functionClauseOf(file, call);
+  return !!clause && isApply(clause) && !isRepeated(file, call) && isOnlyOne(file, call, calls);
+}
+
+const isOnlyOne = (file: FileFacts, call: Call, calls: readonly Call[]): boolean =>
+  calls.every((other) => other === call || functionClauseOf(file, other) !== functionClauseOf(file, call));
+
+const indexOf = ({ name }: Call, index: string): string | undefined => (/^(?:make_ref|unique_integer)$/.test(name) ? index : undefined);
+
+/** The same type and unit as the call returns, from milliseconds. */
+function timeOf(file: FileFacts, call: Call, time: string): string | undefined {
+  const [unit, more] = call.args.map((arg) => textOf(file, arg.range));
+  if (/^(?:system|os|monotonic)_time$/.test(call.name)) {
+    if (unit === ':millisecond') return time;
+    return unit === ':second' ? `div(${time}, 1000)` : `System.convert_time_unit(${time}, :millisecond, ${unit ?? ':native'})`;
+  }
+  if (more || (unit && !/^:(?:milli|micro)?second$/.test(unit))) return undefined;
+  // Ecto rejects a `:utc_datetime_usec` of another precision.
+  const precise =
+    unit === ':second' ? `div(${time}, 1000)` : unit === ':millisecond' ? `${time}, :millisecond` : `${time} * 1000, :microsecond`;
+  const conversions: Readonly<Record<string, string>> = {
+    'NaiveDateTime.utc_now': 'to_naive',
+    'Date.utc_today': 'to_date',
+    'Time.utc_now': 'to_time',
+  };
+  const [now, name] = [`DateTime.from_unix!(${precise})`, `${call.module}.${call.name}`];
+  return name === 'DateTime.utc_now' ? now : conversions[name] && `DateTime.${conversions[name]}(${now})`;
+}
+
+/** Binds `meta` wherever the calls stand, passing it down from `apply/3` through private functions. */
+function passMeta(
+  file: FileFacts,
+  machine: ModuleDef,
+  calls: readonly Call[],
+): { edits: readonly TextEdit[]; nameAt(e: Expr): string } | undefined {
+  const clausesOf = (all: readonly Expr[]) => all.flatMap((e) => functionClauseOf(file, e) ?? []);
+  const needing = reachedFrom(clausesOf(calls), (clause) => (isApply(clause) ? [] : clausesOf(callSitesOf(file, clause.def))));
+  const nameIn = (clause: FunctionClause): string => metaVariable(clause) ?? freshName(file, clause.clause.body, 'meta');
+  const nameAt = (e: Expr): string => nameIn(functionClauseOf(file, e) as FunctionClause);
+  const edits: TextEdit[] = [];
+  for (const clause of [...needing].filter(isApply)) {
+    const [first] = clause.clause.patterns;
+    if (!first || clause.def.module !== machine) return undefined;
+    if (metaVariable(clause)) continue;
+    edits.push(first.kind === 'variable' ? replace(first.range, nameIn(clause)) : insertAt(first.range.end, ` = ${nameIn(clause)}`));
+  }
+  for (const def of new Set([...needing].filter((clause) => !isApply(clause)).map(({ def }) => def))) {
+    const hasSpec = textOf(file, machine.range).includes(`@spec ${def.name}(`);
+    const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
+    if (!everyCallSeen(file, def) || def.minArity < def.arity || hasSpec || isTaken) return undefined;
+    for (const clause of def.clauses) {
+      const name = needing.has(clause) ? nameIn(clause) : '_meta';
+      edits.push(appendTo(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));
+    }
+    for (const site of callSitesOf(file, def)) {
+      const last = site.piped && site.args.length === 1 ? undefined : site.args.at(-1);
+      if (site.applied || (last?.kind === 'list' && last.bare)) return undefined;
+      edits.push(appendTo(file, site.callee.end, last, nameAt(site)));
+    }
+  }
+  return { edits, nameAt };
+}
+
+/** One more parameter or argument, behind the last one or else behind the name. */
+function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code: string): TextEdit {
+  if (last) return insertAt(last.range.end, `, ${code}`);
+  return file.text[nameEnd] === '(' ? insertAt(nameEnd + 1, code) : insertAt(nameEnd, `(${code})`);
+}
+
+function metaVariable(clause: FunctionClause): string | undefined {
+  const first = isApply(clause) ? clause.clause.patterns[0] : undefined;
+  const sides = first?.kind === 'match' ? [first.pattern, first.value] : [first];
+  return sides.flatMap((side) => (side?.kind === 'variable' && !side.name.startsWith('_') ? side.name : []))[0];
+}
+
+/** The literal commands that a file sends, also through a function of its own. */
+function commandsIn(file: FileFacts) {
+  const sent = callsTo(file, [':ra.process_command', ':ra.pipeline_command']).flatMap(({ args }) =>
+    args[1] ? originsOf(file, args[1]) : [],
+  );
+  const commands = new Set(sent.flatMap((origin) => (origin.kind === 'constant' ? origin.at : [])));
+  return [...commands].map((e) => ({ path: file.path, shape: shapeOf(e), ...extension(e) }));
+}
+
+const shapeOf = (e: Expr): string => `${atomOrTagOf(e)}/${e.kind === 'tuple' ? e.items.length : 0}`;
+
+/** How a command or its pattern gets one more element: `before`, the element and `after` replace `range`. */
+function extension(e: Expr) {
+  const end = (e.kind === 'tuple' ? (e.items.at(-1) ?? e) : e).range.end;
+  return e.kind === 'atom'
+    ? { range: e.range, before: `{:${e.value}, `, after: '}' }
+    : { range: { start: end, end }, before: ', ', after: '' };
+}
+
+/** The sender makes the call, once, and every replica gets its result. */
+function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: readonly Call[]): Suggestion | undefined {
+  const others = project?.code.gather([/:ra\.(?:process|pipeline)_command/], commandsIn).filter(({ path }) => path !== file.path) ?? [];
+  const edits: SuggestedEdit[] = [];
+  for (const call of calls) {
+    const clause = functionClauseOf(file, call);
+    const command = clause?.clause.patterns[1];
+    // These are about the replica itself, and mean something else in the sender.
+    if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(`${call.module}.${call.name}`)) return undefined;
+    if (!clause || !command || !atomOrTagOf(command) || !isOncePerCommand(file, call, calls)) return undefined;
+    const isShared = clause.def.clauses.some(
+      (other) => other !== clause && shapeOf(other.clause.patterns[1] ?? command) === shapeOf(command),
+    );
+    const isOpen = call.args.some((arg) =>
+      [...descendants(arg)].some(({ kind }) => kind === 'variable' || kind === 'attribute' || kind === 'call'),
+    );
+    if (isShared || isOpen) return undefined;
+    const name = freshName(file, call, nameFor(call));
+    const own = extension(command);
+    edits.push(replace(call.range, tabStop(name)), replace(own.range, own.before + tabStop(name) + own.after));
+    const qualified = call.module === 'Kernel' ? '' : `${call.module}.`;
+    const code = `${qualified}${call.name}(${call.args.map((arg) => textOf(file, arg.range)).join(', ')})`;
+    for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
+      edits.push({ ...replace(range, before + code + after), ...(path !== file.path && { path }) });
+  }
+  return { title: 'Pass the value in the command (check all senders; an existing log needs a new machine version)', edits };
+}
+
+function nameFor({ module = '', name }: Call): string {
+  if (name === 'self' || name === 'node') return name === 'self' ? 'pid' : 'origin';
+  return /uuid|make_ref|unique|generate/i.test(module + name) ? 'id' : /rand/.test(module + name) ? 'random' : 'input';
+}

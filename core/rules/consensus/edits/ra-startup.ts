@@ -1,0 +1,90 @@
+/** Suggestions for the code and configuration that start `:ra`. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import type { FileFacts } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { configuredNodes } from '../../../lint/edits/settings';
+import { insertBefore } from '../../../lint/edits/statements';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import { replaceableNodeList } from '../../../project/usage/node-lists';
+import type { TextEdit } from '../../../text/positions';
+
+/** Like `:ra.start/0` the function returns `:ok` or raises, but it leaves a running system alone. */
+function withSystemStart(file: FileFacts, near: Call, title: string, use: (call: string) => TextEdit): readonly Suggestion[] {
+  const name = freshName(file, near, 'start_ra_system');
+  const helper = addFunction(
+    file,
+    near,
+    elixir`
+      defp ${name} do
+        {:ok, _apps} = Application.ensure_all_started(:ra)
+
+        case :ra_system.start_default() do
+          {:ok, _pid} -> :ok
+          {:error, {:already_started, _pid}} -> :ok
+        end
+      end`,
+  );
+  return helper ? [{ title, edits: [use(`${name}()`), helper] }] : [];
+}
+
+export const keepRunningSuggestions = (file: FileFacts, start: Call): readonly Suggestion[] =>
+  withSystemStart(file, start, 'Start the default system without restarting `:ra`', (call) => replace(start.range, call));
+
+/** None for another system, whose configuration only the user knows. */
+export function startSystemSuggestions(file: FileFacts, server: Call): readonly Suggestion[] {
+  const [system] = server.args;
+  if (!system || !isAtom(definitionOf(file, system), 'default')) return [];
+  const title = 'Start the default system first (every member has to, at each boot)';
+  return withSystemStart(file, server, title, (call) => insertBefore(file, server, `:ok = ${call}`));
+}
+
+export function configuredMembersSuggestions(file: FileFacts, project: ProjectFacts | undefined, members: Expr): readonly Suggestion[] {
+  const visible = replaceableNodeList(file, members);
+  const edit = visible && replace(visible.range, configuredNodes(file, project, 'ra_nodes'));
+  return edit ? [{ title: 'Take the members from the configuration (set the same nodes on every member)', edits: [edit] }] : [];
+}
+
+/** Where a setting for production goes: at the end of `if config_env() == :prod`, else at the end of the file. */
+function productionEndIn({ script, text }: FileFacts) {
+  const statements = script.kind === 'block' ? script.body : [script];
+  const branch = statements.find((e) => e.kind === 'if' && /^if config_env\(\) == :prod do\b/.test(text.slice(e.range.start, e.range.end)));
+  const isInBranch = branch?.kind === 'if' && !branch.alternative;
+  return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
+}
+
+export function dataDirSuggestions({ code }: ProjectFacts): readonly Suggestion[] {
+  const setting = `config :ra, data_dir: String.to_charlist(System.fetch_env!("${tabStop('RA_DATA_DIR')}"))`;
+  const title = 'Set `data_dir` in production (point the variable at a volume, and move an existing log there)';
+  for (const path of ['config/runtime.exs', 'config/releases.exs']) {
+    const [end] = code.gatherIn(path, productionEndIn);
+    if (!end) continue;
+    const text = end.isInBranch
+      ? `  ${setting}`
+      : path === 'config/runtime.exs'
+        ? `if config_env() == :prod do\n  ${setting}\nend`
+        : setting;
+    return [{ title, edits: [{ ...insertAt(end.at, `\n\n${text}`), path }] }];
+  }
+  const [end] = code.gatherIn('config/prod.exs', productionEndIn);
+  const literal = `\n\nconfig :ra, data_dir: ~c"${tabStop('/var/lib/ra')}"`;
+  const edits = end ? [{ ...insertAt(end.at, literal), path: 'config/prod.exs' }] : [];
+  return end ? [{ title: 'Set `data_dir` in production (name a path on a volume, and move an existing log there)', edits }] : [];
+}
+
+/** `given` is the argument, and `value` what it stands for. */
+export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr): readonly Suggestion[] {
+  const isEmpty = isAtom(value, 'nil') || (value.kind === 'list' && value.items.length === 0);
+  const isKeyword = value.kind === 'list' && !value.tail && value.items.every(({ kind }) => kind === 'pair');
+  const code = codeOf(file, given.range);
+  const literal = isEmpty ? '%{}' : value.kind === 'list' && value.bare ? `%{${code}}` : `%{${code.slice(1, -1)}}`;
+  const map = !isEmpty && !isKeyword ? `%{${tabStop('config')}: ${code}}` : given === value ? literal : `Map.new(${code})`;
+  const title = isEmpty ? 'Pass an empty map' : 'Pass a map (`init/1` has to read it as one)';
+  return [{ title, edits: [isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map)] }];
+}

@@ -1,0 +1,44 @@
+/** Suggestions for what a caller does when a `:ra` command times out. */
+
+import { resultsOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Case, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
+import { addCaseClause, endsFunction, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+
+/** An error tuple only where callers already get such tuples: elsewhere it would be dropped, or taken for the reply. */
+export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
+  const returnsErrors =
+    statementOf(file, branch) === branch &&
+    statementsAfter(file, branch).length === 0 &&
+    endsFunction(file, branch) &&
+    resultsOf(branch).some((result) => atomOrTagOf(result) === 'error');
+  const clause = returnsErrors ? '{:timeout, _server} -> {:error, :timeout}' : '{:timeout, server} -> exit({:timeout, server})';
+  const edit = addCaseClause(file, branch, clause);
+  return edit ? [{ title: 'Add a clause for a timeout, after which the outcome is unknown', edits: [edit] }] : [];
+}
+
+/** `results` are the failures or the retries of the timeout's clause. None for `false`, whose callers would take an error tuple for success. */
+export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Expr[]): readonly Suggestion[] {
+  const edits = results.flatMap((result) => {
+    const reason = result.kind === 'tuple' ? result.items[1] : undefined;
+    if (isAtom(result, 'false')) return [];
+    if (!leavesUnusedVariable(file, result))
+      return replace({ start: backoffBefore(file, result).range.start, end: result.range.end }, '{:error, :timeout}');
+    return reason ? replaceCode(file, reason.range, `{:timeout, ${codeOf(file, reason.range)}}`) : [];
+  });
+  const title = 'Return `{:error, :timeout}` (callers have to treat the outcome as unknown)';
+  return edits.length > 0 && edits.length === results.length ? [{ title, edits }] : [];
+}
+
+/** The sleep before a retry, else the result itself. */
+function backoffBefore(file: FileFacts, result: Expr): Expr {
+  const block = parentOf(file, result);
+  const before = block?.kind === 'block' ? block.body.at(-2) : undefined;
+  return result.kind === 'call' && before?.kind === 'call' && before.name === 'sleep' && !leavesUnusedVariable(file, before)
+    ? before
+    : result;
+}

@@ -1,0 +1,43 @@
+/** `delta_crdt`: which replicas are told of which. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { callsTo, type FileFacts, onceFor } from '../../../elixir/facts';
+import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
+import { startsIn } from '../../../project/sites';
+
+/** `DeltaCrdt.set_neighbours(crdt, neighbours)`, with the neighbours where they are written out. */
+export interface Neighbours {
+  readonly call: Call;
+  readonly crdt: Expr;
+  /** Undefined for a list that is computed. */
+  readonly neighbours: Extract<Expr, { kind: 'list' }> | undefined;
+}
+
+/** Every call that sets neighbours, in the order of the text. */
+export function neighboursIn(file: FileFacts): readonly Neighbours[] {
+  return callsTo(file, ['DeltaCrdt.set_neighbours/2']).flatMap((call) => {
+    const [crdt, given] = call.args;
+    const list = given && definitionOf(file, given);
+    return crdt ? [{ call, crdt, neighbours: list?.kind === 'list' && !list.tail ? list : undefined }] : [];
+  });
+}
+
+/** Which replica of this node an expression stands for, the same for each mention: one that is started in the file; undefined for any other. */
+export function localReplica(file: FileFacts, e: Expr): string | undefined {
+  const value = definitionOf(file, e);
+  const named = constantOf(file, value);
+  if (named !== undefined) return startedNames(file).has(named) ? named : undefined;
+  const source = value.kind === 'variable' ? bindingOf(file, value)?.source : undefined;
+  if (source?.from !== 'value' || source.expr.kind !== 'call') return undefined;
+  const { module, name, id } = source.expr;
+  const [step, ...more] = source.path;
+  const isPid = step?.step === 'tuple' && step.index === 1 && more.length === 0;
+  return module === 'DeltaCrdt' && name === 'start_link' && isPid ? `#${id}` : undefined;
+}
+
+const startedNames = onceFor((file: FileFacts): ReadonlySet<string> => {
+  const names = startsIn(file).flatMap(({ module, options }) => (module === 'DeltaCrdt' && keywordValue(options, 'name')) || []);
+  return new Set(names.flatMap((name) => constantOf(file, name) ?? []));
+});

@@ -1,0 +1,62 @@
+/** Turns a counter under one key of a delta CRDT into one key per replica. */
+
+import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
+import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { removeStatement, statementOf } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+
+/** For `put(crdt, key, get(crdt, key) + amount)`. The other readers in the module get the sum. */
+export function counterSuggestions(file: FileFacts, read: Call, write: Call): readonly Suggestion[] {
+  const [crdt, key, value, timeout] = write.args;
+  if (write.name !== 'put' || read.name !== 'get' || !crdt || !key || !value || timeout) return [];
+  if (value.kind !== 'binary' || !/^[+-]$/.test(value.operator) || !read.args[1] || !sameValue(file, key, read.args[1])) return [];
+  const old = definitionOf(file, value.left);
+  if (old !== withDefault(file, read)) return [];
+  // Code that also decides by the old value needs more than a sum that lags.
+  const binding = value.left.kind === 'variable' ? bindingOf(file, value.left) : undefined;
+  const assignment = statementOf(file, old);
+  const removal = binding && usesOf(file, binding).length === 1 && assignment === parentOf(file, old) && removeStatement(file, assignment);
+  if (value.left.kind === 'variable' && !removal) return [];
+
+  const isOtherKey = (other: Expr | undefined): boolean => other?.kind === 'atom' && key.kind === 'atom' && other.value !== key.value;
+  const others = callsTo(file, accesses, moduleOf(file, write)).filter(
+    (call) => call !== read && call !== write && !isOtherKey(call.args[1]),
+  );
+  const isSameCrdt = (call: Call): boolean => !!call.args[0] && textOf(file, call.args[0].range) === textOf(file, crdt.range);
+  if (others.some((call) => call.name !== 'get' || call.args.length !== 2 || !isSameCrdt(call))) return [];
+
+  const [add, sum] = [freshName(file, write, 'add_to_counter'), freshName(file, write, 'counter_value')];
+  const helpers = addFunction(file, write, `${counterValue(sum)}\n\n${addToCounter(add)}`);
+  const argumentsOf = ({ args }: Call): string =>
+    args
+      .slice(0, 2)
+      .map((arg) => codeOf(file, arg.range))
+      .join(', ');
+  const amount = codeOf(file, value.right.range);
+  const signed = value.operator === '+' ? amount : /^(?:binary|unary)$/.test(value.right.kind) ? `-(${amount})` : `-${amount}`;
+  const edits = [
+    replaceCode(file, write.range, `${add}(${argumentsOf(write)}, ${signed})`),
+    ...others.map((call) => replace(withDefault(file, call).range, `${sum}(${argumentsOf(call)})`)),
+    ...(removal ? [removal] : []),
+  ];
+  return helpers
+    ? [{ title: `Count under one key per replica (other modules have to read with \`${sum}/2\`)`, edits: [...edits, helpers] }]
+    : [];
+}
+
+const accesses = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map((name) => `DeltaCrdt.${name}`);
+
+/** `get(…) || 0`, else the call. */
+function withDefault(file: FileFacts, get: Call): Expr {
+  const parent = parentOf(file, get);
+  return parent?.kind === 'binary' && parent.operator === '||' && parent.right.kind === 'integer' && parent.right.value === 0
+    ? parent
+    : get;
+}

@@ -1,0 +1,45 @@
+/** Which migrations a call of `Ecto.Migrator.run` runs: those of a repo, of a directory, or a list of modules. */
+
+import { makeupOf } from '../../../analysis/calls/value-composition';
+import type { FileSummary } from '../../../analysis/summaries/summary';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { type FileFacts, moduleOf } from '../../../elixir/facts';
+import type { Call } from '../../../elixir/ir';
+import { makeupInProject } from '../../../project/child-arguments';
+import type { ProjectFacts } from '../../../project/project';
+
+type Selection = (migration: FileSummary) => boolean;
+
+const isScript: Selection = ({ path }) => path.endsWith('.exs');
+
+const foldersOf = (path: string): readonly string[] => path.split('/').slice(0, -1);
+
+/** Whether the call may run a migration. Without a call: whether the `Ecto.Migrator` child may. */
+export function migrationsRunBy(file: FileFacts, run: Call | undefined, project: ProjectFacts): Selection {
+  const [repo, source] = run?.args ?? [];
+  if (!run || !source || run.args.length < 4) return ofRepo(constantOf(file, repo), project);
+  const { calls, modules, texts } = makeupInProject(project, moduleOf(file, run)?.name, makeupOf(file, [source]));
+  const listed = modules.filter((module) =>
+    project.code.functionsOf(module).some(({ name, arity }) => arity === 0 && /^(?:change|up)$/.test(name)),
+  );
+  if (listed.length > 0) return (migration) => migration.modules.some(({ name }) => listed.includes(name));
+  const named = new Set(texts.flatMap((text) => text.split('/')));
+  const isNamed = ({ path }: FileSummary): boolean => named.has(foldersOf(path).at(-1) ?? '');
+  if (named.size > 0 && project.code.filesWith(['Ecto.Migration']).some(isNamed)) return (each) => isScript(each) && isNamed(each);
+  return named.size === 0 && calls.includes('Ecto.Migrator.migrations_path') ? ofRepo(constantOf(file, repo), project) : isScript;
+}
+
+/** A repo's migrations are in `priv/NAME/migrations`, where NAME is the last part of its module name unless `priv:` is set. */
+function ofRepo(repo: string | undefined, { code, config }: ProjectFacts): Selection {
+  const folderOf = (module: string): string => (module.split('.').at(-1) ?? '').replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();
+  const isKnown = repo !== undefined && !config.some(({ keys }) => keys[0] === repo && keys[1] === 'priv');
+  const modules = isKnown ? code.filesWith(['Ecto.Repo']).flatMap((file) => file.modules) : [];
+  const others = modules
+    .filter(({ uses }) => uses.some(({ module }) => module === 'Ecto.Repo'))
+    .map(({ name }) => folderOf(name))
+    .filter((folder) => folder !== folderOf(repo ?? ''));
+  return (migration) =>
+    isScript(migration) &&
+    foldersOf(migration.path).includes('migrations') &&
+    !others.some((folder) => migration.path.includes(`priv/${folder}/migrations/`));
+}

@@ -1,0 +1,66 @@
+/** Whether a repo connects through a transaction pooler, as far as the project shows it. */
+
+import { type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
+import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { type Expr, isAtom } from '../../../elixir/ir';
+import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
+import { makeupInProject } from '../../../project/child-arguments';
+import type { ConfigEntry, ProjectFacts } from '../../../project/project';
+
+export const inProduction = ({ environment }: ConfigEntry): boolean => environment === undefined || environment === 'prod';
+
+/** The repo's `prepare: :unnamed`, unless it is the only sign of a pooler and the application's own `LISTEN` contradicts it. `isNamed`: its address names a pooler. */
+export function poolerOf(project: ProjectFacts, repo: string | undefined): (ConfigEntry & { readonly isNamed: boolean }) | undefined {
+  const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && inProduction(entry));
+  const unnamed = settings.find(({ keys, value }) => keys[1] === 'prepare' && value.kind === 'atom' && value.value === 'unnamed');
+  if (!unnamed || repo === undefined) return undefined;
+  const isNamed = settings.some((entry) => namesPooler(project, entry));
+  return isNamed || !listensThrough(project, repo) ? { ...unnamed, isNamed } : undefined;
+}
+
+function namesPooler(project: ProjectFacts, { keys, path, value }: ConfigEntry): boolean {
+  const written = addressOptions.includes(keys[1] ?? '') ? (project.textOf(path)?.slice(value.range.start, value.range.end) ?? '') : '';
+  return poolerNames.test(written) || poolerPorts.test(written);
+}
+
+/** Whether a connection for `LISTEN` is opened with the settings of the repo, and no address of its own. */
+function listensThrough(project: ProjectFacts, repo: string): boolean {
+  return listeners
+    .flatMap((module) => project.code.gather([module.slice(module.lastIndexOf('.') + 1)], listenerOptionsIn))
+    .some(({ within, options }) => {
+      const { calls, modules, ownKeys } = makeupInProject(project, within, options);
+      return (calls.includes(`${repo}.config`) || modules.includes(repo)) && !ownKeys.some((key) => addressOptions.includes(key));
+    });
+}
+
+const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string | undefined; readonly options: Makeup }[] =>
+  collect(file.exprs, (e) => {
+    const options = listenerOptionsOf(e);
+    if (!options) return [];
+    const module = moduleOf(file, e);
+    const given = makeupOf(file, options);
+    // Options that a callback takes from its state were put there by another function of the module.
+    const clauses =
+      given.isGiven && functionClauseOf(file, e)?.def.name.startsWith('handle_') ? module?.functions.flatMap((def) => def.clauses) : [];
+    const all = merged([given, ...(clauses ?? []).map(({ clause }) => makeupOf(file, [clause.body]))]);
+    const ownKeys = addressOptions.filter((key) => all.ownKeys.includes(key) && !isBuiltFromRepo(file, key));
+    return { within: module?.name, options: { ...all, ownKeys } };
+  });
+
+/** Of a call that starts a listener, its child specification, or the `start:` of one. */
+function listenerOptionsOf(e: Expr): readonly Expr[] | undefined {
+  if (e.kind === 'call') return listeners.includes(e.module ?? '') && /^(?:start_link|child_spec)$/.test(e.name) ? e.args : undefined;
+  const [module, ...options] = e.kind === 'tuple' ? e.items : [];
+  return module?.kind === 'alias' && listeners.includes(module.name) ? options : undefined;
+}
+
+/** Whether each value of an option in the file is put together from the settings of a repo, as a URL may be. */
+function isBuiltFromRepo(file: FileFacts, key: string): boolean {
+  const values = collect(file.exprs, (e) => {
+    const [name, value] = e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
+    return isAtom(name, key) && value ? makeupOf(file, [value]) : [];
+  });
+  const readsRepo = ({ atoms, modules }: Makeup): boolean =>
+    atoms.includes('hostname') && atoms.includes('port') && modules.some((name) => name.endsWith('Repo'));
+  return values.length > 0 && values.every(readsRepo);
+}

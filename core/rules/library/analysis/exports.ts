@@ -1,0 +1,168 @@
+/** What the modules of the known libraries export, version by version, and the calls that name something else. */
+
+import { codeAround } from '../../../analysis/summaries/project-code';
+import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
+import type { Call, Capture } from '../../../elixir/ir';
+import table from '../../../libraries/exports.tsv';
+import { packageOf, splitName } from '../../../libraries/functions';
+import { libraries } from '../../../libraries/index';
+import { ambiguous } from '../../../libraries/others';
+import { compareVersions, seriesOf } from '../../../libraries/versions';
+import { basisOf, type Coverage, coverageOf, exactVersionOf, isReportable } from '../../../lint/coverage';
+import type { Context } from '../../../lint/rule';
+import { type ProjectFacts, versionOf } from '../../../project/project';
+import { nearest } from '../../../text/nearest';
+
+/** Arities by function. */
+export type Exports = ReadonlyMap<string, readonly number[]>;
+
+interface LibraryModule {
+  /** As `mix.exs` names it; `otp` for Erlang itself. */
+  readonly library: string;
+  /** From the oldest known version to the newest. */
+  readonly versions: readonly { readonly version: string; readonly exports: Exports }[];
+}
+
+/** A call or capture of a function that its module does not have. */
+export interface UnknownFunction {
+  readonly at: Call | Capture;
+  readonly module: string;
+  readonly name: string;
+  readonly arity: number;
+  readonly library: string;
+  /** The versions that were looked at, oldest first. */
+  readonly versions: readonly string[];
+  /** What these versions have. */
+  readonly exports: Exports;
+  /** Whether the project uses one of these versions. */
+  readonly coverage: Coverage;
+}
+
+/** By function that is often invented, what to call instead. */
+export const instead = Object.fromEntries(libraries.flatMap((library) => Object.entries(library.instead ?? {})));
+
+export const knownModules = [...new Set(table.match(/\t[:A-Z][\w.]*/g))].map((column) => column.trim());
+
+let parsed: ReadonlyMap<string, LibraryModule> | undefined;
+
+function modules(): ReadonlyMap<string, LibraryModule> {
+  parsed ??= parse(table);
+  return parsed;
+}
+
+function parse(text: string): ReadonlyMap<string, LibraryModule> {
+  const found = new Map<string, { library: string; versions: { version: string; exports: Map<string, number[]> }[] }>();
+  for (const row of text.trimEnd().split(/\r?\n/).slice(1)) {
+    const [library = '', version = '', module = '', name = '', arity = ''] = row.split('\t');
+    const entry = found.get(module) ?? { library, versions: [] };
+    found.set(module, entry);
+    let last = entry.versions.find((v) => v.version === version);
+    if (!last) entry.versions.push((last = { version, exports: new Map() }));
+    last.exports.set(name, [...(last.exports.get(name) ?? []), Number(arity)]);
+  }
+  for (const { versions } of found.values()) versions.sort((a, b) => compareVersions(a.version, b.version));
+  return found;
+}
+
+/** Calls and captures, in the order of the text, of functions that no version of their library has that the project may be using. */
+export function unknownFunctions(file: FileFacts, context: Context): readonly UnknownFunction[] {
+  const found: UnknownFunction[] = [];
+  const known = modules();
+  const consider = (module: string, library: LibraryModule, at: Call | Capture, arity: number): void => {
+    if (always.test(at.name)) return;
+    if (codeAround(file, context.project).defines(module)) return;
+    const { versions, coverage } = versionsIn(context.project, module, library);
+    const exports = merged(versions.map((v) => v.exports));
+    if (versions.length === 0 || exports.get(at.name)?.includes(arity) || isConditional(file, at)) return;
+    const candidates = [...exports].flatMap(([name, arities]) => (arities.includes(arity) ? name : []));
+    // Another version may have the same function with one more argument.
+    const basis = exports.has(at.name) ? 'absent' : basisOf(at.name, candidates, `${module}.${at.name}` in instead);
+    if (!isReportable(coverage, basis)) return;
+    found.push({ coverage, at, module, name: at.name, arity, library: library.library, versions: versions.map((v) => v.version), exports });
+  };
+  for (const [name, calls] of file.calls) {
+    const module = splitName(name).module;
+    const library = known.get(module);
+    if (library) for (const call of calls) if (!call.blocks) consider(module, library, call, call.args.length);
+  }
+  for (const [name, captures] of file.captures) {
+    const module = splitName(name).module;
+    const library = known.get(module);
+    if (library) for (const capture of captures) consider(module, library, capture, capture.arity);
+  }
+  return found.sort((a, b) => a.at.range.start - b.at.range.start || a.at.id - b.at.id);
+}
+
+/** What every module has. */
+const always = /^(?:__\w+__|module_info|behaviour_info)$/;
+
+/** The listed versions to compare with: the project's, else the nearest, else all; none where the table says nothing about the module. */
+function versionsIn(
+  project: ProjectFacts | undefined,
+  module: string,
+  { library, versions }: LibraryModule,
+): { readonly versions: LibraryModule['versions']; readonly coverage: Coverage } {
+  // OTP removes a function only after deprecating it for a release, so the releases between two listed ones are covered.
+  if (library === 'otp')
+    return { versions, coverage: (project?.otp?.major ?? 0) > Number(versions.at(-1)?.version) ? 'undescribed' : 'known' };
+  const dependency = project?.dependencies.get(library);
+  const none = { versions: [], coverage: 'known' } as const;
+  if (!dependency) return project || ambiguous.test(module) ? none : { versions, coverage: 'known' };
+  if (dependency.unreleased) return none;
+  const coverage = coverageOf(project, library);
+  if (coverage === 'undescribed' || coverage === 'incompatible') return { versions: versions.slice(-1), coverage };
+  const exact = exactVersionOf(project, library);
+  const lowest = versionOf(project, library);
+  if (lowest !== undefined && !versions.some((v) => seriesOf(v.version) === seriesOf(lowest))) return none;
+  if (exact === undefined) return { versions, coverage: 'unlocked' };
+  const same = versions.find((v) => exact === v.version || exact.startsWith(`${v.version}.`));
+  if (same) return { versions: [same], coverage };
+  const after = versions.findIndex((v) => compareVersions(v.version, exact) > 0);
+  const since = packageOf(library)?.exportsSince;
+  return {
+    versions: after < 0 ? versions.slice(-1) : versions.slice(Math.max(0, after - 1), after + 1),
+    coverage: since !== undefined && compareVersions(exact, since) >= 0 ? 'known' : 'undescribed',
+  };
+}
+
+function merged(all: readonly Exports[]): Exports {
+  if (all.length === 1 && all[0]) return all[0];
+  const together = new Map<string, readonly number[]>();
+  for (const exports of all) {
+    for (const [name, arities] of exports) {
+      together.set(
+        name,
+        [...new Set([...(together.get(name) ?? []), ...arities])].sort((a, b) => a - b),
+      );
+    }
+  }
+  return together;
+}
+
+/** Functions for which the file asks whether there are any; `undefined` where the name is computed. */
+const askedFor = onceFor((file: FileFacts) => {
+  const questions = callsTo(file, ['?.function_exported?', 'Kernel.function_exported?', ':erlang.function_exported']);
+  return new Set(questions.map(({ args: [, name] }) => (name?.kind === 'atom' ? name.value : undefined)));
+});
+
+/** Written by someone who knows that the function may be missing: asked for first, rescued, or excepted from the compiler's warning. */
+function isConditional(file: FileFacts, at: Call | Capture): boolean {
+  const asked = askedFor(file);
+  if (asked.has(at.name) || asked.has(undefined)) return true;
+  for (const ancestor of ancestorsOf(file, at)) {
+    if (ancestor.kind !== 'try') continue;
+    const patterns = [...ancestor.rescue, ...ancestor.catch].flatMap((clause) => clause.patterns);
+    if (patterns.some((pattern) => /UndefinedFunctionError|\bundef\b/.test(file.text.slice(pattern.range.start, pattern.range.end))))
+      return true;
+  }
+  const compile = moduleOf(file, at)?.attributes.get('compile') ?? [];
+  return compile.some((value) => file.text.slice(value.range.start, value.range.end).includes('no_warn_undefined'));
+}
+
+/** The exported function whose name was probably meant: a few letters differ, or a part of the name is missing. */
+export function meantFunction({ name, exports }: UnknownFunction): string | undefined {
+  const similar = nearest(name, exports.keys());
+  if (similar !== undefined) return similar;
+  const longer = [...exports.keys()].filter((known) => known.startsWith(`${name}_`) || known.endsWith(`_${name}`));
+  return longer.sort((a, b) => a.length - b.length)[0];
+}

@@ -1,0 +1,33 @@
+/** What to call in place of a function that its library does not export. */
+
+import { type FileFacts, textOf } from '../../../elixir/facts';
+import { libraries } from '../../../libraries/index';
+import { codeOf, replaceCode, spliceArguments } from '../../../lint/edits/code';
+import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { meantFunction, type UnknownFunction } from '../analysis/exports';
+
+const replacements = libraries.flatMap((library) => library.replacements ?? []);
+
+export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction): readonly Suggestion[] {
+  const { at, module, name, arity, exports } = unknown;
+  if (at.kind === 'capture') {
+    const meant = meantFunction(unknown);
+    const code = textOf(file, at.range).replace(`${name}/`, `${meant}/`);
+    return meant && exports.get(meant)?.includes(arity) ? [{ title: `Capture \`${meant}\``, edits: [replace(at.range, code)] }] : [];
+  }
+  const [, template, note] = replacements.find(([invented]) => invented === `${module}.${name}/${arity}`) ?? [];
+  if (template) {
+    const args = at.args.map((arg) => codeOf(file, arg.range));
+    const code = template.replace(/\$(\d)/g, (_, index) => (note && index === '1' ? tabStop(args[0] ?? '') : (args[index - 1] ?? '')));
+    const title = `Call \`${template.replace(/\(.*/, '')}\`${note ? ` (${note})` : ''}`;
+    return [{ title, edits: [replaceCode(file, at.range, code)] }];
+  }
+  const last = at.args.at(-1);
+  const isTimeout = last && (last.kind === 'integer' || /timeout|^:infinity$/.test(textOf(file, last.range)));
+  const edit =
+    isTimeout && exports.get(name)?.includes(arity - 1) && !leavesUnusedVariable(file, last) && spliceArguments(file, at, arity - 1, 1, []);
+  return edit ? [{ title: `Remove the last argument, which \`${name}\` does not accept`, edits: [edit] }] : [];
+}

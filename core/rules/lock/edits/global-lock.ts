@@ -1,0 +1,66 @@
+/** Releases a lock of `:global`, and handles its refusal. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { addCaseClause, caseOn, failureAt, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+
+const callsIn = (e: Expr): readonly Call[] => [...descendants(e)].filter((part) => part.kind === 'call');
+
+/** For `set_lock` as the subject of a `case` or the condition of an `if`. None where that only reports the lock: the work is done elsewhere. */
+export function releaseSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+  const parent = parentOf(file, call);
+  const held = parent?.kind === 'case' ? parent.clauses.find(({ patterns }) => !isAtom(patterns[0], 'false'))?.body : undefined;
+  const work = parent?.kind === 'if' ? parent.consequent : held;
+  const code = work && withRelease(file, call, [work], codeOf(file, work.range));
+  return code ? suggest('Release the lock after the work', replaceCode(file, work.range, code)) : [];
+}
+
+function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonly Expr[], code: string): string | undefined {
+  if (!id || !work.flatMap(callsIn).some(({ module }) => module !== 'Logger')) return undefined;
+  // The id is evaluated again, and has to be the same.
+  if (callsIn(id).some((part) => !/^(?:self|node)$/.test(part.name) && definitionOf(file, part) === part)) return undefined;
+  return elixir`
+    try do
+      ${code}
+    after
+      :global.del_lock(${[id, ...(nodes ? [nodes] : [])].map(({ range }) => codeOf(file, range)).join(', ')})
+    end`;
+}
+
+/** Whether something else ends the lock: a `del_lock`, or the end of a process that may hold it for life. */
+function isReleasedElsewhere(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
+  const module = moduleOf(file, call);
+  return file.calls.has(':global.del_lock') || project?.code.mayCall(':global.del_lock') === true || !module || isProcess(module);
+}
+
+/** `logged` is the branch that only logs the refusal, if there is one. */
+export function refusalSuggestions(
+  file: FileFacts,
+  call: Call,
+  logged: Expr | undefined,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const [refusal, success] = call.name === 'trans' ? [':aborted', '_result'] : ['false', 'true'];
+  const title = `Handle \`${refusal}\` (choose the result)`;
+  const statement = statementOf(file, call);
+  const failure = failureAt(file, statement, ':locked', 'Could not acquire the lock');
+  const parent = parentOf(file, call);
+  if (!logged && parent?.kind === 'case') return suggest(title, addCaseClause(file, parent, `${refusal} -> ${failure}`));
+  const rest = restOfBlock(file, statement);
+  const needsRelease = call.name === 'set_lock' && !isReleasedElsewhere(file, call, project);
+  const work = (needsRelease && withRelease(file, call, statementsAfter(file, statement), rest.code)) || rest.code;
+  if (!logged)
+    return suggest(title, replaceCode(file, rest.range, caseOn(file, call, [clauseOf(refusal, failure), clauseOf(success, work)])));
+  // Only `unless lock, do: log`, in any spelling.
+  const isOnlyBranch = statement.kind === 'if' && (!statement.consequent || !statement.alternative);
+  if (!isOnlyBranch || losesComment(file, statement.range, [logged.range])) return [];
+  const clauses = [clauseOf('true', work), clauseOf('false', `${codeOf(file, logged.range)}\n${failure}`)];
+  return suggest(
+    'Do the work only with the lock (choose the result without it)',
+    replaceCode(file, rest.range, caseOn(file, call, clauses)),
+  );
+}

@@ -1,0 +1,87 @@
+/** Makes a lock in Redis atomic, lets it expire, and releases it by its token. */
+
+import { callSitesOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { descendants, type Expr } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { caseOn, restOfBlock, statementOf } from '../../../lint/edits/statements';
+import { appendItem, insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { usesOfValue } from '../../../project/usage/remote';
+import type { TextEdit } from '../../../text/positions';
+import type { RedisCommand } from '../analysis/redis';
+
+const ttl = `"PX", ${tabStop('30_000')}`;
+
+/** Items at the end of a command, each on a line of its own where the list has its items so. */
+function appendItems(file: FileFacts, { list }: RedisCommand, items: string): TextEdit | undefined {
+  const edit = appendItem(file, list, '');
+  return edit && { ...edit, newText: edit.newText + items.replaceAll(', ', edit.newText) };
+}
+
+export function expirySuggestions(file: FileFacts, lock: RedisCommand): readonly Suggestion[] {
+  const title = 'Add a TTL to the lock (choose one longer than the work)';
+  if (lock.verb === 'SET') return suggest(title, appendItems(file, lock, ttl));
+  // `SET … NX` returns "OK" and nil where `SETNX` returns 1 and 0, so every test of the reply has to be in sight.
+  const [call, verb] = [parentOf(file, lock.list), lock.list.items[0]];
+  if (call?.kind !== 'call' || !verb) return [];
+  const tests = usesOfValue(file, call).flatMap((use): readonly (Expr | undefined)[] => {
+    if (use.kind === 'matched') return use.patterns;
+    if (use.kind !== 'operand') return [undefined];
+    const { by } = use;
+    return by.kind === 'binary' && /^[=!]==?$/.test(by.operator) ? [by.left === use.at ? by.right : by.left] : [undefined];
+  });
+  const replies = tests.flatMap((test) => {
+    const reply = test?.kind === 'tuple' ? (textOf(file, test.range).startsWith('{:ok,') ? test.items[1] : null) : test;
+    if (reply === null || (reply?.kind === 'variable' && reply.name.startsWith('_'))) return [];
+    return [reply?.kind === 'integer' ? replace(reply.range, reply.value === 1 ? '"OK"' : 'nil') : undefined];
+  });
+  return suggest(title, replace(verb.range, '"SET"'), appendItems(file, lock, `"NX", ${ttl}`), ...replies);
+}
+
+/** For a `SET` after a `GET`, sent with `Redix.command/2`. */
+export function setOnceSuggestions(file: FileFacts, write: RedisCommand, doesExpire: boolean): readonly Suggestion[] {
+  const call = parentOf(file, write.list);
+  const added = appendItems(file, write, doesExpire ? '"NX"' : `"NX", ${ttl}`);
+  if (call?.kind !== 'call' || call.module !== 'Redix' || !/^command!?$/.test(call.name) || !added || statementOf(file, call) !== call)
+    return [];
+  const rest = restOfBlock(file, call);
+  const reply = (value: string) => (call.name === 'command' ? `{:ok, ${value}}` : value);
+  const clauses = [
+    clauseOf(reply('"OK"'), rest.code || reply('"OK"')),
+    clauseOf(reply('nil'), tabStop('{:error, :locked}')),
+    ...(call.name === 'command' ? ['{:error, reason} -> {:error, reason}'] : []),
+  ];
+  const code = caseOn(file, call, clauses, [added]);
+  return suggest('Take the lock with `NX` (choose the result if it is taken)', replaceCode(file, rest.range, code));
+}
+
+/** None where every holder stores the same value: there is no token to compare. */
+export function compareAndDeleteSuggestions(file: FileFacts, release: RedisCommand, lock: RedisCommand): readonly Suggestion[] {
+  const [[token], own, call] = [lock.rest, functionClauseOf(file, release.list), parentOf(file, release.list)];
+  if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0) return [];
+  const isInScope =
+    own === functionClauseOf(file, lock.list) ||
+    own.clause.patterns.some((p) => [...descendants(p)].some((e) => e.kind === 'variable' && e.name === token.name));
+  const lastParam = own.clause.patterns.at(-1);
+  const canAdd = lastParam && own.def.kind === 'def' && own.def.clauses.length === 1 && own.defaults.size === 0 && !own.def.callback;
+  if (!isInScope && (!canAdd || callSitesOf(file, own.def).length > 0 || file.text.includes(`@spec ${own.def.name}(`))) return [];
+  const [statement, script] = [statementOf(file, call), freshName(file, call, 'delete_if_held')];
+  const command = replace(release.list.range, `["EVAL", ${script}, 1, ${codeOf(file, release.key.range)}, ${token.name}]`);
+  const code = elixir`
+    ${script} = """
+    if redis.call("get", KEYS[1]) ~= ARGV[1] then return 0 end
+    return redis.call("del", KEYS[1])
+    """
+
+    ${codeOf(file, statement.range, [command])}`;
+  const edit = replaceCode(file, statement.range, code);
+  if (isInScope || !lastParam) return suggest('Delete the lock only if it still holds the token', edit);
+  return suggest(
+    'Delete the lock only if it still holds the token (callers must pass it)',
+    insertAt(lastParam.range.end, `, ${token.name}`),
+    edit,
+  );
+}

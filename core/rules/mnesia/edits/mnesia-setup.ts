@@ -1,0 +1,93 @@
+/** Suggestions for the code that creates a schema and its tables. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { configuredNodes } from '../../../lint/edits/settings';
+import { insertBefore, statementOf } from '../../../lint/edits/statements';
+import { appendItem, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import { replaceableNodeList } from '../../../project/usage/node-lists';
+import type { Range, TextEdit } from '../../../text/positions';
+import { type MnesiaTable, optionOf } from '../analysis/mnesia';
+
+function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
+  const visible = replaceableNodeList(file, nodes);
+  return visible && replace(visible.range, configuredNodes(file, project, 'mnesia_nodes'));
+}
+
+export function configuredNodesSuggestions(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): readonly Suggestion[] {
+  const edit = useConfiguredNodes(file, project, nodes);
+  return edit ? [{ title: 'Take the nodes from the configuration (set the same list on every node)', edits: [edit] }] : [];
+}
+
+/** For all of the tables at once, because only the first of a project is reported. */
+export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
+  const majority = unique(
+    tables.flatMap((table) => {
+      const [{ options }, off] = [table, optionOf(table, 'majority')];
+      if (off) return replace(off.range, 'true');
+      const entry =
+        options?.kind === 'list' &&
+        appendItem(file, options, options.items.at(-1)?.kind === 'tuple' ? '{:majority, true}' : 'majority: true');
+      return entry || [];
+    }),
+  );
+  if (majority.length === 0) return [];
+  const copies = tables.flatMap((table) => table.copies.map(({ value }) => value));
+  // A majority of two is both: a single node that is down would stop all writes.
+  const third = unique(
+    tables.flatMap(({ copies: [only, more] }) => {
+      const nodes = only && !more ? definitionOf(file, only.value) : undefined;
+      return (nodes?.kind === 'list' && nodes.items.length === 2 && appendItem(file, nodes, tabStop(':third@host'))) || [];
+    }),
+  );
+  if (third.length > 0) return [{ title: 'Add a third replica and require a majority (name the node)', edits: [...third, ...majority] }];
+  const caveat = project.code.mayCall(':mnesia.dirty_write')
+    ? 'dirty writes skip the check'
+    : 'an existing table needs `change_table_majority/2`';
+  const alone = { title: `Pass \`majority: true\` (${caveat})`, edits: majority };
+  const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
+  const title = 'Require a majority of the configured nodes (set the same list on every node)';
+  return configured.length > 0 ? [{ title, edits: [...configured, ...majority] }, alone] : [alone];
+}
+
+/** For the replica that the `add_table_copy/3` at `callee` adds: that function takes no options. */
+export function changeMajoritySuggestions(file: FileFacts, callee: Range): readonly Suggestion[] {
+  const call = callsTo(file, [':mnesia.add_table_copy/3']).find((each) => each.callee.start === callee.start);
+  const [table] = call?.args ?? [];
+  if (!call || !table) return [];
+  const code = `{:atomic, :ok} = :mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
+  return [
+    {
+      title: 'Require a majority for writes to the table (needs three replicas to survive a failure)',
+      edits: [insertBefore(file, call, code)],
+    },
+  ];
+}
+
+/** Tables may share their options or their nodes. */
+const unique = (edits: readonly TextEdit[]): readonly TextEdit[] => [...new Map(edits.map((edit) => [edit.range.start, edit])).values()];
+
+/** Moving the start is not enough: as a dependency, Mnesia is started before the application. */
+export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call): readonly Suggestion[] {
+  const [starting, creating] = [statementOf(file, start), statementOf(file, create)];
+  const isPlain = (statement: Expr, call: Call): boolean => statement === call || (statement.kind === 'match' && statement.value === call);
+  if (!isPlain(creating, create)) return [];
+  const block = parentOf(file, creating);
+  const siblings = block?.kind === 'block' ? block.body : [creating];
+  const isAdjacent = siblings[siblings.indexOf(creating) - 1] === starting && isPlain(starting, start);
+  const stop = ':stopped = :mnesia.stop()';
+  const restart = isAdjacent ? codeOf(file, starting.range) : ':ok = :mnesia.start()';
+  const result = siblings.at(-1) === creating ? freshName(file, create, 'result') : undefined;
+  const created = codeOf(file, creating.range);
+  const lines = result ? [`${result} = ${created}`, restart, result] : [created, restart];
+  const edits = isAdjacent
+    ? [replace(starting.range, stop), replaceCode(file, creating.range, lines.join('\n'))]
+    : [replaceCode(file, creating.range, [stop, ...lines].join('\n'))];
+  return [{ title: 'Stop Mnesia while the schema is created', edits }];
+}

@@ -1,0 +1,119 @@
+/** A clause for `:nodedown` that undoes what the one for `:nodeup` does. */
+
+import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { resultsOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import { descendants, type Expr, tagOf, type Variable } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, endOfLastLine, suggest } from '../../../lint/edits/code';
+import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { type EventPattern, eventPatternsOf, type Subscription } from '../analysis/node-events';
+
+/** The code that removes the node from where `e` adds it; undefined if `e` is no such addition. */
+export function removalOf(file: FileFacts, e: Expr, node: string): string | undefined {
+  const isNode = (item: Expr | undefined): boolean => item?.kind === 'variable' && item.name === node;
+  const isOnlyNode = (list: Expr): boolean => list.kind === 'list' && list.items.length === 1 && isNode(list.items[0]);
+  const from = (list: Expr) => `List.delete(${textOf(file, list.range)}, ${node})`;
+  if (e.kind === 'list') return e.tail && isOnlyNode(e) ? from(e.tail) : undefined;
+  if (e.kind === 'binary')
+    return e.operator !== '++' ? undefined : isOnlyNode(e.left) ? from(e.right) : isOnlyNode(e.right) ? from(e.left) : undefined;
+  if (e.kind !== 'call') return undefined;
+  const name = `${e.module}.${e.name}`;
+  const index = e.args.findIndex((arg) => isNode(name === ':ets.insert' && arg.kind === 'tuple' ? arg.items[0] : arg));
+  const opposite = /^(?:Map\.put(?:_new)?|MapSet\.put|:ets\.insert)$/.test(name)
+    ? 'delete'
+    : /Ring\b.*\.add_node$/.test(name) && 'remove_node';
+  if (!opposite || index < (opposite === 'delete' ? 1 : 0) || index > 1 || (e.piped && index === 0)) return undefined;
+  const before = e.args.slice(e.piped ? 1 : 0, index).map((arg) => textOf(file, arg.range));
+  return `${codeOf(file, { start: e.range.start, end: e.callee.end - e.name.length })}${opposite}(${[...before, node].join(', ')})`;
+}
+
+/** With `ignoresNodeup` the module has no clause for either event. */
+export function nodedownSuggestions(
+  file: FileFacts,
+  module: ModuleDef,
+  { size }: Subscription,
+  ignoresNodeup = false,
+): readonly Suggestion[] {
+  const up = eventPatternsOf(file, module).find(({ event }) => event === 'nodeup');
+  const undone = up && undo(file, up);
+  const info = size === 3 ? ', _info' : '';
+  const ignored = `def handle_info({:nodeup, _node${info}}, state), do: {:noreply, state}`;
+  if (up && undone !== undefined && !ignoresNodeup) return suggest('Remove the node on `:nodedown`', insertAfter(file, up, undone));
+  const isInHandler = !up || (!parentOf(file, up.clause) && functionClauseOf(file, up.tuple)?.def.name === 'handle_info');
+  if (!module.behaviours.includes('GenServer') || !isInHandler) return [];
+  const clause = elixir`
+    def handle_info({:nodedown, node${info}}, state) do
+      Logger.warning("Node #{node} is down")
+      # Remove what this process keeps about the node.
+      {:noreply, ${tabStop('state')}}
+    end`;
+  const code = ignoresNodeup ? `${ignored}\n\n${clause}` : clause;
+  const added =
+    up && !ignoresNodeup
+      ? [insertAfter(file, up, code)]
+      : addCallbackClause(file, module, 'handle_info', ['nodedown', undefined, undefined].slice(0, size), code);
+  return suggest('Handle `:nodedown` (remove what is kept about the node)', ...requireLogger(file, module), ...added);
+}
+
+function insertAfter(file: FileFacts, { clause }: EventPattern, code: string): TextEdit {
+  const gap = code.includes('\n') || textOf(file, clause.range).trimEnd().includes('\n') ? '\n\n' : '\n';
+  const indentation = indentationAt(file.text, clause.range.start);
+  return insertAt(endOfLastLine(file, clause.range), (gap + code).replace(/\n(?=.)/g, `\n${indentation}`));
+}
+
+/** A longer clause is left to the user. */
+const statementLimit = 20;
+
+/** The clause for `:nodeup` with its additions turned into removals, and without the statements that they do not need. */
+function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
+  const [tag, node] = tuple.items;
+  const binding = node?.kind === 'variable' ? bindingAt(file, node) : undefined;
+  const statements = clause.body.kind === 'block' ? clause.body.body : [clause.body];
+  const result = statements.at(-1);
+  if (!tag || !binding || !result || statements.length > statementLimit || resultsOf(result)[0] !== result) return undefined;
+  const removals = [...descendants(clause.body)].flatMap((e) => {
+    const code = removalOf(file, e, binding.name);
+    return code === undefined ? [] : [replace(e.range, code)];
+  });
+  const isReplaced = (e: Expr): boolean => removals.some(({ range }) => contains(range, e.range));
+  const survives = (e: Variable): boolean => removals.every(({ range, newText }) => !contains(range, e.range) || newText.includes(e.name));
+  const variablesIn = (e: Expr) => [...descendants(e)].filter((part): part is Variable => part.kind === 'variable' && survives(part));
+  const kept: Expr[] = [];
+  for (const statement of [...statements].reverse()) {
+    const needed = kept.flatMap(variablesIn).flatMap((variable) => bindingOf(file, variable)?.at ?? []);
+    const isNeeded =
+      needed.some((at) => contains(statement.range, at.range)) || removals.some(({ range }) => contains(statement.range, range));
+    if (isNeeded || statement === result) kept.unshift(statement);
+  }
+  const isKept = (e: Expr): boolean => kept.some(({ range }) => contains(range, e.range));
+  if (removals.length === 0 || usesOf(file, binding).some((use) => isKept(use) && !isReplaced(use))) return undefined;
+  // Something else in the new state, such as a counter, would change in the wrong direction.
+  const isArithmetic = (e: Expr): boolean => e.kind === 'binary' && e.operator === '+' && !isReplaced(e);
+  if (kept.some((statement) => [...descendants(statement)].some(isArithmetic)) || (result.kind === 'tuple' && tagOf(result) !== 'noreply'))
+    return undefined;
+  const used = new Set([...kept, clause.guard ?? tag].flatMap(variablesIn).map(({ name }) => name));
+  const unused = clause.patterns.flatMap(variablesIn).filter(({ name }) => !used.has(name) && !name.startsWith('_'));
+  const renames = [replace(tag.range, ':nodedown'), ...unused.map(({ range }) => insertAt(range.start, '_'))];
+  const body = kept
+    .map(({ range }) =>
+      codeOf(
+        file,
+        range,
+        removals.filter((edit) => contains(range, edit.range)),
+      ),
+    )
+    .join('\n');
+  const head = codeOf(file, { start: clause.range.start, end: (clause.guard ?? clause.patterns.at(-1) ?? tuple).range.end }, renames);
+  if (parentOf(file, clause)) return clauseOf(head, body);
+  const signature = clause.guard ? head : `${head})`;
+  return functionClauseOf(file, tuple)?.oneLine
+    ? `${signature}, do: ${body}`
+    : elixir`
+    ${signature} do
+      ${body}
+    end`;
+}

@@ -1,0 +1,89 @@
+/** Suggestions for process groups: from `:pg2` to `:pg`, starting the default scope, and processes of other nodes. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { insertAt, replace } from '../../../lint/fix';
+import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+import type { TextEdit } from '../../../text/positions';
+
+const scopeChild = '%{id: :pg, start: {:pg, :start_link, []}}';
+
+/** Where the first child of an application's supervisor goes, and what separates it from the next one. */
+function firstChildIn(file: FileFacts) {
+  return callsTo(file, ['Supervisor.start_link/2']).flatMap((call) => {
+    let list = call.args[0] && definitionOf(file, call.args[0]);
+    while (list?.kind === 'binary' && list.operator === '++') list = list.left;
+    if (list?.kind !== 'list' || functionClauseOf(file, call)?.def.callback !== 'Application.start/2') return [];
+    const at = list.range.start + 1;
+    const lineBreak = /^\r?\n[ \t]*/.exec(file.text.slice(at, at + 200))?.[0] ?? '';
+    const separator = list.items.length === 0 ? '' : lineBreak ? ',' : ', ';
+    return { path: file.path, at, text: `${lineBreak.replace('\r', '')}${scopeChild}${separator}` };
+  });
+}
+
+/** A child, because `start_pg` only takes effect in a release: under Mix the kernel runs before the configuration is read. */
+function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
+  const all = project.code.gather([/\buse Application\b/], firstChildIn);
+  const root = project.apps.find((app) => app.root !== '' && file.path.startsWith(`${app.root}/`))?.root ?? '';
+  const child = all.find(({ path }) => path.startsWith(root));
+  return child && { ...insertAt(child.at, child.text), ...(child.path !== file.path && { path: child.path }) };
+}
+
+export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+  const edit = startScope(file, project);
+  return edit ? [{ title: "Start the default scope in the application's supervisor", edits: [edit] }] : [];
+}
+
+/** All calls of the file at once. `unstarted` is the project, if nothing in it starts the default scope. */
+export function migrationSuggestions(file: FileFacts, calls: readonly Call[], unstarted: ProjectFacts | undefined): readonly Suggestion[] {
+  const edits = calls.map((call) => migrate(file, call));
+  if (!edits.every((edit) => edit !== undefined)) return [];
+  const scope = unstarted && startScope(file, unstarted);
+  const title = scope ? 'Use `:pg`, and start its default scope' : 'Use `:pg` (its default scope has to be running)';
+  return [{ title, edits: [...edits, ...(scope ? [scope] : [])] }];
+}
+
+function migrate(file: FileFacts, call: Call): TextEdit | undefined {
+  // `delete` removed the members of all nodes, and `get_closest_pid` has error results that callers match.
+  if (call.applied || call.name === 'delete' || call.name === 'get_closest_pid') return undefined;
+  if (call.name !== 'create') return replace(call.callee, `:pg.${call.name}`);
+  if (leavesUnusedVariable(file, call)) return undefined;
+  const parent = parentOf(file, call);
+  const whole = parent?.kind === 'match' && isAtom(parent.pattern, 'ok') ? parent : call;
+  if (statementOf(file, whole) !== whole || statementsAfter(file, whole).length === 0) return replace(whole.range, ':ok');
+  const { start, end } = whole.range;
+  return replace({ start, end: end + file.text.slice(end).search(/[^\s;]/) }, '');
+}
+
+/** Runs `join` or `leave` on the node of each process. */
+export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, areMembers: boolean): readonly Suggestion[] {
+  if (call.applied) return [];
+  const source = pids.kind === 'variable' ? bindingOf(file, pids)?.source : undefined;
+  const value = definitionOf(file, pids);
+  const isOne = !areMembers || source?.from === 'element' || (source?.from === 'value' && source.path.at(-1)?.step === 'list');
+  if (!isOne && !(value.kind === 'call' && value.name === 'get_members')) return [];
+  const pid = isOne && pids.kind === 'variable' ? pids.name : freshName(file, call, isOne ? 'pid' : 'member');
+  const args = [...call.args.slice(0, -1).map((arg) => codeOf(file, arg.range)), pid];
+  const mfa = `:pg, :${call.name}, [${args.join(', ')}]`;
+  // Among many members one slow node must not stall the caller.
+  const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, 5_000)`;
+  const loop = elixir`
+    Enum.each(${codeOf(file, pids.range)}, fn ${pid} ->
+      ${remote}
+    end)`;
+  const code = !isOne ? loop : pids.kind === 'variable' ? remote : `${pid} = ${codeOf(file, pids.range)}\n${remote}`;
+  if (code.includes('\n') && statementOf(file, call) !== call) return [];
+  return [
+    {
+      title: `Call \`:pg.${call.name}\` on the process's node${areMembers ? ', without waiting' : ''}`,
+      edits: [replaceCode(file, call.range, code)],
+    },
+  ];
+}

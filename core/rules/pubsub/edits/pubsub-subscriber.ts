@@ -1,0 +1,106 @@
+/** Suggestions for processes that subscribe to topics. */
+
+import { placeOf, type Spot } from '../../../analysis/calls/call-graph';
+import { resultsOf } from '../../../analysis/values/data-flow';
+import {
+  collect,
+  type FileFacts,
+  type FunctionDef,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
+import { type Call, descendants, tagOf } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { addFunctionClause } from '../../../lint/edits/definitions';
+import { insertBefore, removeStatement, statementOf } from '../../../lint/edits/statements';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+import { contains } from '../../../text/positions';
+import type { Message } from '../analysis/broadcasts';
+
+function patternOf(message: Message): string {
+  if ('event' in message) return `%{event: ${JSON.stringify(message.event)}}`;
+  if ('struct' in message) return `%${message.struct}{}`;
+  return message.size === 0 ? message.tag : `{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}`;
+}
+
+/** What comes before the state in a result that lets the process go on. Stages also return a list of events. */
+function replyOf({ clauses, module }: FunctionDef): string | undefined {
+  const own = clauses.flatMap(({ clause }) => resultsOf(clause.body)).find((result) => tagOf(result) === 'noreply');
+  if (module.behaviours.some((behaviour) => /^(?:GenServer|Phoenix\.(?:LiveView|Channel))$/.test(behaviour))) return ':noreply';
+  return own?.kind === 'tuple' && own.items.length === 3 && own.items[1]?.kind === 'list' ? ':noreply, []' : undefined;
+}
+
+export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: readonly Message[]): readonly Suggestion[] {
+  const def = findFunction(module, 'handle_info', 2);
+  const reply = def && replyOf(def);
+  if (!def || !reply) return [];
+  const names = def.clauses.flatMap(
+    ({
+      clause: {
+        patterns: [, state],
+      },
+    }) => (state?.kind === 'variable' ? state.name.replace(/^_/, '') : []),
+  );
+  const state = names.find((name) => name !== '') ?? 'state';
+  const own = messages.map((message) => `def handle_info(${patternOf(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`);
+  const offers = [
+    [`Add a clause for ${own.length > 1 ? 'each message' : 'the message'} (fill in what it does)`, own.join('\n')],
+    ['Add a catch-all clause that ignores other messages', `def handle_info(_message, ${state}), do: {${reply}, ${state}}`],
+  ] as const;
+  return offers.flatMap(([title, code]) => {
+    const edit = addFunctionClause(file, def, code);
+    return edit ? { title, edits: [edit] } : [];
+  });
+}
+
+/** `call` stands in the callback, and `to` is the `subscribe` that it leads to. */
+export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: Spot): readonly Suggestion[] {
+  const { path, range } = placeOf(to);
+  const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
+  const edits = first ? [{ ...first, ...(path !== file.path && { path }) }] : [];
+  return [
+    ...moveToMount(file, call),
+    ...(first ? [{ title: 'Unsubscribe from the topic first, so that one subscription remains', edits }] : []),
+  ];
+}
+
+/** Only a topic that depends on nothing is known in `mount`, and only `handle_params` is certain to run right after it. */
+function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
+  const def = functionClauseOf(file, call)?.def;
+  const [mount, other] = (def?.name === 'handle_params' && findFunction(def.module, 'mount', 3)?.clauses) || [];
+  const socket = mount?.clause.patterns[2];
+  if (
+    !mount ||
+    other ||
+    socket?.kind !== 'variable' ||
+    socket.name.startsWith('_') ||
+    [...descendants(call)].some(({ kind }) => kind === 'variable')
+  )
+    return [];
+  const parent = parentOf(file, call);
+  const isAlone = parent?.kind === 'if' && !parent.alternative && parent.consequent === call;
+  const removal = removeStatement(file, isAlone ? parent : call);
+  const { body } = mount.clause;
+  const subscribe = `if connected?(${socket.name}), do: ${codeOf(file, call.range)}`;
+  const first = body.kind === 'block' ? body.body[0] : body;
+  return removal && first ? [{ title: 'Subscribe in `mount/3`', edits: [insertBefore(file, first, subscribe), removal] }] : [];
+}
+
+/** For each `subscribe` the edit that makes it idempotent: `unsubscribe` removes every subscription of the process to the topic. */
+function unsubscribeFirstIn(file: FileFacts) {
+  return collect(file.exprs, (call) => {
+    if (call.kind !== 'call' || call.name !== 'subscribe' || call.applied || call.local) return [];
+    const statement = statementOf(file, call);
+    const isPlain = statement === call || (statement.kind === 'match' && statement.value === call);
+    const holder = parentOf(file, parentOf(file, statement) ?? statement);
+    if (!isPlain || (holder?.kind === 'fn' && holder.capture && contains(holder.range, call.range))) return [];
+    const args = call.args.slice(0, call.module === 'Phoenix.PubSub' ? 2 : 1).map((arg) => codeOf(file, arg.range));
+    const unsubscribe = `${textOf(file, call.callee).replace(/subscribe$/, 'unsubscribe')}(${args.join(', ')})`;
+    return { at: call.callee.start, edit: replaceCode(file, statement.range, `${unsubscribe}\n${codeOf(file, statement.range)}`) };
+  });
+}

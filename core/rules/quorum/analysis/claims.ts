@@ -1,0 +1,129 @@
+/** Where a node makes itself the leader. */
+
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { resultsOf } from '../../../analysis/values/data-flow';
+import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { allOrigins, originsOf } from '../../../analysis/values/origins';
+import { atomsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Expr, pairsOf, tagOf } from '../../../elixir/ir';
+
+export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
+const taking = /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
+/** Takeovers that do not say of what. */
+const takingOver = /^(?:do_)?(?:take_?over|fail_?over|promote(?:_self)?|elect_self)!?$/;
+const leading = /^(?:lead|start_leading|(?:leader|master|primary)_loop|\w+_as_(?:leader|master|primary))$/;
+
+/** Whether a name is that of the node that leads. */
+export function namesLeader(name: string): boolean {
+  return role.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
+}
+
+export const mentionsRole = (e: Expr): boolean => [...wordsOf(e)].some((word) => role.test(word));
+
+/** Whether the value is certainly the name of this node. */
+export function isThisNode(file: FileFacts, e: Expr): boolean {
+  return allOrigins(originsOf(file, e), (o) => o.kind === 'this-node');
+}
+
+/** Every place at which this node makes itself the leader: `become_leader()`, `%{state | leader: node()}`, `{:next_state, :leader, data}`. */
+export function claimsIn(file: FileFacts): readonly Expr[] {
+  const patterns = patternIds(file);
+  return file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e));
+}
+
+function isClaim(file: FileFacts, e: Expr): boolean {
+  if (claimedField(file, e) || storedLeader(file, e)) return true;
+  if (e.kind === 'call') return isClaimingCall(file, e);
+  if (e.kind !== 'tuple') return false;
+  const [tag, second] = [tagOf(e) ?? '', e.items[1]];
+  if (!second) return false;
+  if (tag === 'next_state' || tag === 'noreply') return isRole(file, second.kind === 'tuple' ? (second.items[0] ?? second) : second);
+  // `{:leader, node()}`, sent or stored.
+  return (
+    parentOf(file, e)?.kind === 'call' && /^(?:new_|set_|i_am_(?:the_)?)?[a-z]+$/.test(tag) && namesLeader(tag) && isThisNode(file, second)
+  );
+}
+
+/** The field of a map in which a claim is recorded. */
+export interface ClaimedField {
+  readonly key: string;
+  readonly value: Expr;
+}
+
+export function claimedField(file: FileFacts, e: Expr): ClaimedField | undefined {
+  return fieldsSetBy(file, e).find(({ key, value }) => takesRole(file, key, value));
+}
+
+/** `node()` of `Agent.update(__MODULE__, fn _ -> node() end)`: a store that holds the leader, as its name, the function or the module says. */
+export function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
+  if (e.kind !== 'call') return undefined;
+  const { key, value } = storeWriteOf(e) ?? {};
+  const def = value && isThisNode(file, value) ? functionClauseOf(file, e)?.def : undefined;
+  if (!key || !def) return undefined;
+  const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
+  const isForLeader = namesLeader(def.module.name) || wordsIn(def.name).some((word) => role.test(word));
+  return namesLeader([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
+}
+
+function storeWriteOf({ module, name, args }: Call): { readonly key: Expr | undefined; readonly value: Expr | undefined } | undefined {
+  const [first, second] = args;
+  if (module === 'Agent' && /^(?:update|cast)$/.test(name) && second?.kind === 'fn') {
+    return { key: first, value: second.clauses.flatMap(({ body }) => resultsOf(body))[0] };
+  }
+  if (module === ':ets' && name === 'insert' && second?.kind === 'tuple') return { key: second.items[0], value: second.items[1] };
+  const puts = /^(?::persistent_term\.put|Application\.put_env|Process\.put)$/.test(`${module}.${name}`);
+  return puts ? { key: args.at(-2), value: args.at(-1) } : undefined;
+}
+
+function fieldsSetBy(file: FileFacts, e: Expr): readonly ClaimedField[] {
+  const fields = (of: Expr | undefined) => pairsOf(of).flatMap(({ key, value }) => (key.kind === 'atom' ? { key: key.value, value } : []));
+  if (e.kind === 'map') return e.base || tagOf(parentOf(file, e)) === 'noreply' ? fields(e) : [];
+  if (e.kind !== 'call') return [];
+  const [first, second, third] = e.args;
+  if (/^(?:merge|struct!?)$/.test(e.name)) return fields(second);
+  if (!/^(?:put|put_in|replace!?)$/.test(e.name) || !/^(?:Map|Keyword|Kernel)$/.test(e.module ?? '') || !second) return [];
+  const key = third ? (second.kind === 'list' ? second.items.at(-1) : second) : first?.kind === 'access' ? first.key : first;
+  const name = key?.kind === 'atom' ? key.value : key?.kind === 'field' ? key.name : undefined;
+  return name === undefined ? [] : [{ key: name, value: third ?? second }];
+}
+
+function isClaimingCall(file: FileFacts, call: Call): boolean {
+  const { name, args } = call;
+  if (name.endsWith('?')) return false;
+  const [key, value] = args.slice(-2);
+  // `:persistent_term.put({__MODULE__, :leader}, node())`, `Application.put_env(:shop, :role, :primary)`.
+  if (/^(?:put|put_env|set)$/.test(name) && key && value) {
+    const last = key.kind === 'tuple' ? key.items.at(-1) : key;
+    return takesRole(file, last?.kind === 'atom' ? last.value : [...wordsOf(key)].join('_').replace(/_key$/, ''), value);
+  }
+  if (name === 'insert' && value?.kind === 'tuple' && value.items[1]) return takesRole(file, tagOf(value) ?? '', value.items[1]);
+  if (takingOver.test(name) && isAboutRoles(file, call)) return true;
+  if (call.local && leading.test(name) && functionClauseOf(file, call)?.def.name !== name) return true;
+  const namesRole = args.some((arg) => isRole(file, arg));
+  if (/^(?:set|put|change|switch|transition)_(?:role|to|mode|status)$/.test(name)) return namesRole;
+  const takes = taking.test(name) || (/^(?:set|put|make)_/.test(name) && args.some((arg) => isThisNode(file, arg)));
+  return takes && (namesRole || wordsIn(name).some((word) => role.test(word)));
+}
+
+function isAboutRoles(file: FileFacts, e: Expr): boolean {
+  const clause = functionClauseOf(file, e);
+  return clause !== undefined && (mentionsRole(clause.clause) || /Standby|Leader|Failover/.test(clause.def.module.name));
+}
+
+/** `leader: node()`, `is_leader: true`, `role: :leader`. */
+function takesRole(file: FileFacts, key: string, value: Expr): boolean {
+  if (value.kind !== 'atom') return namesLeader(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
+  if (value.value === 'true') return role.test(key.replace(/^(?:is|am|i_am)_|\?$/g, '')) || /^leading\??$/.test(key);
+  return /(?:^|_)(?:role|status|state|mode)$/.test(key) && isRole(file, value);
+}
+
+const isSelf = (file: FileFacts, e: Expr): boolean =>
+  allOrigins(originsOf(file, e), (o) => o.kind === 'this-node' || o.kind === 'self') ||
+  (e.kind === 'field' && e.subject.kind === 'variable' && e.subject.name === 'state' && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
+
+/** `:leader`; `:active` where the module also has a standby. */
+function isRole(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'atom') return false;
+  const module = e.value === 'active' ? moduleOf(file, e) : undefined;
+  return module ? atomsIn(module, file).has('standby') : role.test(e.value) || e.value === 'leading';
+}

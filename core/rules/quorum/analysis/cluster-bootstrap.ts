@@ -1,0 +1,96 @@
+/** Forming a cluster: where code decides that this node is the first one, from what it can see. */
+
+import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values/data-flow';
+import { originsOf } from '../../../analysis/values/origins';
+import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor } from '../../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { clusterStarts } from '../../../libraries/ra';
+import { isThisNode } from './claims';
+
+/** A decision to form a cluster because no one else is seen. */
+export interface Bootstrap {
+  /** What was asked: the condition, or the subject of a `case`. */
+  readonly asked: Expr;
+  /** The call that forms it. */
+  readonly forms: Call;
+  /** The call that waits before it asks. */
+  readonly waits?: Call;
+}
+
+/** Every decision of the file to form a cluster because no other node is seen. */
+export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
+  const found: Bootstrap[] = [];
+  for (const calls of file.calls.values()) {
+    for (const forms of calls) {
+      const asked = formsCluster(forms) && askedAround(file, forms);
+      if (!asked) continue;
+      const waits = waitBefore(file, asked);
+      found.push({ asked, forms, ...(waits && { waits }) });
+    }
+  }
+  return found.sort((a, b) => a.asked.range.start - b.asked.range.start || a.forms.id - b.forms.id);
+}
+
+function formsCluster(call: Call): boolean {
+  const name = `${call.module}.${call.name}`;
+  if (clusterStarts.includes(name) || doesAny(call, 'creates store')) return true;
+  const tags = call.args.map((arg) => (arg.kind === 'tuple' ? arg.items[0] : arg));
+  // As `RaftedValue.start_link/2` is told to.
+  return tags.some((tag) => tag?.kind === 'atom' && tag.value === 'create_new_consensus_group');
+}
+
+/** What the innermost branch around the call asks, where the answer there means that no one else is seen. */
+function askedAround(file: FileFacts, call: Call): Expr | undefined {
+  for (const { branch, within } of branchesAround(file, call)) {
+    if (branch.kind === 'if' && within === branch.consequent && isFounder(file, branch.condition)) return undefined;
+    if (branch.kind === 'if' && saysAlone(file, branch.condition, within === branch.consequent)) return branch.condition;
+    if (branch.kind === 'case' && within.kind === 'clause') {
+      const [pattern] = within.patterns;
+      const isEmpty = pattern?.kind === 'list' && pattern.items.length === 0 && !pattern.tail;
+      if (isEmpty && asksNodes(file, branch.subject)) return branch.subject;
+      if (pattern?.kind === 'atom' && saysAlone(file, branch.subject, pattern.value === 'true')) return branch.subject;
+    }
+  }
+  return undefined;
+}
+
+/** Whether a condition that holds (or does not) means that the visible nodes, or those of them that answer, are none. */
+function saysAlone(file: FileFacts, e: Expr, holds: boolean): boolean {
+  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return saysAlone(file, e.operand, !holds);
+  if (e.kind === 'binary' && /^[!=]==?$/.test(e.operator)) {
+    const positive = e.operator.startsWith('=') === holds;
+    return positive && isNone(e.right) && asksNodes(file, e.left);
+  }
+  if (e.kind !== 'call' || !e.args[0]) return false;
+  if (e.module === 'Enum' && e.name === 'empty?') return holds && asksNodes(file, e.args[0]);
+  return e.module === 'Enum' && e.name === 'any?' && !holds && asksNodes(file, e.args[0]);
+}
+
+/** `node() == seed`, where the seed is not picked from the visible nodes: only one node founds the cluster. */
+function isFounder(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return false;
+  return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !asksNodes(file, e);
+}
+
+const isNone = (e: Expr): boolean => (e.kind === 'list' && e.items.length === 0 && !e.tail) || (e.kind === 'integer' && e.value === 0);
+
+/** Whether a value is computed from the visible nodes. */
+const asksNodes = (file: FileFacts, e: Expr): boolean =>
+  [...dependenciesOf(file, e)].some((part) => part.kind === 'call' && originsOf(file, part).some(({ kind }) => kind === 'nodes'));
+
+const sleepsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));
+
+/** The sleep, or the timer whose message is handled here, that comes before the question. */
+function waitBefore(file: FileFacts, asked: Expr): Call | undefined {
+  const clause = functionClauseOf(file, asked);
+  const sleeps = clause ? sleepsIn(clause, file) : [];
+  for (const sleep of sleeps) if (precedes(file, sleep, asked)) return sleep;
+  const message = clause?.def.name === 'handle_info' ? clause.clause.patterns[0] : undefined;
+  if (message?.kind !== 'atom') return undefined;
+  return callsTo(file, ['Process.send_after', ':erlang.send_after', ':timer.send_after'], clause?.def.module).find(
+    (timer) =>
+      moduleOf(file, timer) === clause?.def.module &&
+      timer.args.some((arg) => [...descendants(arg)].some((part) => part.kind === 'atom' && part.value === message.value)),
+  );
+}

@@ -1,0 +1,231 @@
+/** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
+
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { bindingOf } from '../../../analysis/values/bindings';
+import { branchesAround, callSitesOf, definitionOf, definitionsOf, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { originsOf } from '../../../analysis/values/origins';
+import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { claimsIn, isThisNode, mentionsRole, role } from './claims';
+
+export interface Takeover {
+  readonly claim: Expr;
+  /** The claim, or the call that leads to it, in the function that holds the reason. */
+  readonly site: Expr;
+  /** The condition, pattern or message that says that the leader is gone. */
+  readonly reason: Expr;
+}
+
+/** How many callers are followed from a claim to its reason. */
+const hopLimit = 3;
+
+/** One takeover for each reason. */
+export function takeoversIn(file: FileFacts): readonly Takeover[] {
+  const found = new Map<Expr, Takeover>();
+  for (const claim of claimsIn(file)) {
+    const seen = new Set<Expr>();
+    const follow = (site: Expr, hops: number): void => {
+      if (seen.has(site)) return;
+      seen.add(site);
+      const reason = reasonOf(file, site);
+      if (reason) found.set(reason, found.get(reason) ?? { claim, site, reason });
+      else if (hops > 0) for (const caller of causesOf(file, site)) follow(caller, hops - 1);
+    };
+    follow(claim, hopLimit);
+  }
+  return [...found.values()];
+}
+
+/** What runs the function around `e`: its calls, or the messages for it that the module sends to itself. */
+function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
+  const clause = functionClauseOf(file, e);
+  if (!clause) return [];
+  const [message] = clause.clause.patterns;
+  if (!/^handle_(?:info|cast|continue)$/.test(clause.def.name)) return callSitesOf(file, clause.def);
+  return exprsIn(file, clause.def.module).flatMap((atom) => {
+    if (atom.kind !== 'atom' || message?.kind !== 'atom' || atom.value !== message.value || patternIds(file).has(atom.id)) return [];
+    const parent = parentOf(file, atom);
+    const isSent = parent?.kind === 'call' ? /^(?:send|cast)$/.test(parent.name) : tagOf(parent) === 'continue';
+    return parent && isSent ? parent : [];
+  });
+}
+
+/** Why the code runs, where the reason is that the leader seems to be gone, or that no better node is visible. */
+export function reasonOf(file: FileFacts, site: Expr): Expr | undefined {
+  for (const { branch, within } of branchesAround(file, site)) {
+    const reason = reasonOfBranch(file, branch, within);
+    if (reason) return reason;
+  }
+  const clause = functionClauseOf(file, site);
+  if (!clause) return undefined;
+  const { guard } = clause.clause;
+  return lossMessageOf(file, clause) ?? (guard && saysGone(file, guard, true) ? guard : undefined);
+}
+
+function reasonOfBranch(file: FileFacts, branch: Expr, within: Expr): Expr | undefined {
+  if (branch.kind === 'if') return saysGone(file, branch.condition, within === branch.consequent) ? branch.condition : undefined;
+  if (branch.kind === 'receive' && within === branch.after?.body) return branch.after.timeout;
+  if (branch.kind === 'with') {
+    const steps = branch.steps.filter((step) => step.kind === 'arrow');
+    const failed = within.kind === 'clause' ? within.patterns[0] : undefined;
+    return steps.find((step) =>
+      failed ? answersGone(file, step.value, failed, [step.pattern]) : answersGone(file, step.value, step.pattern),
+    );
+  }
+  const pattern = within.kind === 'clause' ? within.patterns.at(-1) : undefined;
+  if (!pattern) return undefined;
+  if (branch.kind === 'receive') return saysLost(pattern) ? pattern : undefined;
+  if (branch.kind === 'try') return !branch.otherwise.includes(within as Clause) && isProbe(file, branch.body) ? pattern : undefined;
+  if (branch.kind !== 'cond' && branch.kind !== 'case') return undefined;
+  const earlier = branch.clauses.slice(0, branch.clauses.indexOf(within as Clause)).flatMap(({ patterns }) => patterns);
+  if (branch.kind === 'cond') return saysGone(file, pattern, true) ? pattern : earlier.find((other) => saysGone(file, other, false));
+  const { guard } = within as Clause;
+  return answersGone(file, branch.subject, pattern, earlier) ? branch.subject : guard && saysGone(file, guard, true) ? guard : undefined;
+}
+
+/** The pattern of a function clause that matches a timeout, a lost node or a failed call. */
+export function lossMessageOf(file: FileFacts, clause: FunctionClause): Expr | undefined {
+  const { name, arity } = clause.def;
+  const [first, second] = clause.clause.patterns;
+  if (!first || name === 'handle_call') return undefined;
+  if (saysLost(first) || (name === 'handle_info' && isWatchdog(file, clause, first))) return first;
+  // `:gen_statem` passes the type of the event first.
+  return arity >= 3 && atomOrTagOf(first) === 'info' && second && saysLost(second) ? second : undefined;
+}
+
+/** `{:nodedown, node}`, `{:DOWN, …}`, `:timeout`, `:heartbeat_missed`, `:leader_down`, `:pang`. */
+function saysLost(message: Expr): boolean {
+  if (message.kind === 'match') return saysLost(message.pattern) || saysLost(message.value);
+  const tag = atomOrTagOf(message) ?? '';
+  const words = wordsIn(tag);
+  if (/^(?:node_?down|DOWN|pang|badrpc)$/.test(tag) || words.includes('timeout')) return true;
+  return words.some((word) => role.test(word) || heartbeat.test(word)) && words.some((word) => gone.test(word));
+}
+
+export const timers = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];
+
+/** The calls in a module that send this message after a delay. */
+export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr): readonly Call[] {
+  const tag = atomOrTagOf(message);
+  return tag === undefined
+    ? []
+    : callsTo(file, timers, clause.def.module).filter(({ args }) => args.some((arg) => atomOrTagOf(arg) === tag));
+}
+
+/** A timer that heartbeats cancel, whatever its message is called. */
+function isWatchdog(file: FileFacts, clause: FunctionClause, message: Expr): boolean {
+  const { module } = clause.def;
+  if (timersFor(file, clause, message).length === 0) return false;
+  const hears = (e: Expr) => e.kind === 'atom' && wordsIn(e.value).some((word) => heartbeat.test(word));
+  return callsTo(file, ['Process.cancel_timer', ':erlang.cancel_timer'], module).length > 0 && exprsIn(file, module).some(hears);
+}
+
+const gone = /^(?:dead|down|lost|unreachable|timeout|timed|no|gone|missing|missed|expired|stale|silent|failed|unresponsive|overdue)$/;
+const present = /^(?:alive|reachable|connected|up|healthy|responsive|responding|responds|available|present|fresh|recent(?:ly)?)$/;
+const heartbeat = /^(?:heartbeats?|beats?|hb|pings?|pongs?|keepalive)$/;
+/** What is compared with a limit to detect silence. */
+const silence = /^(?:seen|heard|contact|missed|misses|failures|silence|silent)$/;
+/** What OTP returns for a process or a node that is not there. */
+const absence = /^(?:nil|undefined|pang|error|noproc|timeout|nodedown|badrpc|down|dead|unreachable|exit)$/;
+
+/** Whether a condition that holds (or does not) means that the leader is gone, or that no better node is visible. */
+function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): boolean {
+  if (e.kind === 'unary' && (e.operator === 'not' || e.operator === '!')) return saysGone(file, e.operand, !holds, hops);
+  if (e.kind === 'binary') {
+    if (/^(?:and|or|&&|\|\|)$/.test(e.operator)) return saysGone(file, e.left, holds, hops) || saysGone(file, e.right, holds, hops);
+    if (e.operator === 'in' || e.operator === 'not in') return (e.operator === 'in') !== holds && isPeer(file, e.left, e.right);
+    if (/^[<>]=?$/.test(e.operator)) return measuresSilence(file, e);
+    return /^[!=]==?$/.test(e.operator) && comparesGone(file, e.left, e.right, e.operator.startsWith('=') === holds);
+  }
+  if (e.kind === 'call') {
+    const [first, second] = e.args;
+    if (e.name === 'is_nil' && first) return holds && mentionsRole(first);
+    if (e.name === 'member?' && first && second) return !holds && isPeer(file, second, first);
+    if (e.module === 'Node' && e.name === 'connect') return !holds;
+    if (e.module === 'Enum' && e.name === 'empty?' && first) return holds && areBetterNodes(file, first);
+    if (e.module === 'Enum' && /^(?:all|any)\?$/.test(e.name) && ranksAgainstSelf(file, e)) return holds === (e.name === 'all?');
+  }
+  const words = [...wordsOf(e)];
+  if (words.some((word) => role.test(word) || heartbeat.test(word))) {
+    if (words.some((word) => gone.test(word))) return holds;
+    if (words.some((word) => present.test(word))) return !holds;
+    // `if leader, do: …, else: become_leader()`
+    const isValue = e.kind === 'variable' || e.kind === 'field' || e.kind === 'access';
+    if (isValue && mentionsRole(e) && !/^is_|\?$/.test('name' in e ? e.name : '')) return !holds;
+  }
+  const definitions = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
+  return definitions.some((definition) => saysGone(file, definition, holds, hops - 1));
+}
+
+const isPeer = (file: FileFacts, node: Expr, list: Expr): boolean =>
+  mentionsRole(node) || originsOf(file, list).some((origin) => origin.kind === 'nodes');
+
+/** The age of the last heartbeat, or the number of missed ones. */
+function measuresSilence(file: FileFacts, comparison: Expr): boolean {
+  const names = ingredientsOf(file, comparison).flatMap((e) =>
+    /^(?:variable|field|attribute)$/.test(e.kind) && 'name' in e ? e.name : [],
+  );
+  // `%{missed: n}` names what `n` counts.
+  const keys = [...descendants(comparison)].flatMap((e) => {
+    const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+    const last = source && 'path' in source ? source.path.at(-1) : undefined;
+    return last?.step === 'key' ? last.key : [];
+  });
+  return [...names, ...keys].flatMap(wordsIn).some((word) => heartbeat.test(word) || silence.test(word));
+}
+
+function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolean): boolean {
+  for (const [value, other] of [
+    [left, right],
+    [right, left],
+  ] as const) {
+    if (other.kind === 'atom' && other.value === 'pong') return !areEqual;
+    if (!areEqual) continue;
+    if (other.kind === 'atom' && absence.test(other.value)) return mentionsRole(value) || other.value === 'pang';
+    if (other.kind === 'list' && other.items.length === 0 && !other.tail) return areBetterNodes(file, value);
+    if (other.kind === 'integer' && other.value === 0)
+      return value.kind === 'call' && value.args[0] !== undefined && areBetterNodes(file, value.args[0]);
+  }
+  // The node that went down was the leader.
+  const clause = functionClauseOf(file, left);
+  return areEqual && clause !== undefined && lossMessageOf(file, clause) !== undefined && (mentionsRole(left) || mentionsRole(right));
+}
+
+/** Whether a value that matches the pattern, and none of the `earlier` ones, means that the leader is gone. */
+function answersGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: readonly Expr[] = []): boolean {
+  if (pattern.kind === 'list' && pattern.items.length === 0 && !pattern.tail) return areBetterNodes(file, subject);
+  if (pattern.kind === 'variable') {
+    const tags = earlier.map((other) => atomOrTagOf(other) ?? '');
+    if (tags.includes('true')) return saysGone(file, subject, false);
+    return tags.includes('pong') || (tags.includes('ok') && isProbe(file, subject));
+  }
+  const tag = atomOrTagOf(pattern) ?? '';
+  if (tag === 'true' || tag === 'false') return saysGone(file, subject, tag === 'true');
+  if (tag === 'nil' && subject.kind === 'call' && subject.name === 'find' && ranksAgainstSelf(file, subject)) return true;
+  return absence.test(tag) && (tag === 'pang' || tag === 'badrpc' || isProbe(file, subject));
+}
+
+/** Code that asks the leader, or another node. */
+const isProbe = (file: FileFacts, e: Expr): boolean =>
+  mentionsRole(e) || [...descendants(definitionOf(file, e))].some((part) => part.kind === 'call' && doesAny(part, 'runs on other nodes'));
+
+/** The visible nodes, or those of a list that come before or after this one: of a bully, the nodes that may object. */
+function areBetterNodes(file: FileFacts, e: Expr): boolean {
+  if (originsOf(file, e).some((o) => o.kind === 'nodes')) return true;
+  return ranksAgainstSelf(file, e);
+}
+
+/** The same as `comparesWithSelf`, also for a value that is computed from such a comparison: the higher nodes that answer a ping. */
+const ranksAgainstSelf = (file: FileFacts, e: Expr): boolean =>
+  comparesWithSelf(file, definitionOf(file, e, 1)) || ingredientsOf(file, e).some((part) => isOrderedWithSelf(file, part));
+
+export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && (isThisNode(file, e.left) || isThisNode(file, e.right));
+
+/** Whether names are compared by order with that of this node: `Enum.filter(nodes, &(&1 > node()))`. */
+export function comparesWithSelf(file: FileFacts, e: Expr): boolean {
+  for (const part of descendants(e)) if (isOrderedWithSelf(file, part)) return true;
+  return false;
+}

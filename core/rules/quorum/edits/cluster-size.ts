@@ -1,0 +1,151 @@
+/** The configured size of the cluster as code for a suggestion, and the function that compares the visible nodes with it. */
+
+import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { bindingAt } from '../../../analysis/values/bindings';
+import { ingredientsOf } from '../../../analysis/values/data-flow';
+import { settings } from '../../../analysis/values/known-functions';
+import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { descendants, type Expr } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
+import { codeOf, elixir } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { appAtomOf } from '../../../lint/edits/settings';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+
+export interface ClusterSize {
+  readonly code: string;
+  /** It reads a variable, so a helper has to get it as an argument. */
+  readonly isLocal: boolean;
+  /** What a title has to ask for: to add the setting, or to confirm a guess. */
+  readonly request?: string;
+}
+
+/** A title with what the user has to do or check, in parentheses. */
+export function titleWith(title: string, ...requests: readonly (string | false | undefined)[]): string {
+  const all = requests.filter(Boolean).join('; ');
+  return all ? `${title} (${all})` : title;
+}
+
+/** A value that may be the size of the cluster, or the list of its nodes. */
+interface Candidate {
+  readonly name: string;
+  readonly code: string;
+}
+
+/** Any name but `cluster_size` may mean something else: `:members` of a team, `replica_count` of one key. */
+function sizeFrom({ name, code }: Candidate, isLocal: boolean): ClusterSize {
+  return name === 'cluster_size' ? { code, isLocal } : { code: tabStop(code), isLocal, request: `check that ${name} covers all nodes` };
+}
+
+const sizeName = /^(?:cluster_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
+const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
+
+/** The size that the function, the module or the project already has; otherwise a new setting. Never a guessed number. */
+export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize {
+  const local = sizeInScope(file, near);
+  if (local) return sizeFrom(local, true);
+  const app = appAtomOf(file, project);
+  const known = sizeInModule(file, near) ?? sizeInConfig(app, project);
+  if (known) return sizeFrom(known, false);
+  // The whole expression is the stop, so that a number can be typed over it. Stops do not nest.
+  const code = app.startsWith(':')
+    ? tabStop(`Application.fetch_env!(${app}, :cluster_size)`)
+    : `Application.fetch_env!(${app}, :cluster_size)`;
+  return { code, isLocal: false, request: 'set :cluster_size in config' };
+}
+
+const isFixed = (file: FileFacts, e: Expr): boolean =>
+  !shrinkingSourceOf(file, e) && !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
+
+/** A parameter, or a field of one that the function reads anyway. */
+function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
+  const clause = functionClauseOf(file, near);
+  if (!clause || [...ancestorsOf(file, near)].includes(clause.clause.guard as Expr)) return undefined;
+  const parameters = clause.clause.patterns.flatMap((pattern) => [...descendants(pattern)]);
+  const names = parameters.flatMap((e) => (e.kind === 'variable' && bindingAt(file, e) ? e.name : []));
+  const inModule = exprsIn(file, clause.def.module);
+  // A module that counts visible nodes under such a name may pass that count.
+  const isTainted = (name: string): boolean =>
+    callsTo(file, [`${clause.def.module.name}.${clause.def.name}`]).some(({ args }) => !args.every((arg) => isFixed(file, arg))) ||
+    inModule.some((e) => e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === name && !isFixed(file, e.value));
+  const parameter = names.find((name) => sizeName.test(name) && !isTainted(name));
+  if (parameter) return { name: parameter, code: parameter };
+  const state = clause.def.callback ? names.find((name) => name === 'state' || name === 'data') : undefined;
+  const keys = inModule.flatMap((e) => (e.kind === 'map' ? e.pairs : [])).flatMap(({ key }) => (key.kind === 'atom' ? key.value : []));
+  const field = state && [...keys, ...(clause.def.module.struct?.keys() ?? [])].find((name) => sizeName.test(name) && !isTainted(name));
+  return field ? { name: field, code: `${state}.${field}` } : undefined;
+}
+
+function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
+  const module = moduleOf(file, near);
+  if (!module) return undefined;
+  const attributes = [...module.attributes].filter(([, [value]]) => value && value.range.end < near.range.start && isFixed(file, value));
+  const functions = module.functions.filter(
+    (def) => def.arity === 0 && def !== functionClauseOf(file, near)?.def && def.clauses.every(({ clause }) => isFixed(file, clause.body)),
+  );
+  const reads = callsTo(file, [...settings], module).flatMap((call) => {
+    const key = call.args[1];
+    const isClosed = ![...descendants(call)].some((e) => e.kind === 'variable');
+    return key?.kind === 'atom' && isClosed && /^(?:get_env|fetch_env!)$/.test(call.name) && isFixed(file, call)
+      ? { name: key.value, code: codeOf(file, call.range) }
+      : [];
+  });
+  return sizeAmong([
+    ...attributes.map(([name]) => ({ name, code: `@${name}` })),
+    ...functions
+      .filter(({ name }) => sizeName.test(name) || /^(?:configured|expected)_/.test(name))
+      .map(({ name }) => ({ name, code: `${name}()` })),
+    ...reads,
+  ]);
+}
+
+function sizeInConfig(app: string, project: ProjectFacts | undefined): Candidate | undefined {
+  const entries = project?.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && (e.environment ?? 'prod') === 'prod') ?? [];
+  return sizeAmong(entries.map(({ keys: [name = ''] }) => ({ name, code: `Application.fetch_env!(${app}, :${name})` })));
+}
+
+function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
+  const size = values.find(({ name }) => sizeName.test(name));
+  const list = values.find(({ name }) => listName.test(name));
+  return size ?? (list && { name: list.name, code: `length(${list.code})` });
+}
+
+export const visibleNodes = '[node() | Node.list()]';
+
+/** A function that says whether a majority of the configured nodes is there. */
+export interface QuorumCheck {
+  /** `size` replaces the cluster size where that is a variable with another name. */
+  call(nodes?: string, size?: string): string;
+  readonly definition: string;
+}
+
+/** How the check counts the nodes that are there. All but `visible` take `nodes` as an argument. */
+const counts = {
+  // For `length([node() | Node.list()])` the compiler warns that `node()` has no effect.
+  visible: 'length(Node.list()) + 1',
+  list: 'length(nodes)',
+  collection: 'Enum.count(nodes)',
+  visibleAmong: 'Enum.count(Node.list(), &(&1 in nodes)) + 1',
+};
+
+export function quorumCheck(
+  file: FileFacts,
+  near: Expr,
+  { code, isLocal }: ClusterSize,
+  count: keyof typeof counts = 'visible',
+): QuorumCheck {
+  const takesNodes = count !== 'visible';
+  const name = freshName(file, near, 'quorum?');
+  const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
+  const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
+  const isShort = isLocal || !code.includes('Application.');
+  const test = `${counts[count]} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
+  return {
+    call: (nodes = visibleNodes, size = code) => `${name}(${list(nodes, size)})`,
+    definition: elixir`
+      defp ${head} do
+        ${isShort ? test : `cluster_size = ${code}\n${test}`}
+      end`,
+  };
+}

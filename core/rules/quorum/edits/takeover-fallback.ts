@@ -1,0 +1,136 @@
+/** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { callSitesOf, definitionsOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { codeOf } from '../../../lint/edits/code';
+import { tabStop } from '../../../lint/suggestion';
+import { lossMessageOf, timersFor } from '../analysis/takeovers';
+
+/** The variable that holds the whole of a parameter: `state` of `%{role: :follower} = state`. */
+export function variableOf(pattern: Expr | undefined): string | undefined {
+  if (pattern?.kind === 'match') return variableOf(pattern.value) ?? variableOf(pattern.pattern);
+  return pattern?.kind === 'variable' && !pattern.name.startsWith('_') ? pattern.name : undefined;
+}
+
+/** Whether the code can be copied to another function of the module. */
+const isClosed = (e: Expr): boolean => ![...descendants(e)].some((part) => part.kind === 'variable');
+
+/** The `else` for the statements of a takeover, the last of `all` in their branch; empty where it needs none, undefined where the state has no name. */
+export function fallbackOf(
+  file: FileFacts,
+  clause: FunctionClause,
+  statements: readonly Expr[],
+  branch: Expr | undefined,
+  all: readonly Expr[],
+): string | undefined {
+  const last = statements.at(-1) as Expr;
+  const [result = last] = resultsOf(last);
+  const state = stateOf(file, clause, result);
+  const { before, next = state } = restartedTimer(file, clause, statements, all, state);
+  const lines = (...all: readonly (string | undefined)[]): string => all.filter(Boolean).join('\n');
+  const holder = branch && parentOf(file, branch);
+  if (holder?.kind === 'block' && holder.body.at(-1) !== branch) return lines(before);
+
+  const isReturned = resultsOf(clause.clause.body).includes(result);
+  const shape = tagOf(shapeOf(file, result));
+  if (shape === 'next_state') return repeatedStateTimeout(file, clause);
+  if (shape === 'noreply' || (isReturned && /^handle_(?:info|cast|continue)$/.test(clause.def.name))) {
+    return next && lines(before, `{:noreply, ${[next, ...serverTimeout(file, clause, isReturned)].join(', ')}}`);
+  }
+  if (shape === 'reply') return next && `{:reply, ${tabStop('{:error, :not_elected}')}, ${next}}`;
+  const loop = [...descendants(clause.clause.body)].some((e) => e.kind === 'call' && e.local && e.name === clause.def.name);
+  const parameters = clause.clause.patterns.map(variableOf);
+  if (isReturned && (loop || branch?.kind === 'receive')) {
+    const waits =
+      branch?.kind === 'receive' || exprsIn(file, clause).some((e) => e.kind === 'receive' || (e.kind === 'call' && e.name === 'sleep'));
+    if (waits) return parameters.every(Boolean) ? `${clause.def.name}(${parameters.join(', ')})` : undefined;
+  }
+  if (state && returnsState(file, result, state)) return lines(before, next);
+  if (shape === 'ok') return lines(before, '{:error, :not_elected}');
+  // What another branch returns when there is nothing to do.
+  const idle =
+    branch &&
+    resultsOf(branch).find((other) => other !== result && other.kind === 'atom' && /^(?:ok|noop|follower|standby)$/.test(other.value));
+  const outcome = shapeOf(file, result);
+  const reportsWin = isReturned && outcome.kind === 'atom' && !/^(?:ok|nil|true|false)$/.test(outcome.value);
+  return lines(before, idle ? textOf(file, idle.range) : reportsWin ? tabStop(':no_quorum') : undefined);
+}
+
+/** The expression that gives a result its form, through variables and functions of the module. */
+function shapeOf(file: FileFacts, e: Expr, hops = 4): Expr {
+  const [next] = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
+  return next ? shapeOf(file, next, hops - 1) : e;
+}
+
+function stateOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr): string | undefined {
+  const names = clause.patterns.map(variableOf);
+  if (/^handle_/.test(def.name)) {
+    // Earlier statements may have updated the state under a new name.
+    const root = rootOf(tagOf(result) === 'noreply' && result.kind === 'tuple' ? result.items[1] : undefined);
+    const binding = root?.kind === 'variable' ? bindingOf(file, root) : undefined;
+    const isOuter = binding && parentOf(file, parentOf(file, binding.at) as Expr) === clause.body && parentOf(file, result) !== clause.body;
+    return isOuter ? binding.name : names.at(-1);
+  }
+  const root = rootOf(result);
+  return names.find((name) => name === 'state') ?? (root?.kind === 'variable' && result.kind === 'map' ? root.name : undefined);
+}
+
+/** `state` of `%{state | …}`, `Map.put(state, …)`, `put_in(state.role, …)`, `become_leader(state)`. */
+function rootOf(e: Expr | undefined): Expr | undefined {
+  const inner = e?.kind === 'map' ? e.base : e?.kind === 'call' ? e.args[0] : e?.kind === 'field' || e?.kind === 'access' ? e.subject : e;
+  return inner === e ? e : rootOf(inner);
+}
+
+function returnsState(file: FileFacts, result: Expr, state: string): boolean {
+  const root = rootOf(result);
+  return shapeOf(file, result).kind === 'map' || (root?.kind === 'variable' && root.name === state);
+}
+
+/** The timeout with which the server waits for the next message, for a clause that handles `:timeout`. */
+function serverTimeout(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
+  if (!isReturned || atomOrTagOf(clause.patterns[0]) !== 'timeout') return [];
+  const timeouts = exprsIn(file, def.module).flatMap((e) =>
+    e.kind === 'tuple' && e.items.length === 3 && /^(?:ok|noreply)$/.test(tagOf(e) ?? '') ? (e.items[2] as Expr) : [],
+  );
+  const timeout = timeouts.find((e) => e.kind !== 'tuple' && e.kind !== 'atom');
+  return timeout ? [isClosed(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
+}
+
+function repeatedStateTimeout(file: FileFacts, { def, clause }: FunctionClause): string {
+  const type = atomOrTagOf(clause.patterns[0]);
+  const action = exprsIn(file, def.module).find((e) => e.kind === 'tuple' && e.items.length === 3 && tagOf(e) === type && isClosed(e));
+  return action ? `{:keep_state_and_data, [${codeOf(file, action.range)}]}` : ':keep_state_and_data';
+}
+
+/** A timer fires once: unless the rest of the clause starts it again, the fallback has to. `next` is the state that holds the new timer. */
+function restartedTimer(
+  file: FileFacts,
+  clause: FunctionClause,
+  statements: readonly Expr[],
+  all: readonly Expr[],
+  state: string | undefined,
+): { readonly before?: string; readonly next?: string } {
+  const message = clause.def.name === 'handle_info' ? (lossMessageOf(file, clause) ?? clause.clause.patterns[0]) : undefined;
+  const starts = message ? timersFor(file, clause, message) : [];
+  const { body } = clause.clause;
+  const always = [...(body.kind === 'block' ? body.body : []), ...all].filter(
+    (e) => !statements.some((statement) => [...descendants(e)].includes(statement)),
+  );
+  const [timer] = starts;
+  if (!timer || exprsRunBy(file, always).some((e) => starts.some((start) => start === e))) return {};
+  const helper = functionClauseOf(file, timer)?.def;
+  const calls = helper?.kind === 'defp' ? callSitesOf(file, helper) : [];
+  if (helper && state && helper.arity === 1 && calls.length > 0 && calls[0] && shapeOf(file, calls[0]).kind === 'map') {
+    return { next: `${helper.name}(${state})` };
+  }
+  const start = calls.find(isClosed) ?? starts.find(isClosed) ?? calls[0] ?? timer;
+  const code = isClosed(start) ? codeOf(file, start.range) : tabStop(codeOf(file, start.range));
+  const stored = exprsIn(file, clause.def.module).find(
+    (e) => e.kind === 'pair' && [...starts, ...calls].some((call) => call === e.value || definitionsOf(file, e.value).includes(call)),
+  );
+  return state && stored?.kind === 'pair' && stored.key.kind === 'atom'
+    ? { next: `%{${state} | ${stored.key.value}: ${code}}` }
+    : { before: code };
+}

@@ -1,0 +1,269 @@
+/** What runs before the database has committed, and what others notice of it: caches that are cleared, messages that are sent. */
+
+import { findIn, isCall, libraryOf, type Search, type Spot, searchFor, stepAt } from '../../../analysis/calls/call-graph';
+import { sourceOf } from '../../../analysis/sources/project-sources';
+import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
+import { type Code, codeAround } from '../../../analysis/summaries/project-code';
+import type { Step } from '../../../analysis/summaries/summary';
+import { behaviourTaking } from '../../../analysis/summaries/summary';
+import { type Binding, bindingOf } from '../../../analysis/values/bindings';
+import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
+import { collect, type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { type Call, type Capture, children, type Expr } from '../../../elixir/ir';
+import {
+  broadcastWords,
+  doesAny,
+  libraryFunctions,
+  libraryModuleOf,
+  modulesThat,
+  type Named,
+  splitName,
+  wordsFor,
+} from '../../../libraries/functions';
+import type { Unparsed } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+
+/** `Shop.Repo.transaction`, `repo.update`. */
+export function isRepo(call: Call): boolean {
+  if (call.receiver) return call.receiver.kind === 'variable' && call.receiver.name === 'repo';
+  return libraryModuleOf(call.module) === 'Ecto.Repo';
+}
+
+export const readsOneRow = (call: Call): boolean => isRepo(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
+
+/** `Shop.Repo.update`, as a step; of any Repo where none is named. */
+function isWrite({ calls }: Step, does: (call: Named) => boolean, repo?: string): boolean {
+  const { module, name } = splitName(calls);
+  return does({ module, name }) && (module === 'repo' || (repo === undefined ? libraryModuleOf(module) === 'Ecto.Repo' : module === repo));
+}
+
+const writing = (call: Named): boolean => doesAny(call, 'inserts rows', 'changes rows');
+const changing = (call: Named): boolean => doesAny(call, 'changes rows');
+
+export interface Early {
+  readonly kind: 'answered in transaction' | 'cleared in transaction' | 'told in transaction' | 'cleared before write';
+  /** The call in this file that does so, and where it ends up. */
+  readonly at: Call;
+  readonly does?: Spot;
+  /** What the transaction runs. */
+  readonly body?: Expr;
+  /** The last write that comes after the call, outside of a transaction. */
+  readonly write?: Call | undefined;
+}
+
+/** The first call of a kind that runs when an expression of the file does. */
+type Find = (e: Expr, hops?: number) => Spot | undefined;
+
+/** Tables and processes of OTP hold much that is no copy of a row. */
+const ofOtp = /^:|^GenServer/;
+const cacheWords = wordsFor(modulesThat('clears cache').filter((module) => !ofOtp.test(module)));
+
+const clears = searchFor(new RegExp([...cacheWords, 'Cache'].join('|')), (code, step) => {
+  const library = libraryOf(code, step);
+  return library?.does === 'clears cache' && !ofOtp.test(step.calls);
+});
+const clearsOwn = searchFor(
+  /:ets\.\w*(?:delete|take)|:persistent_term\.erase|\bAgent\.\w*update|\bdef handle_(?:call|cast)\b/,
+  (code, step, at) => {
+    const name = libraryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
+    const cache = name === undefined ? undefined : contentsOf(code, name);
+    // Who looks into it drops what has expired.
+    return (
+      cache !== undefined &&
+      !cache.expiring &&
+      cache.loaders.size > 0 &&
+      !cache.touches.some((touch) => touch.does === 'reads cache' && touch.by === at.by && stepAt(touch).clause === step.clause)
+    );
+  },
+);
+const tells = searchFor(
+  broadcastWords,
+  (code, step) => libraryOf(code, step)?.does === 'tells all nodes' && step.args.at(-1)?.onlyNames === true,
+);
+/** Writes to a row. */
+export const writes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing));
+const changes = searchFor(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changing));
+
+/** Writes that a transaction of this Repo holds back, and those of them that change a row which others may know. */
+const heldBy = onceByName((repo) => ({
+  writes: searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing, repo)),
+  changes: searchFor(/[Rr]epo/, (_, step) => isWrite(step, changing, repo)),
+}));
+
+interface Searches {
+  readonly clears: Find;
+  readonly tells: Find;
+  readonly writes: Find;
+  readonly changes: Find;
+  readonly within: (repo: string) => { readonly writes: Find; readonly changes: Find };
+}
+
+function searchesIn(file: FileFacts, project: ProjectFacts | undefined): Searches {
+  const code = codeAround(file, project);
+  const find =
+    (search: Search): Find =>
+    (e, hops) =>
+      findIn(search, code, file, e, hops);
+  return {
+    // To follow every call costs time, and most projects have no such cache.
+    clears: cacheWords.some(code.mentions) ? find(clears) : () => undefined,
+    tells: find(tells),
+    writes: find(writes),
+    changes: find(changes),
+    within: (repo) => ({ writes: find(heldBy(repo).writes), changes: find(heldBy(repo).changes) }),
+  };
+}
+
+/** Stands in every file that has a transaction. */
+export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
+
+export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts): boolean {
+  if (transactionText.test(text) && (/\bconn\b/.test(text) || reaches([transactionText, tells.word]))) return true;
+  if (transactionText.test(text) && reaches([transactionText, clearsOwn.word])) return true;
+  return cacheWords.some(code.mentions) && reaches([clears.word, transactionText.test(text) ? writes.word : changes.word]);
+}
+
+/** Caches that are cleared, and others that are told to look, while the database still shows the old row. */
+export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): readonly Early[] {
+  const search = searchesIn(file, project);
+  const code = codeAround(file, project);
+  const found = [...clearedBeforeWrite(file, code, search)];
+  const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
+  for (const { body, steps, repo } of transactionsIn(file)) {
+    const held = search.within(repo);
+    for (const at of statementsIn(body)) {
+      if (isAnswer(at) && held.writes(body)) found.push({ kind: 'answered in transaction', body, at });
+      const does = search.clears(at) ?? findIn(clearsOwn, code, file, at);
+      const told = does ? undefined : search.tells(at);
+      if (!does && !told) continue;
+      // A row that is new was in no cache.
+      const isHeld = does ? held.changes : held.writes;
+      const isEarly = search.writes(at) ? isHeld(at) : isHeld(body) || steps.some((step) => writesInStep(step, isHeld, does === undefined));
+      if (!isEarly || (does && reported.has(calledFunction(file, at)))) continue;
+      if (does) found.push({ kind: 'cleared in transaction', body, at, does });
+      else if (told) found.push({ kind: 'told in transaction', body, at, does: told });
+    }
+  }
+  return found;
+}
+
+/** Sends the response: `render(conn, :show)`, `json(conn, …)`. */
+const isAnswer = ({ name, args: [conn] }: Call): boolean =>
+  /^(?:send_resp|send_file|send_download|render|json|text|html|redirect)$/.test(name) && conn !== undefined && isConnection(conn);
+
+/** `conn`, also where something was done to it: `conn |> put_status(201)`. */
+const isConnection = (e: Expr): boolean =>
+  (e.kind === 'variable' && e.name === 'conn') || (e.kind === 'call' && e.args[0] !== undefined && isConnection(e.args[0]));
+
+export interface Transaction {
+  readonly body: Expr;
+  /** The steps of the `Ecto.Multi` that the body belongs to. */
+  readonly steps: readonly Call[];
+  /** Empty where it is not known. */
+  readonly repo: string;
+}
+
+/** Those of a file; a function that several of them are given by its name, `&forget/2`, counts once. */
+function transactionsIn(file: FileFacts): Iterable<Transaction> {
+  const bodyOf = (fun: Capture): Expr | undefined => {
+    const module = moduleOf(file, fun);
+    return module && module.name === fun.module ? findFunction(module, fun.name, fun.arity)?.clauses.at(-1)?.clause.body : undefined;
+  };
+  return new Map(
+    collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e, bodyOf) : [])).map((each) => [each.body, each]),
+  ).values();
+}
+
+/** What a transaction runs: of `Repo.transaction(fn -> … end)` and of `Ecto.Multi.run(multi, :name, fn repo, changes -> … end)`. */
+export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Capture) => Expr | undefined): readonly Transaction[] {
+  const isStep = call.module === 'Ecto.Multi' && call.name === 'run';
+  const fun = isStep ? call.args[2] : isTransaction(call) ? call.args[0] : undefined;
+  const body = fun?.kind === 'fn' ? fun.clauses[0]?.body : fun?.kind === 'capture' ? bodyOf?.(fun) : undefined;
+  if (!body) return [];
+  if (!isStep) return [{ body, steps: [], repo: call.module ?? '' }];
+  let last = call;
+  for (let at = parentOf(file, last); at?.kind === 'call' && at.args[0] === last; at = parentOf(file, at)) last = at;
+  const steps: Call[] = [];
+  for (let at: Expr | undefined = last; at?.kind === 'call'; at = at.args[0]) steps.push(at);
+  return [{ body, steps: steps.filter(({ module }) => module === 'Ecto.Multi'), repo: steps.find(isTransaction)?.module ?? '' }];
+}
+
+const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
+
+/** Whether a step of an `Ecto.Multi` writes: `Ecto.Multi.update`, or the function of `Ecto.Multi.run`. */
+function writesInStep({ module, name, args }: Call, isHeld: Find, orInserts: boolean): boolean {
+  if (name === 'run') return args[2] !== undefined && isHeld(args[2]) !== undefined;
+  return (orInserts ? writing : changing)({ module, name });
+}
+
+/** The outermost calls in the code. */
+export function statementsIn(code: Expr): readonly Call[] {
+  return code.kind === 'call' ? [code] : children(code).flatMap(statementsIn);
+}
+
+function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): readonly Early[] {
+  return file.modules.flatMap((module) =>
+    module.functions.flatMap((def) =>
+      def.clauses.flatMap(({ clause }): Early[] => {
+        if (!code.mayReachFrom(sourceOf(file), def.name, changes.word, 1)) return [];
+        const calls = statementsIn(clause.body);
+        const clearing = calls.flatMap((at) => {
+          const does = search.clears(at);
+          // What writes a row of its own clears the cache for that one.
+          return does && !search.writes(at) ? [{ at, does }] : [];
+        });
+        const writing = clearing.length > 0 ? calls.filter((call) => search.changes(call, 1) && !search.clears(call)) : [];
+        const last = writing.at(-1);
+        const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
+        const early = clearing.find(
+          (each) =>
+            writing.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
+            !after.some((late) => clearsAgain(file, each, late)),
+        );
+        return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
+      }),
+    ),
+  );
+}
+
+interface Clearing {
+  readonly at: Call;
+  readonly does: Spot;
+}
+
+/** Whether the later one does the same: through the same function, or for the same cache. */
+function clearsAgain(file: FileFacts, early: Clearing, late: Clearing): boolean {
+  if (isSame(early.does, late.does)) return true;
+  const [[cache], [other]] = [early.at.args, late.at.args];
+  return (
+    isCall(early.does, early.at) &&
+    isCall(late.does, late.at) &&
+    cache !== undefined &&
+    other !== undefined &&
+    sameValue(file, cache, other)
+  );
+}
+
+/** Whether what both are given comes from the same variable. */
+function ofOneThing(file: FileFacts, a: Call, b: Call): boolean {
+  const behind = bindingsBehind(b, file);
+  return [...bindingsBehind(a, file)].some((binding) => behind.has(binding));
+}
+
+const bindingsBehind = onceFor((call: Call, file: FileFacts): ReadonlySet<Binding> => {
+  // A row that only refers to the thing is another one: `where: role.user_id == ^id`.
+  const refers = (e: Expr) => e.kind === 'binary' && [e.left, e.right].some((side) => side.kind === 'field' && side.name.endsWith('_id'));
+  const parts = [...reachedFrom(call.args, (e) => (refers(e) ? [] : inputsOf(file, e)))];
+  return new Set(parts.flatMap((e) => (e.kind === 'variable' && !behaviourTaking(e) && bindingOf(file, e)) || []));
+});
+
+function onceByName<Answer>(answer: (name: string) => Answer): (name: string) => Answer {
+  const known = new Map<string, Answer>();
+  return (name) => {
+    const before = known.get(name) ?? answer(name);
+    known.set(name, before);
+    return before;
+  };
+}
+
+const isSame = (a: Spot, b: Spot): boolean => a.by === b.by && a.at === b.at;

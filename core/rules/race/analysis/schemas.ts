@@ -1,0 +1,55 @@
+/** Ecto schemas: which one a row is of, its table and its primary key. */
+
+import { perModule } from '../../../analysis/summaries/descriptions';
+import { bindingOf } from '../../../analysis/values/bindings';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom, keywordValue, stringValue } from '../../../elixir/ir';
+
+/** The schema that a queryable or a changeset is of: the struct or source at its beginning, else the module that makes it. */
+export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefined {
+  let maker: string | undefined;
+  let at = e && definitionOf(file, e, 2);
+  for (let hops = 0; at?.kind === 'call' && hops < 12; hops++) {
+    const [first] = at.args;
+    maker = at.module;
+    // `from(p in Patch, …)`
+    const source = first?.kind === 'binary' && first.operator === 'in' ? first.right : first;
+    at = source && definitionOf(file, source, 2);
+  }
+  if (at?.kind === 'alias') return at.name;
+  return at?.kind === 'map' && at.struct?.kind === 'alias' ? at.struct.name : maker;
+}
+
+/** The table and the primary key of each schema, as its module says. */
+export const schemasDefinedIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    const definition = module.body.find((e): e is Call => e.kind === 'call' && /schema$/.test(e.name));
+    return { table: stringValue(definition?.args[0]), key: primaryKeyOf(module) };
+  });
+
+interface PrimaryKey {
+  readonly name: string;
+  /** The application makes it, as a UUID, before the row is inserted; else the database does. */
+  readonly generated: boolean;
+}
+
+/** The primary key that the module of a schema writes down: `@primary_key {:code, :string, []}`. */
+function primaryKeyOf(module: ModuleDef): PrimaryKey | undefined {
+  const [key] = module.attributes.get('primary_key') ?? [];
+  const [name, type, options] = key?.kind === 'tuple' ? key.items : [];
+  if (name?.kind !== 'atom') return undefined;
+  const isNumber = type?.kind === 'atom' && type.value === 'id';
+  const autogenerate = keywordValue(options, 'autogenerate');
+  return { name: name.value, generated: !isNumber && autogenerate !== undefined && !isAtom(autogenerate, 'false') };
+}
+
+/** Code for the schema of a row: as its pattern or its query names it, or else asked of the struct. */
+export function schemaOfRow(file: FileFacts, row: Expr): string {
+  const binding = row.kind === 'variable' ? bindingOf(file, row) : undefined;
+  const head = binding && parentOf(file, binding.at);
+  const struct = head?.kind === 'match' ? [head.pattern, head.value].find((e) => e.kind === 'map')?.struct : undefined;
+  const read = binding?.source.from === 'value' ? binding.source.expr : undefined;
+  const named = struct ?? (read?.kind === 'call' && /^get(?:_by)?!?$/.test(read.name) ? read.args[0] : undefined);
+  return named?.kind === 'alias' ? textOf(file, named.range) : `${textOf(file, row.range)}.__struct__`;
+}

@@ -1,0 +1,72 @@
+/** How tables, caches, agents and storage modules are read and written. */
+
+import type { Api } from '../../../analysis/stores/lost-updates';
+import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { constantOf, evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { listOf } from '../../../analysis/values/evaluation/value';
+import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, stringValue } from '../../../elixir/ir';
+import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
+
+export function etsApi(file: FileFacts): Api {
+  return callsTo(file, [':ets.lookup/2', ':ets.lookup_element', ':ets.insert/2', ':ets.update_element/3']).flatMap((call): Api => {
+    const [store, second, third] = call.args;
+    if (call.name !== 'insert') return [{ call, store, key: second, value: call.name === 'update_element' ? third : undefined }];
+    const row = second && definitionOf(file, second);
+    const [key, ...values] = row?.kind === 'tuple' ? row.items : [];
+    return values.map((value) => ({ call, store, key, value }));
+  });
+}
+
+/** Where the table is created in this file. */
+export const tableOf = (file: FileFacts, table: Expr): Call | undefined => tablesCreated(file).get(nameOf(file, table))?.[0];
+
+const nameOf = (file: FileFacts, e: Expr): string | Expr => constantOf(file, e) ?? definitionOf(file, e);
+
+const tablesCreated = onceFor((file: FileFacts) =>
+  groupBy(callsTo(file, [':ets.new/2']), ({ args: [name] }) => name && nameOf(file, name)),
+);
+
+/** Whether `:ets.new` is given the option: `public`, or `heir` of `{:heir, pid, data}`. */
+export const hasTableOption = (file: FileFacts, { args: [, options] }: Call, name: string): boolean =>
+  options !== undefined && listOf(evaluate(file, options)).items.some(({ expr }) => resultsOf(expr).map(atomOrTagOf).includes(name));
+
+/** Whether any process may write to the table: a public one, or one with a name that somebody else creates. Undefined where neither is known. */
+export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
+  const known = tableOf(file, table);
+  if (known) return hasTableOption(file, known, 'public');
+  return /^(?:atom|alias|attribute)$/.test(definitionOf(file, table).kind) || undefined;
+}
+
+/** Functions of libraries that overwrite the value of a key. */
+export const overwriting = functionsWhere(({ atomic }) => atomic);
+
+const keyed = functionsWhere(({ does, key, atomic }) => atomic || (does.startsWith('reads') && key !== undefined));
+
+/** The stores of libraries and of OTP that hold values under keys, beside ETS and Mnesia. */
+export const libraryStores = (file: FileFacts): readonly Api[] => [
+  ...[...groupBy(callsTo(file, keyed), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy)),
+  [...file.calls].flatMap(([name, calls]) => (/command!?$/.test(name) ? calls.flatMap((call) => redisAccess(file, call)) : [])),
+];
+
+function accessBy(call: Call): Api {
+  if (libraryFunctionOf(call)?.commands) return [];
+  return [{ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key'), value: argumentOf(call, 'value') }];
+}
+
+/** The words of a Redis command that is given to Redix, or to the project's wrapper of it. */
+export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb: string; readonly words: readonly Expr[] } | undefined {
+  const list = args.map((arg) => definitionOf(file, arg)).find((arg) => arg.kind === 'list');
+  const verb = list?.kind === 'list' ? stringValue(list.items[0])?.toUpperCase() : undefined;
+  return list?.kind === 'list' && verb ? { verb, words: list.items } : undefined;
+}
+
+const commands = [...libraryFunctions.values()].find((known) => known.commands)?.commands;
+
+/** The field of a hash counts as the key, and the hash as its store. */
+function redisAccess(file: FileFacts, call: Call): Api {
+  const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
+  const value = words[commands?.writes[verb] ?? -1];
+  if (!value && !commands?.reads.includes(verb)) return [];
+  return [verb.startsWith('H') ? { call, store: words[1], key: words[2], value } : { call, key: words[1], value }];
+}

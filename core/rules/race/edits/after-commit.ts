@@ -1,0 +1,154 @@
+/** Moves calls out of a transaction, or behind a write, so that they run once the change is visible. */
+
+import { findIn } from '../../../analysis/calls/call-graph';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingAt, bindingOf } from '../../../analysis/values/bindings';
+import { dependenciesOf } from '../../../analysis/values/data-flow';
+import { ancestorsOf, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { removeStatement, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { contains, type Range, type TextEdit } from '../../../text/positions';
+import { isRepo, writes } from '../analysis/commits';
+import { assigned } from './critical-section';
+
+/** `moved` are statements of `body`, the function of a transaction or of a step of an `Ecto.Multi`. Withheld where they write rows themselves. */
+export function afterCommitSuggestions(
+  code: Code,
+  file: FileFacts,
+  title: string,
+  body: Expr,
+  moved: readonly Call[],
+): readonly Suggestion[] {
+  const statements = body.kind === 'block' ? body.body : [body];
+  const holder = [...ancestorsOf(file, body)].find((e) => e.kind === 'call');
+  const kept = statements.filter((e) => !moved.includes(e as Call));
+  if (!holder || kept.length === 0 || moved.some((call) => !statements.includes(call) || findIn(writes, code, file, call))) return [];
+  if (moved.some((call) => isReboundIn(file, call, statementsAfter(file, call)))) return [];
+  const calls = moved.map(({ range }) => codeOf(file, range));
+  const edit = isRepo(holder) ? outOfFunction(file, holder, statements, moved, calls) : outOfMulti(file, holder, kept, calls);
+  return suggest(title, edit);
+}
+
+/** Whether a variable of the call has another value after these statements. */
+function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): boolean {
+  const names = new Set([...descendants(call)].flatMap((e) => (e.kind === 'variable' ? e.name : [])));
+  const patterns = statements.flatMap((e) => (e.kind === 'match' ? [...descendants(e.pattern)] : []));
+  return patterns.some((e) => e.kind === 'variable' && names.has(e.name) && bindingAt(file, e));
+}
+
+function outOfFunction(
+  file: FileFacts,
+  transaction: Call,
+  statements: readonly Expr[],
+  moved: readonly Call[],
+  calls: readonly string[],
+): TextEdit | undefined {
+  if (transaction.name !== 'transaction') return undefined;
+  const last = statements.at(-1) as Expr;
+  const isInside = (e: Expr, { range }: Call) => {
+    const at = e.kind === 'variable' ? bindingOf(file, e)?.at.range : undefined;
+    return at !== undefined && contains(transaction.range, at) && !contains(range, at);
+  };
+  const names = [
+    ...new Set(moved.flatMap((call) => [...descendants(call)].flatMap((e) => (isInside(e, call) ? textOf(file, e.range) : [])))),
+  ];
+  const tuple = (items: readonly string[]) => (items.length === 1 ? items.join() : `{${items.join(', ')}}`);
+  const isLastMoved = moved.includes(last as Call);
+  const earlier = moved
+    .filter((call) => call !== last)
+    .map((call) => ({ start: call.range.start, end: (statementsAfter(file, call)[0] as Expr).range.start }));
+  if (earlier.some((range) => losesComment(file, range))) return undefined;
+  const edits = earlier.map((range) => replace(range, ''));
+  if (isLastMoved) {
+    const result = `{:ok, ${calls.at(-1)}}`;
+    const final = statements.filter((e) => !moved.includes(e as Call)).at(-1) as Expr;
+    const tail = { start: final.range.end, end: last.range.end };
+    if (losesComment(file, tail)) return undefined;
+    const bindsAll = final.kind === 'match' && textOf(file, final.pattern.range) === tuple(names);
+    const body = bindsAll ? codeOf(file, final.value.range) : codeOf(file, final.range) + (names.length > 0 ? `\n${tuple(names)}` : '');
+    const ending = replaceCode(file, { start: final.range.start, end: tail.end }, body);
+    const before = edits.filter(({ range }) => range.start < final.range.start);
+    return afterResult(file, transaction, [...before, ending], `{:ok, ${names.length > 0 ? tuple(names) : '_'}}`, [
+      ...calls.slice(0, -1),
+      result,
+    ]);
+  }
+  const value = freshName(file, last, 'value');
+  const returned = codeOf(file, last.range);
+  if (names.length === 0 || tuple(names) === returned) {
+    const bound = names.length === 0 ? value : returned;
+    return afterResult(file, transaction, edits, `{:ok, ${bound}}`, [...calls, `{:ok, ${bound}}`]);
+  }
+  const ending = replaceCode(file, last.range, `${assigned(value, returned)}\n${tuple([value, ...names])}`);
+  return afterResult(file, transaction, [...edits, ending], `{:ok, ${tuple([value, ...names])}}`, [...calls, `{:ok, ${value}}`]);
+}
+
+/** A step that only makes these calls leaves the pipeline, unless something reads its result. */
+function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[], calls: readonly string[]): TextEdit | undefined {
+  const [multi, name, fun] = step.args;
+  const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
+  const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepo(e) && e.name === 'transaction');
+  const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && [...descendants(kept[0] as Expr)].every(({ kind }) => kind !== 'call');
+  if (
+    !multi ||
+    !changes ||
+    !transaction ||
+    !step.piped ||
+    !isConstant ||
+    name?.kind !== 'atom' ||
+    repo?.kind !== 'variable' ||
+    !repo.name.startsWith('_')
+  )
+    return undefined;
+  const range = { start: multi.range.end, end: step.range.end };
+  const isRead = (keysIn(file).get(name.value)?.length ?? 0) > 1;
+  if (isRead || losesComment(file, range)) return undefined;
+  const pattern = `{:ok, ${codeOf(file, changes.range)}}`;
+  return afterResult(file, transaction, [replace(range, '')], pattern, [...calls, freshName(file, transaction, 'result')]);
+}
+
+const keysIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => (e.kind === 'atom' ? e.value : e.kind === 'field' ? e.name : '')));
+
+function afterResult(
+  file: FileFacts,
+  transaction: Call,
+  edits: readonly TextEdit[],
+  pattern: string,
+  then: readonly string[],
+): TextEdit | undefined {
+  const statement = statementOf(file, transaction);
+  if (statement !== transaction && !(statement.kind === 'match' && statement.value === transaction)) return undefined;
+  const result = freshName(file, transaction, 'result');
+  const continued = elixir`
+    with ${pattern} <- ${result} do
+      ${then.join('\n')}
+    end`;
+  const rest = statement.kind === 'match' ? assigned(codeOf(file, statement.pattern.range), continued) : continued;
+  return replaceCode(file, statement.range, `${assigned(result, codeOf(file, transaction.range, edits))}\n\n${rest}`);
+}
+
+/** Moves a statement behind the statement that holds the write. */
+export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {
+  // It clears what an earlier write returned, so it already follows its write: moving it would only silence the finding.
+  const inputs = clear.args.flatMap((arg) => [...dependenciesOf(file, arg)]);
+  if (inputs.some((e) => e.kind === 'call' && findIn(writes, code, file, e))) return [];
+  const later = statementsAfter(file, clear);
+  const index = later.findIndex(({ range }) => contains(range, write.range));
+  const statement = later[index];
+  const removal = removeStatement(file, clear);
+  if (!statement || !removal) return [];
+  const [call, result] = [codeOf(file, clear.range), freshName(file, clear, 'result')];
+  const isSubject = statement.kind === 'case' && parentOf(file, write) === statement;
+  if (isReboundIn(file, clear, later.slice(0, isSubject ? index : index + 1))) return [];
+  const first = (range: Range) => `${assigned(result, codeOf(file, range))}\n${call}`;
+  const moved = isSubject
+    ? `${first(write.range)}\n\n${codeOf(file, statement.range, [replace(write.range, result)])}`
+    : index === later.length - 1
+      ? `${first(statement.range)}\n${result}`
+      : `${codeOf(file, statement.range)}\n${call}`;
+  return suggest('Clear the cache after the write', removal, replaceCode(file, statement.range, moved));
+}

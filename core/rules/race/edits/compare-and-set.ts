@@ -1,0 +1,170 @@
+/** An optimistic write that the function retries on a conflict. */
+
+import { onlyClauseOf } from '../../../analysis/stores/agent-updates';
+import { isPureCall } from '../../../analysis/stores/backing';
+import type { NamedUpdate } from '../../../analysis/stores/named-updates';
+import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
+import { bindingAt } from '../../../analysis/values/bindings';
+import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import {
+  ancestorsOf,
+  callsIn,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  groupBy,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { contains, type TextEdit } from '../../../text/positions';
+import { assigned } from './critical-section';
+
+export function compareAndSetSuggestion(
+  code: Code,
+  file: FileFacts,
+  update: NamedUpdate,
+  defined: string | undefined,
+  isMissing: boolean,
+): Suggestion | undefined {
+  const { read, write, reading, writing, place } = update;
+  const clause = functionClauseOf(file, write.call);
+  const parent = parentOf(file, write.call);
+  const piped = pipeInto(file, update);
+  const statement = piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
+  const rest = statementsAfter(file, statement);
+  if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
+  // A default in place of a missing key would never equal what is stored, and a retry repeats whatever ran before the write.
+  if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
+  const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call && call !== piped?.pipe);
+  if (others.some((call) => precedes(file, call, write.call) || isAlternative(call, write.call, rest))) return undefined;
+  const retry = retryOf(file, clause);
+  const bound = boundValueOf(file, read.call);
+  const expected = bound ?? freshName(file, read.call, 'current');
+  const reads = statementOf(file, read.call);
+  const around = [...ancestorsOf(file, read.call)].filter((e) => contains(reads.range, e.range));
+  // What a pattern takes apart may be `{:ok, value}`, which is not the stored value.
+  const isHoistable = around.every(
+    (e) => /^(?:call|binary)$/.test(e.kind) || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
+  );
+  if (!retry || (bound ? isBoundTwice(file, clause, bound) : !isHoistable)) return undefined;
+
+  const hoisted = bound ? [] : [replace(read.call.range, expected)];
+  const updated = freshName(file, statement, 'updated');
+  const attempt = attemptOf(
+    file,
+    update,
+    tabStop(defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set')),
+    expected,
+    piped ? [replace(write.value.range, updated)] : reads === statement ? hoisted : [],
+  );
+  if (!attempt) return undefined;
+  const last = rest.at(-1) ?? statement;
+  const result = freshName(file, statement, 'result');
+  const pattern = statement.kind === 'match' ? codeOf(file, statement.pattern.range) : undefined;
+  const after = codeOf(file, { start: statement.range.end, end: last.range.end }).trimStart();
+  const success =
+    rest.length > 0
+      ? `${pattern ?? '_'} ->\n  ${after.replace(/\n(?=.)/g, '\n  ')}`
+      : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
+  const conflict = defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}';
+  const computed = piped ? `${assigned(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
+  const written =
+    computed +
+    elixir`
+    # Must return {:error, :conflict} if the stored value is no longer ${`\`${expected}\``}.
+    case ${attempt} do
+      ${writing.via === 'raft' ? `{:ok, ${conflict}, _leader}` : conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}
+      ${success}
+    end`;
+  const binding = bound ? '' : `${assigned(expected, codeOf(file, read.call.range))}\n`;
+  const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
+  const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
+  const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
+  const rewritten = () => (reads === statement ? written : codeOf(file, whole, [inner, ...hoisted]));
+  const edits = [bound ? inner : replaceCode(file, whole, binding + rewritten())];
+  const supplier = writing.via === 'message' ? 'server' : writing.via === 'raft' ? 'state machine' : 'store';
+  const title = defined
+    ? `Write with \`${defined}\` and retry on a conflict (check what it returns for one)`
+    : `Write with a compare-and-set and retry on a conflict (${isMissing ? `the ${supplier} has none yet: you must implement it` : `the ${supplier} must supply it`})`;
+  return { title, edits };
+}
+
+/** `value |> then(&Store.put(key, &1))`. */
+function pipeInto(file: FileFacts, { write }: NamedUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
+  const call = [...ancestorsOf(file, write.call)].find((e) => e.kind === 'call');
+  const [value, fun] = call?.module === 'Kernel' && call.name === 'then' ? call.args : [];
+  const clause = fun && onlyClauseOf(fun);
+  return call && value && clause?.body === write.call && write.value.kind === 'variable' && inputsOf(file, write.value).includes(value)
+    ? { pipe: call, value }
+    : undefined;
+}
+
+/** Another write of the same kind, in a branch that would stay unconditional. */
+const isAlternative = (call: Call, write: Call, rest: readonly Expr[]): boolean =>
+  call.module === write.module && call.name === write.name && !rest.some((e) => contains(e.range, call.range));
+
+function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
+  const isResult = resultsOf(clause.body).some((result) => contains(e.range, result.range));
+  return isResult && ![...ancestorsOf(file, e)].some(({ kind }) => kind === 'try');
+}
+
+/** The calls that a retry would repeat with an effect. */
+export const effectsIn = (clause: FunctionClause, code: Code, file: FileFacts): readonly Call[] =>
+  knownEffects(code, clause, () => callsIn(file, clause).filter((call) => !isPureCall(code, call)));
+
+const knownEffects = onceInCode<FunctionClause, readonly Call[]>();
+
+const bindingsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+  groupBy(exprsIn(file, clause), (e) => (e.kind === 'variable' ? bindingAt(file, e)?.name : undefined)),
+);
+
+const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
+  (bindingsIn(clause, file).get(name)?.length ?? 0) > 1;
+
+/** The call of the function with its own arguments. */
+export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
+  const args = own.clause.patterns.map((pattern) => {
+    const named = (pattern.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).find((e) => e.kind === 'variable');
+    return named && !named.name.startsWith('_') && !isBoundTwice(file, own, named.name) ? named.name : undefined;
+  });
+  return args.includes(undefined) ? undefined : `${own.def.name}(${args.join(', ')})`;
+}
+
+/** The variable that holds the stored value: `value = read` or `{:ok, value} = read`. */
+function boundValueOf(file: FileFacts, read: Call): string | undefined {
+  const parent = parentOf(file, read);
+  const patterns =
+    parent?.kind === 'case' ? parent.clauses.flatMap((c) => c.patterns) : parent && 'pattern' in parent ? [parent.pattern] : [];
+  const held = patterns.find((pattern) => tagOf(pattern) === 'ok') ?? patterns.at(-1);
+  if (held?.kind === 'tuple' && held.items.length !== (libraryFunctionOf(read)?.raft ? 3 : 2)) return undefined;
+  const value = held?.kind === 'tuple' && tagOf(held) === 'ok' ? held.items[1] : held;
+  const named = value?.kind === 'match' ? [value.pattern, value.value].find((e) => e.kind === 'variable') : value;
+  return named?.kind === 'variable' && !named.name.startsWith('_') ? named.name : undefined;
+}
+
+/** The write under another name, with the expected value before the new one. */
+function attemptOf(
+  file: FileFacts,
+  { writing, write }: NamedUpdate,
+  name: string,
+  expected: string,
+  edits: readonly TextEdit[],
+): string | undefined {
+  const { call, via } = writing;
+  const [, message, fun] = call.args;
+  const named = via === 'function' ? undefined : via === 'rpc' ? fun : message?.kind === 'tuple' ? message.items[0] : undefined;
+  const isInline = contains({ start: call.callee.end, end: call.range.end }, write.value.range);
+  if (!isInline || call.applied || (via !== 'function' && (!named || !/^(?:call|cast|process_command)$/.test(call.name)))) return undefined;
+  const callee = { start: call.callee.end - call.name.length, end: call.callee.end };
+  const renamed = named ? [replace(named.range, `:${name}`), replace(callee, call.name.replace('cast', 'call'))] : [replace(callee, name)];
+  return codeOf(file, call.range, [...renamed, insertAt(write.value.range.start, `${expected}, `), ...edits]);
+}

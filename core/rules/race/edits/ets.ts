@@ -1,0 +1,97 @@
+/** ETS: a refill that never leaves the table empty, and an insert that only one process wins. */
+
+import type { Code } from '../../../analysis/summaries/project-code';
+import { precedes, sameValue } from '../../../analysis/values/data-flow';
+import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { endsFunction, removeStatement, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { usesOfValue } from '../../../project/usage/remote';
+import { contains } from '../../../text/positions';
+import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
+import { hasTableOption } from '../analysis/stores';
+import { effectsIn, retryOf } from './compare-and-set';
+import { assigned, isKnownBefore, lockSuggestion, sectionOf } from './critical-section';
+
+/** `call` or `true = call`. */
+const isStatement = (statement: Expr, call: Call): boolean =>
+  statement === call ||
+  (statement.kind === 'match' && statement.value === call && (isAtom(statement.pattern, 'true') || statement.pattern.kind === 'variable'));
+
+/** `delete_object` leaves a row alone that the insert has replaced, whatever the type and the key position of the table. */
+export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): readonly Suggestion[] {
+  const cleared = statementOf(file, clear);
+  const later = statementsAfter(file, cleared);
+  const filled = later.find(({ range }) => contains(range, fill.range));
+  const [table, given] = fill.args;
+  if (!filled || !table || !given || !isStatement(cleared, clear) || !sameValue(file, table, clear.args[0] as Expr)) return [];
+  const isOther = (e: Expr) => e.kind === 'call' && e.module === ':ets' && e !== fill;
+  if (fill.name !== 'insert' || later.slice(0, later.indexOf(filled) + 1).some((e) => [...descendants(e)].some(isOther))) return [];
+  const isLoop = filled.kind === 'for' ? filled.body === fill && filled.options.length === 0 : isEachOf(filled, fill);
+  const isUsed = usesOfValue(file, filled).some(({ kind }) => kind !== 'unused');
+  if (isLoop ? given.kind !== 'tuple' || (isUsed && filled.kind === 'for') : !isStatement(filled, fill)) return [];
+
+  const name = codeOf(file, table.range);
+  const rows = !isLoop && given.kind === 'variable' ? given.name : freshName(file, fill, 'rows');
+  const renamed = filled.kind === 'call' ? [replace({ start: filled.callee.end - 'each'.length, end: filled.callee.end }, 'map')] : [];
+  const built = isLoop
+    ? codeOf(file, filled.range, [...renamed, replaceCode(file, fill.range, codeOf(file, given.range))])
+    : codeOf(file, given.range);
+  const [old, stale] = ['old_rows', 'stale'].map((wanted) => freshName(file, fill, wanted));
+  const insert = (what: string) =>
+    `${filled.kind === 'match' ? `${textOf(file, filled.pattern.range)} = ` : ''}:ets.insert(${name}, ${what})`;
+  // A `duplicate_bag` would hold an unchanged row twice.
+  const steps = hasDuplicateBag(file)
+    ? [`${old} = :ets.tab2list(${name})`, `${stale} = Enum.uniq(${old}) -- ${rows}`, insert(`${rows} -- ${old}`)]
+    : [`${stale} = :ets.tab2list(${name}) -- ${rows}`, insert(rows)];
+  const code = [
+    ...(built === rows ? [] : [assigned(rows, built)]),
+    ...steps,
+    `Enum.each(${stale}, fn row -> :ets.delete_object(${name}, row) end)`,
+    ...(isUsed && !isLoop ? ['true'] : []),
+  ];
+  return suggest(
+    'Insert the new rows first, then delete the stale ones',
+    removeStatement(file, cleared),
+    replaceCode(file, filled.range, code.join('\n')),
+  );
+}
+
+const hasDuplicateBag = onceFor((file: FileFacts) =>
+  callsTo(file, [':ets.new/2']).some((call) => hasTableOption(file, call, 'duplicate_bag')),
+);
+
+const isEachOf = (e: Expr, body: Call): boolean =>
+  e.kind === 'call' && e.module === 'Enum' && e.name === 'each' && e.args[1]?.kind === 'fn' && e.args[1].clauses[0]?.body === body;
+
+/** Whoever loses `insert_new` starts over and finds the row. Where something was started by then, only a lock helps. */
+export function firstInsertSuggestions(
+  code: Code,
+  file: FileFacts,
+  { asked, insert, table, key }: ConditionalInsert,
+): readonly Suggestion[] {
+  const clause = functionClauseOf(file, insert);
+  const statement = statementOf(file, insert);
+  const retry = clause && retryOf(file, clause);
+  const rest = restOfBlock(file, statement);
+  const rename = replace({ start: insert.callee.end - 'insert'.length, end: insert.callee.end }, 'insert_new');
+  if (rest.code === retry) return suggest('Use `:ets.insert_new/2`', rename);
+  const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
+  if (retry && isStatement(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
+    const attempt = elixir`
+      if ${codeOf(file, insert.range, [rename])} do
+        ${rest.code || 'true'}
+      else
+        # Another process inserted the row first.
+        ${retry}
+      end`;
+    return suggest('Use `:ets.insert_new/2`, and retry if another process inserted first', replaceCode(file, rest.range, attempt));
+  }
+  const section = sectionOf(file, [asked, insert]);
+  const resource = `{${codeOf(file, table.range)}, ${codeOf(file, key.range)}}`;
+  const lock = section && isKnownBefore(file, key, section) ? lockSuggestion(code, file, section, { resource, isLocal: true }) : undefined;
+  return lock ? [lock] : [];
+}

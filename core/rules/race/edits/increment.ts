@@ -1,0 +1,138 @@
+/** Replaces a read, a sum and a write with the store's own increment. */
+
+import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import { bindingAt, usesOf } from '../../../analysis/values/bindings';
+import { dependenciesOf, dependsOn, inputsOf } from '../../../analysis/values/data-flow';
+import type { FileFacts } from '../../../elixir/facts';
+import { descendants, type Expr, stringValue } from '../../../elixir/ir';
+import { codeOf, losesComment, replaceCode } from '../../../lint/edits/code';
+import type { Suggestion } from '../../../lint/rule';
+import { usesOfValue } from '../../../project/usage/remote';
+import { contains } from '../../../text/positions';
+import type { Section } from './critical-section';
+
+export interface Increment {
+  readonly subtracts: boolean;
+  /** Code for the amount, and for the amount with its sign. */
+  readonly amount: string;
+  readonly signed: string;
+  /** A missing key counts as zero. */
+  readonly hasDefault: boolean;
+  /** The variable in which later code expects the new value. */
+  readonly sum: string | undefined;
+  /** Whether anything looks at what the write returns. */
+  readonly isResultUsed: boolean;
+}
+
+/** `build` writes the statements that take the place of the section, where that does nothing but add to the stored number. */
+export function incrementSuggestion(
+  file: FileFacts,
+  update: LostUpdate,
+  { statements, range, exports }: Section,
+  build: (increment: Increment) => { readonly title: string; readonly code: string } | undefined,
+): Suggestion | undefined {
+  const addition = additionOf(file, update);
+  if (!addition) return undefined;
+  const { read, write } = update;
+  const { sum, by, subtracts, amount, signed, hasDefault } = addition;
+  const inputs = dependenciesOf(file, write.value);
+  const last = statements.at(-1);
+  const startsAtAmount = sum.operator === '+' && last !== undefined && insertsAmountIfMissing(file, last, write, by);
+  const isStep = (e: Expr): boolean =>
+    e.kind === 'match' && (inputs.has(e.value) || e.value.kind === 'case') && dependsOn(file, e.value, read.call);
+  const bindsSum = statements.find((e) => e.kind === 'match' && e.value === sum);
+  const name = bindsSum?.kind === 'match' && bindsSum.pattern.kind === 'variable' ? bindsSum.pattern.name : undefined;
+  const isAsserted = last?.kind === 'match' && last.value === write.call && last.pattern.kind !== 'variable';
+  if (
+    (last !== write.call && !isAsserted && !startsAtAmount) ||
+    !statements.slice(0, -1).every(isStep) ||
+    exports.some((each) => each !== name)
+  )
+    return undefined;
+
+  const isResultUsed = usesOfValue(file, last as Expr).some(({ kind }) => kind !== 'unused');
+  const built = build({ subtracts, amount, signed, hasDefault: hasDefault || startsAtAmount, sum: exports[0], isResultUsed });
+  const comments = file.comments.flatMap((comment) => (contains(range, comment.range) ? `${comment.text}\n` : []));
+  return built && { title: built.title, edits: [replaceCode(file, range, comments.join('') + built.code)] };
+}
+
+/** The same where the read and the write are steps of a `with`, or the write is its body. `command` returns `{:ok, sum}`. */
+export function incrementInWith(
+  file: FileFacts,
+  update: LostUpdate,
+  { statements: [e, more] }: Section,
+  build: (increment: Increment) => { readonly title: string; readonly command: string } | undefined,
+): Suggestion | undefined {
+  const { read, write } = update;
+  const addition = additionOf(file, update);
+  if (!addition || more || e?.kind !== 'with' || write.call.name.endsWith('!')) return undefined;
+  const all = [...e.steps, ...(e.body.kind === 'block' ? e.body.body : [e.body])];
+  const [from, to] = [read.call, write.call].map((call) =>
+    all.findIndex((step) => step === call || (step.kind === 'arrow' && step.value === call)),
+  );
+  const [first, last, lastStep] = [all[from ?? -1], all[to ?? -1], e.steps.at(-1)];
+  const isBody = last === write.call && last === all.at(-1);
+  if (first?.kind !== 'arrow' || !last || !lastStep || !(isBody || last.kind === 'arrow')) return undefined;
+  const between = all.slice(all.indexOf(first) + 1, to);
+  const inputs = dependenciesOf(file, write.value);
+  if (!between.every((step) => step.kind === 'match' && inputs.has(step.value) && dependsOn(file, step.value, read.call))) return undefined;
+  const range = { start: first.range.start, end: last.range.end };
+  const usedLater = [first, ...between, last]
+    .flatMap((step) => [...descendants(step)])
+    .filter((each) => {
+      const binding = each.kind === 'variable' && bindingAt(file, each);
+      return binding && usesOf(file, binding).some((use) => !contains(range, use.range));
+    });
+  const bindsSum = (each: Expr) => between.some((step) => step.kind === 'match' && step.pattern === each && step.value === addition.sum);
+  if (!usedLater.every(bindsSum) || losesComment(file, range)) return undefined;
+  const sum = usedLater[0] && codeOf(file, usedLater[0].range);
+  const built = build({ ...addition, sum, isResultUsed: isBody });
+  if (!built) return undefined;
+  const steps = replaceCode(
+    file,
+    isBody ? { start: range.start, end: lastStep.range.end } : range,
+    `{:ok, ${sum ?? '_count'}} <- ${built.command}`,
+  );
+  return { title: built.title, edits: isBody ? [steps, replaceCode(file, e.body.range, '{:ok, "OK"}')] : [steps] };
+}
+
+/** The written value as the stored number plus or minus an amount. */
+function additionOf(file: FileFacts, { read, write }: LostUpdate) {
+  const through = (e: Expr, conversions: RegExp): Expr => {
+    const [inner, other] = e.kind === 'variable' || (e.kind === 'call' && conversions.test(e.name)) ? inputsOf(file, e) : [];
+    return inner && !other ? through(inner, conversions) : e;
+  };
+  let hasDefault = false;
+  const isStored = (given: Expr | undefined): boolean => {
+    const e = given && through(given, /^to_integer$/);
+    const [value, otherwise, ...more] =
+      e?.kind === 'case'
+        ? e.clauses.map((c) => c.body).sort((a, b) => +isZero(a) - +isZero(b))
+        : e?.kind === 'binary' && e.operator === '||'
+          ? [e.left, e.right]
+          : [];
+    if (!otherwise) return e === read.call;
+    hasDefault = true;
+    return more.length === 0 && isZero(otherwise) && isStored(value);
+  };
+  const sum = through(write.value, /^to_string$/);
+  if (sum.kind !== 'binary' || !/^[-+]$/.test(sum.operator)) return undefined;
+  const [stored, by] = sum.operator === '+' && dependsOn(file, sum.right, read.call) ? [sum.right, sum.left] : [sum.left, sum.right];
+  if (!isStored(stored) || dependsOn(file, by, read.call) || by.kind === 'float') return undefined;
+
+  const subtracts = sum.operator === '-';
+  const amount = codeOf(file, by.range);
+  const signed = !subtracts ? amount : by.kind === 'binary' || by.kind === 'unary' ? `-(${amount})` : `-${amount}`;
+  return { sum, by, subtracts, amount, signed, hasDefault };
+}
+
+/** `case lookup do [{_, n}] -> insert(n + amount); [] -> insert(amount) end`. */
+function insertsAmountIfMissing(file: FileFacts, e: Expr, { call, key }: LostUpdate['write'], amount: Expr): boolean {
+  if (e.kind !== 'case' || e.clauses.length !== 2 || e.clauses.some(({ guard }) => guard)) return false;
+  const [other, more] = e.clauses.filter(({ body }) => body !== call).map(({ body }) => body);
+  const row =
+    !more && other?.kind === 'call' && other.name === call.name && sameOrAbsent(file, other.args[0], call.args[0]) && other.args[1];
+  return !!row && row.kind === 'tuple' && sameOrAbsent(file, row.items[0], key) && sameOrAbsent(file, row.items[1], amount);
+}
+
+const isZero = (e: Expr): boolean => (e.kind === 'integer' && e.value === 0) || stringValue(e) === '0';

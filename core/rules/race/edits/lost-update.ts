@@ -1,0 +1,262 @@
+/** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set and a lock. */
+
+import { findIn, searchFor, spotOf } from '../../../analysis/calls/call-graph';
+import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
+import { backingOf, isExternal } from '../../../analysis/stores/backing';
+import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, elixir } from '../../../lint/edits/code';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { evidenceOf } from '../../../project/evidence';
+import type { ProjectFacts } from '../../../project/project';
+import { isRate } from '../analysis/ets-counters';
+import { redisCommandOf } from '../analysis/stores';
+import { compareAndSetSuggestion } from './compare-and-set';
+import { exprsOf, isKnownBefore, lockSuggestion, prefixOf, type Section, sectionOf, wrap } from './critical-section';
+import { type Increment, incrementInWith, incrementSuggestion } from './increment';
+import { selectReplaceSuggestion } from './select-replace';
+import { agentFunctions, updateFunctionSuggestion } from './update-function';
+
+interface Subject {
+  readonly code: Code;
+  readonly file: FileFacts;
+  readonly update: LostUpdate;
+  readonly section: Section;
+}
+
+/** `all` are the lost updates of the file: those that overlap, as in a transfer between two keys, need one lock together. */
+export function lostUpdateSuggestions(
+  code: Code,
+  file: FileFacts,
+  update: LostUpdate,
+  all: readonly LostUpdate[],
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const overlaps = ({ read, write }: LostUpdate) => read.call.id < update.write.call.id && update.read.call.id < write.call.id;
+  const together = all.filter(overlaps);
+  const section = sectionOf(
+    file,
+    together.flatMap(({ read, write }) => [read.call, write.call]),
+  );
+  if (!section) return [];
+  const subject = { code, file, update, section };
+  const isAlone = together.length === 1;
+  const isWrapped = isNamed(update) && (update.reading.isWrapped || update.writing.isWrapped);
+  const atomic = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
+  if (atomic && !atomic.title.endsWith(')')) return [atomic];
+  const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
+  if (update.write.call.module === ':ets') {
+    const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, update.write.call);
+    return [atomic, selectReplaceSuggestion(code, file, update), isHot ? undefined : lockFor(subject, isOneKey)].flatMap(
+      (each) => each ?? [],
+    );
+  }
+  // Nodes that are not connected each get the lock. A store that the project does not define may be external too.
+  const isOutside = isExternal(code, spotOf(file, update.write.call));
+  const isUnknown =
+    isNamed(update) && update.writing.via === 'function' && !update.write.call.local && !code.defines(update.writing.module);
+  const mayBeApart = (isOutside || isUnknown) && (!project || evidenceOf(project) !== 'signs');
+  const lock = lockFor(subject, isOneKey, mayBeApart);
+  const lockLast = (...others: readonly (Suggestion | undefined)[]): readonly Suggestion[] =>
+    mayBeApart && isOutside && !others.some(Boolean) ? [] : [...others, lock].flatMap((each) => each ?? []);
+  if (!isAlone || !isNamed(update) || isWrapped || /^(?::(?:counters|atomics|dets)|Application)$/.test(update.writing.module)) {
+    return lockLast(atomic);
+  }
+  const { module, via } = update.writing;
+  const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
+  // Where the project shows that the store has no such function yet, what works at once comes first.
+  const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || update.write.call.local));
+  const optimistic = compareAndSetSuggestion(code, file, update, defined?.name, isMissing);
+  return isMissing && !mayBeApart ? [atomic, lock, optimistic].flatMap((each) => each ?? []) : lockLast(atomic, optimistic);
+}
+
+/** The arguments that say which value is written. */
+const keysOf = (update: LostUpdate): readonly Expr[] =>
+  isNamed(update) && update.place.length > 0 ? update.place : [update.write.store, update.write.key].flatMap((e) => e ?? []);
+
+const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }) =>
+  /_async!?$|\.(?:async|noreply)_(?!stream)|^Task\.(?:Supervisor\.)?start|^Kernel\.spawn/.test(calls),
+);
+
+function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
+  const { read, write } = update;
+  const { call } = write;
+  const backing = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
+  const isCast = backing.has('cast');
+  // A function that writes a table and also casts does not show which of the two is the write.
+  if (isCast && backing.has('table')) return undefined;
+  // A lock orders neither a stale read nor a write that may still be on its way.
+  if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
+  if (findIn(asynchronous, code, file, call)) return undefined;
+  // A migration races with the application's writers, which would not take its lock.
+  if (isOneOff(file, call)) return undefined;
+  const isFunction = isNamed(update) && update.writing.via === 'function';
+  const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
+  const owner = isFunction && !call.local ? prefixOf(file, call).slice(0, -1) : '__MODULE__';
+  const isServer = isNamed(update) ? /^(?:message|raft)$/.test(update.writing.via) : call.module === 'Agent' || call.module === ':ets';
+  const store = isServer
+    ? write.store
+    : isNamed(update) && update.writing.via === 'rpc' && !update.writing.isWrapped
+      ? call.args[1]
+      : undefined;
+  const known = (e: Expr | undefined) => (e && isKnownBefore(file, e, section) ? codeOf(file, e.range) : undefined);
+  // The path of `put_in(state.count, n)` means nothing outside of the agent.
+  const keys =
+    isOneKey && call.module !== 'Agent'
+      ? keysOf(update)
+          .filter((key) => key !== store && key !== (isNamed(update) && update.writing.target))
+          .map(known)
+      : [];
+  const holder = known(store) ?? owner;
+  const resource = keys.length === 0 || keys.includes(undefined) ? holder : `{${[...new Set([holder, ...keys])].join(', ')}}`;
+  return lockSuggestion(code, file, section, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
+}
+
+/** A title that ends in a parenthesis asks the user to check something. */
+function atomicSuggestion(subject: Subject): Suggestion | undefined {
+  const { code, file, update, section } = subject;
+  const { read, write } = update;
+  const { call } = write;
+  const [store, key] = [write.store, write.key].map((e) => e && codeOf(file, e.range));
+  if ([write.store, write.key].some((e) => e && call.module !== 'Agent' && !isKnownBefore(file, e, section))) return undefined;
+  const increment = (build: Parameters<typeof incrementSuggestion>[3]) => incrementSuggestion(file, update, section, build);
+  const within = (name: string, head: string, tail = ')'): Suggestion => ({
+    title: `Read and write in one \`${name}\``,
+    edits: [wrap(file, section, (body) => `${name}(${head} ->\n  ${body.replace(/\n(?=.)/g, '\n  ')}\nend${tail}`)],
+  });
+  switch (call.module) {
+    case 'Agent':
+      return updateFunctionSuggestion(code, file, update, section, agentFunctions(file, update));
+    case 'Cachex':
+      return (
+        increment(({ subtracts, amount, sum, isResultUsed }) => {
+          const name = `Cachex.${subtracts ? 'decr' : 'incr'}`;
+          if (isResultUsed || call.args.length > 3) return undefined;
+          return { title: `Use \`${name}\``, code: `{:ok, ${sum ?? '_'}} = ${name}(${store}, ${key}, ${amount})` };
+        }) ??
+        // Another process runs the transaction.
+        (exprsOf(section).some((e) => e.kind === 'call' && e.name === 'self')
+          ? undefined
+          : within('Cachex.transaction!', `${store}, [${key}], fn _cache`))
+      );
+    case 'ConCache':
+      return within('ConCache.isolated', `${store}, ${key}, fn`);
+    case 'CubDB': {
+      const fallback = read.call.args[2] && codeOf(file, read.call.args[2].range);
+      if (code.versions?.('cubdb', '2.0.0') || read.call.name !== 'get') return undefined;
+      return updateFunctionSuggestion(code, file, update, section, {
+        ...plainValue(file, update, call.args.slice(0, 2)),
+        getAndUpdate: 'CubDB.get_and_update',
+        ...(fallback && { read: (current) => `if(is_nil(${current}), do: ${fallback}, else: ${current})` }),
+      });
+    }
+    case ':atomics':
+    case ':counters':
+      return increment(({ subtracts, amount, sum }) => {
+        const name = `${call.module}.${subtracts ? 'sub' : 'add'}${sum ? '_get' : ''}`;
+        if (sum && call.module === ':counters') return undefined;
+        return { title: `Use \`${name}\``, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
+      });
+    case ':ets':
+      return increment(({ signed, hasDefault, sum, isResultUsed }) => {
+        const row = call.args[1] && definitionOf(file, call.args[1]);
+        if (row?.kind !== 'tuple' || row.items.length !== 2) return undefined;
+        const counted = `:ets.update_counter(${store}, ${key}, {2, ${signed}}${hasDefault || read.call.args[3] ? `, {${key}, 0}` : ''})`;
+        const title = `Use \`:ets.update_counter\`${/^-?\d+$/.test(signed) ? '' : ' (integers only)'}`;
+        return { title, code: `${sum ? `${sum} = ` : ''}${counted}${isResultUsed ? '\ntrue' : ''}` };
+      });
+  }
+  if (!isNamed(update)) {
+    return (
+      increment((by) => redisIncrement(file, call, by)) ?? incrementInWith(file, update, section, (by) => redisIncrement(file, call, by))
+    );
+  }
+  if (update.writing.via !== 'function') return undefined;
+  if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache')) return ownFunction(subject, update);
+  const prefix = prefixOf(file, call);
+  if (code.versions?.('nebulex', '3.0.0')) return within(`${prefix}transaction`, `[keys: [${key}]], fn`);
+  const transaction = (body: string) => elixir`
+    with {:ok, result} <-
+           ${prefix}transaction(
+             fn ->
+               ${body}
+             end,
+             keys: [${key ?? ''}]
+           ) do
+      result
+    end`;
+  return { title: `Read and write in one \`${prefix}transaction\``, edits: [wrap(file, section, transaction)] };
+}
+
+const plainValue = (file: FileFacts, { write }: LostUpdate, place: readonly Expr[]) => ({
+  place,
+  argument: 'current',
+  read: (current: string) => current,
+  written: () => codeOf(file, write.value.range),
+});
+
+function redisIncrement(file: FileFacts, call: Call, { subtracts, amount, signed, sum, isResultUsed }: Increment) {
+  const { verb, words = [] } = redisCommandOf(file, call) ?? {};
+  const list = call.args.find(({ kind }) => kind === 'list');
+  // More words are an expiry or a condition.
+  if (!list || call.name.startsWith('noreply') || words.length !== (verb === 'SET' ? 3 : verb === 'HSET' && !isResultUsed ? 4 : 0))
+    return undefined;
+  const [name, by] = verb === 'HSET' ? ['HINCRBY', signed] : [subtracts ? 'DECRBY' : 'INCRBY', amount];
+  const place = words.slice(1, -1).map(({ range }) => codeOf(file, range));
+  const command = codeOf(file, call.range, [replace(list.range, `["${name}", ${place.join(', ')}, ${by}]`)]);
+  const raising = `${sum ? `${sum} = ` : ''}${command}${isResultUsed ? '\n"OK"' : ''}`;
+  const returning = isResultUsed ? `with {:ok, _count} <- ${command} do\n  {:ok, "OK"}\nend` : `{:ok, ${sum ?? '_count'}} = ${command}`;
+  return { title: `Use \`${name}\``, command, code: call.name.endsWith('!') ? raising : returning };
+}
+
+/** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
+function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Suggestion | undefined {
+  const { reading, writing, place } = update;
+  if (writing.args.length !== place.length + 1 || reading.args.length !== place.length || writing.name.includes('_')) return undefined;
+  const own = functionClauseOf(file, writing.call)?.def;
+  const defined = (names: RegExp, extra = 1): string | undefined => {
+    const found = code.functionsOf(writing.module).find(({ name, minArity, arity, isPrivate, steps }) => {
+      const isCallable = (!isPrivate || writing.call.local) && minArity <= place.length + extra && place.length + extra <= arity;
+      const isRacy = steps.some(
+        ({ calls, under }) => under.length === 0 && (calls === `${writing.module}.${writing.call.name}` || calls === ':ets.insert'),
+      );
+      return (
+        names.test(name) && name !== writing.name && isCallable && !isRacy && !(own?.name === name && own.module.name === writing.module)
+      );
+    });
+    return found && prefixOf(file, writing.call) + found.name;
+  };
+  const note = ' (check that it is atomic, and what it returns)';
+  const takesFunction = code.gatherAt(writing.module, functionsTakingFunction);
+  const [plain, returning] = ['update', 'get_and_update'].map((name) =>
+    takesFunction.includes(name) ? defined(new RegExp(`^${name}$`)) : undefined,
+  );
+  return (
+    incrementSuggestion(file, update, section, ({ subtracts, amount, signed, sum }) => {
+      const exact = subtracts ? /^decr(?:ement)?$/ : /^incr(?:ement)?$/;
+      const [byOne, byAmount] = [amount === '1' ? defined(exact, 0) : undefined, defined(exact)];
+      const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
+      const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
+      return name && !sum ? { title: `Use \`${name}\`${note}`, code: `${name}(${args.join(', ')})` } : undefined;
+    }) ??
+    updateFunctionSuggestion(code, file, update, section, {
+      ...plainValue(file, update, place),
+      update: plain,
+      getAndUpdate: returning,
+      note,
+    })
+  );
+}
+
+const functionsTakingFunction = ({ modules }: FileFacts): readonly string[] =>
+  modules.flatMap(({ functions }) =>
+    functions.flatMap(({ name, clauses }) => {
+      const last = clauses[0]?.clause.patterns.at(-1);
+      return last?.kind === 'variable' && /^(?:f|\w*(?:fun|func|function|fn)|updater|callback)$/.test(last.name) ? name : [];
+    }),
+  );

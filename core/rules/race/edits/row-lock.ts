@@ -1,0 +1,115 @@
+/** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
+
+import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { insertAt } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+import { usesOfValue } from '../../../project/usage/remote';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
+import { schemaOfRow } from '../analysis/schemas';
+import { exportsOf, exprsOf, prefixOf, type Section, sectionOf, withResult } from './critical-section';
+import { queryMacro } from './ecto-query';
+
+const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
+
+/** A transaction around more uses of the row than these holds too much of the function. */
+const mostUses = 30;
+
+export interface RowUse {
+  readonly row: Expr;
+  readonly update: Call;
+  readonly read?: Call | undefined;
+  /** What else has to run under the lock. */
+  readonly guarded?: readonly Expr[];
+  readonly lock?: string;
+}
+
+/** Withheld for SQLite, which has no row locks, and where a broadcast or a cleared cache would come before the commit. */
+export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
+  const { row, update, guarded = [], lock = 'FOR UPDATE' } = use;
+  const binding = row.kind === 'variable' ? bindingOf(file, row) : undefined;
+  const source = binding?.source;
+  const given = use.read ?? (source?.from === 'value' ? source.expr : undefined);
+  const read = given?.kind === 'call' && readsOneRow(given) ? given : undefined;
+  const repo = [read, update].find((call) => call && isRepo(call));
+  // What a function head takes out of the row is not read again.
+  const head = binding && parentOf(file, binding.at);
+  const isTakenApart = head?.kind === 'match' && [...descendants(head)].some((e) => e.kind === 'pair');
+  if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
+    return [];
+  const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
+  if (uses.length > mostUses) return [];
+  const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
+  const section = found && withResult(file, found);
+  if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
+
+  const prefix = prefixOf(file, repo);
+  const macro = queryMacro(file, update, 'lock');
+  const locking = read && lockedRead(file, read, macro.name, lock);
+  const name = textOf(file, row.range);
+  const reload = read ? '' : `${name} = ${prefix}get!(${macro.name}(${schemaOfRow(file, row)}, "${lock}"), ${name}.id)\n`;
+  const edits = locking ? [locking.edit] : [];
+  const directives = locking?.needsMacro === false ? [] : macro.edits;
+  const title = read
+    ? `Lock the row with \`${lock}\` in a transaction`
+    : `Reload the row with \`${lock}\` in a transaction (preload its associations again)`;
+  if ([...ancestorsOf(file, read ?? update)].some((e) => e.kind === 'call' && transactionOf(file, e).length > 0)) {
+    return [{ title, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
+  }
+  if (
+    exprsOf(section).some(
+      (e) => e.kind === 'call' && (doesAny(e, 'clears cache') || /broadcast|notify|Cache\./.test(`${e.module}.${e.name}`)),
+    )
+  )
+    return [];
+  return [{ title, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits))] }];
+}
+
+function lockedRead(file: FileFacts, read: Call, macro: string, lock: string): { readonly edit: TextEdit; readonly needsMacro: boolean } {
+  const query = read.args[0] as Expr;
+  const clauses = query.kind === 'call' && query.name === 'from' ? query.args[1] : undefined;
+  const nextLine = (at: number) =>
+    /^\s*(?:\|> )?$/.test(file.text.slice(file.text.lastIndexOf('\n', at) + 1, at)) ? `\n${indentationAt(file.text, at)}` : ' ';
+  const last = clauses?.kind === 'list' ? clauses.items.at(-1) : undefined;
+  if (last) return { edit: insertAt(last.range.end, `,${nextLine(last.range.start)}lock: "${lock}"`), needsMacro: false };
+  const edit = read.piped
+    ? insertAt(read.callee.start, `${macro}("${lock}")${nextLine(read.callee.start)}|> `)
+    : replaceCode(file, query.range, `${macro}(${codeOf(file, query.range)}, "${lock}")`);
+  return { edit, needsMacro: true };
+}
+
+/** The section in a transaction, with the result that it had. */
+function inTransaction(file: FileFacts, section: Section, repo: string, reload: string, edits: readonly TextEdit[]): string {
+  const last = section.statements.at(-1) as Expr;
+  const transaction = (body: string) => elixir`
+    ${repo}transaction(fn ->
+      ${reload + body}
+    end)`;
+  if (section.exports.length > 0) {
+    return elixir`
+      {:ok, ${exportsOf(section)}} =
+        ${transaction(`${codeOf(file, section.range, edits)}\n${exportsOf(section)}`)}`;
+  }
+  const isUsed = usesOfValue(file, last).some(({ kind }) => kind !== 'unused');
+  if (!isUsed) return transaction(codeOf(file, section.range, edits));
+  if (last.kind === 'call' && isRepo(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
+    const code = codeOf(file, last.range);
+    const unwrapped = elixir`
+      ${last.piped && code.includes('\n') ? `${code}\n|> case` : `case ${code}`} do
+        {:ok, updated} -> updated
+        {:error, changeset} -> ${repo}rollback(changeset)
+      end`;
+    if (section.statements.length === 1) return transaction(unwrapped);
+    return transaction(codeOf(file, section.range, [...edits, replaceCode(file, last.range, unwrapped)]));
+  }
+  return elixir`
+    outcome =
+      ${transaction(codeOf(file, section.range, edits))}
+
+    with {:ok, result} <- outcome, do: result`;
+}

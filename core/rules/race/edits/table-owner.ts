@@ -1,0 +1,42 @@
+/** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
+
+import type { Code } from '../../../analysis/summaries/project-code';
+import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import type { Suggestion } from '../../../lint/rule';
+import { hasTableOption } from '../analysis/stores';
+
+const placeholder = 'create_table()';
+
+/** Withheld for a table that only its owner may write, and where the file's application is not known. */
+export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): readonly Suggestion[] {
+  const root = file.path.replace(/(?:^|(?<=\/))lib\/.*/, '');
+  const [start, other] = code.gather(['Application', 'start'], startsIn).filter(({ path }) => path.startsWith(`${root}lib/`));
+  const def = functionClauseOf(file, creation)?.def;
+  const options = creation.args[1];
+  if (!start || other || !def || !options || !hasTableOption(file, creation, 'public')) return [];
+  const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
+  const isSetup = def.kind === 'def' && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
+  if (!isSetup && !isLiteral) return [];
+  const items = options.kind === 'list' ? options.items.map(({ range }) => textOf(file, range)) : [];
+  const call = isSetup ? `${def.module.name}.${def.name}()` : `:ets.new(${name}, [${items.join(', ')}])`;
+  const edit = {
+    range: start.range,
+    newText: start.newText.replace(placeholder, () => call),
+    ...(start.path !== file.path && { path: start.path }),
+  };
+  return suggest('Create the table when the application starts', edit);
+}
+
+/** The edit that puts the placeholder before the first statement of each `start/2`. */
+const startsIn = (file: FileFacts) =>
+  file.modules
+    .flatMap(({ functions }) => functions.filter(({ callback }) => callback === 'Application.start/2'))
+    .flatMap(({ clauses: [first] }) => {
+      const body = first?.clause.body;
+      const statement = body?.kind === 'block' ? body.body[0] : body;
+      return statement
+        ? { path: file.path, ...replaceCode(file, statement.range, `${placeholder}\n${codeOf(file, statement.range)}`) }
+        : [];
+    });

@@ -1,0 +1,128 @@
+/** Moves a read, a computation and a write into the function that an atomic `update` or `get_and_update` runs. */
+
+import { isArgumentOf, onlyClauseOf } from '../../../analysis/stores/agent-updates';
+import { isPureCall } from '../../../analysis/stores/backing';
+import type { LostUpdate } from '../../../analysis/stores/lost-updates';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingAt } from '../../../analysis/values/bindings';
+import type { FileFacts } from '../../../elixir/facts';
+import { descendants, type Expr, isAtom } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { contains, type TextEdit } from '../../../text/positions';
+import { assigned, exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
+
+export interface UpdateFunctions {
+  /** Both return what the write returns, or else what their function does: `Agent.update`, `Agent.get_and_update`. */
+  readonly update?: string | undefined;
+  readonly getAndUpdate?: string | undefined;
+  /** The arguments before the function, and after it. */
+  readonly place: readonly Expr[];
+  readonly options?: readonly Expr[];
+  /** A name for the function's argument. */
+  readonly argument: string;
+  /** The code for what was read and for what is stored, given the argument. */
+  read(argument: string): string | undefined;
+  written(argument: string): string | undefined;
+  /** What the title adds. */
+  readonly note?: string;
+}
+
+/** Withheld where the code would block or crash the process that then runs it. */
+export function updateFunctionSuggestion(
+  code: Code,
+  file: FileFacts,
+  { read, write }: LostUpdate,
+  given: Section,
+  how: UpdateFunctions,
+): Suggestion | undefined {
+  const section = withResult(file, given);
+  const { statements, range } = section;
+  const [first, last] = [statements[0] as Expr, statements.at(-1) as Expr];
+  const exprs = exprsOf(section);
+  const isForeign = (e: Expr) =>
+    e.kind === 'call' && e !== read.call && e !== write.call && (!isPureCall(code, e) || /^(?:raise|throw|exit|self)$/.test(e.name));
+  if (exprs.some(isForeign) || !how.place.every((e) => isKnownBefore(file, e, section))) return undefined;
+
+  // `n = Agent.get(agent, & &1)` names the argument.
+  const named = first.kind === 'match' && first.value === read.call && first.pattern.kind === 'variable' ? first.pattern.name : undefined;
+  const isBoundOnce = exprs.filter((e) => e.kind === 'variable' && e.name === named && bindingAt(file, e)).length === 1;
+  const next = named && isBoundOnce && how.read(named) === named ? statements[1] : undefined;
+  const argument = next && named ? named : freshName(file, read.call, how.argument);
+  const [current, written] = [how.read(argument), how.written(argument)];
+  if (!current || !written || contains(write.call.range, read.call.range) !== written.includes(codeOf(file, read.call.range)))
+    return undefined;
+  const stored = written.replace(codeOf(file, read.call.range), () => current);
+
+  const isWrite = (e: Expr): boolean => e === write.call || (e.kind === 'match' && e.value === write.call && isAtom(e.pattern, 'ok'));
+  const isPlain = isWrite(last) && section.exports.length === 0 && how.update !== undefined;
+  const results = isWrite(last)
+    ? [replaceCode(file, last.range, isPlain ? stored : `{${section.exports.length > 0 ? exportsOf(section) : ':ok'}, ${stored}}`)]
+    : section.exports.length === 0 && resultEdits(statements);
+  const name = isPlain ? how.update : how.getAndUpdate;
+  if (!results || !name) return undefined;
+
+  /** Each way out returns its result together with the new value, or with the old one. */
+  function resultEdits(body: readonly Expr[]): readonly TextEdit[] | undefined {
+    const [end, before] = [body.at(-1) as Expr, body.at(-2)];
+    const pair = (value: string) => `{${codeOf(file, end.range)}, ${value}}`;
+    if (isWrite(end)) return [replaceCode(file, end.range, `{:ok, ${stored}}`)];
+    if (before && isWrite(before))
+      return [replaceCode(file, { start: before.range.start, end: end.range.end }, commentsIn(before, end) + pair(stored))];
+    if (!body.some((e) => contains(e.range, write.call.range))) return [replaceCode(file, end.range, pair(argument))];
+    const branches =
+      end.kind === 'if'
+        ? [end.consequent, end.alternative]
+        : end.kind === 'case' || end.kind === 'cond'
+          ? end.clauses.map((c) => c.body)
+          : [undefined];
+    const edits = branches.map((branch) => branch && resultEdits(branch.kind === 'block' ? branch.body : [branch]));
+    return contains(end.range, write.call.range) && edits.every(Boolean) ? edits.flatMap((each) => each ?? []) : undefined;
+  }
+  function commentsIn(from: Expr, to: Expr): string {
+    return file.comments
+      .flatMap(({ range, text }) => (contains({ start: from.range.end, end: to.range.start }, range) ? `${text}\n` : []))
+      .join('');
+  }
+
+  const reads = next || contains(write.call.range, read.call.range) ? [] : [replaceCode(file, read.call.range, current)];
+  const body =
+    (next ? commentsIn(first, next) : '') + codeOf(file, { start: (next ?? first).range.start, end: range.end }, [...reads, ...results]);
+  const fun = body.includes('\n')
+    ? elixir`
+      fn ${argument} ->
+        ${body}
+      end`
+    : `fn ${argument} -> ${body} end`;
+  const args = [...how.place.map((e) => codeOf(file, e.range)), fun, ...(how.options ?? []).map((e) => codeOf(file, e.range))];
+  const call = `${name}(${args.join(', ')})`;
+  const bound = section.exports.length === 0 ? call : assigned(exportsOf(section), call);
+  return { title: `Read and write in one \`${name}\`${how.note ?? ''}`, edits: [replaceCode(file, range, bound)] };
+}
+
+export function agentFunctions(file: FileFacts, { read, write }: LostUpdate): UpdateFunctions {
+  return {
+    update: 'Agent.update',
+    getAndUpdate: 'Agent.get_and_update',
+    place: write.call.args.slice(0, 1),
+    options: write.call.args.slice(2),
+    argument: 'state',
+    read: (state) => inlined(file, read.call.args[1], state),
+    written: (state) => inlined(file, write.call.args[1], state, true),
+  };
+}
+
+/** The body of an anonymous function, with `argument` in place of its own. */
+function inlined(file: FileFacts, fun: Expr | undefined, argument: string, standsAlone = false): string | undefined {
+  const clause = onlyClauseOf(fun);
+  if (!clause || clause.patterns.some(({ kind }) => kind !== 'variable') || clause.body.kind === 'block') return undefined;
+  const uses = [...descendants(clause.body)].filter((e) => isArgumentOf(file, e, clause));
+  const body = codeOf(
+    file,
+    clause.body.range,
+    uses.map(({ range }) => replace(range, argument)),
+  );
+  return clause.body.kind === 'binary' && !standsAlone ? `(${body})` : body;
+}

@@ -1,0 +1,91 @@
+/** Children that another process starts again through their supervisor. */
+
+import { callersOf, type Spot, someWayTo, spotOf, stepAt } from '../../../analysis/calls/call-graph';
+import { type Makeup, makeupOf } from '../../../analysis/calls/value-composition';
+import { callsTo, collect, type FileFacts, moduleOf } from '../../../elixir/facts';
+import { type Expr, keywordValue } from '../../../elixir/ir';
+import { makeupInProject } from '../../../project/child-arguments';
+import type { ProjectFacts } from '../../../project/project';
+
+const restarting = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
+const starting = ['Supervisor.start_child/2', 'DynamicSupervisor.start_child/2', ':supervisor.start_child/2'];
+const watching = /^(?::net_kernel\.monitor_nodes|Node\.monitor|Process\.monitor|:erlang\.monitor(?:_node)?)$/;
+
+interface Restart {
+  readonly module: string;
+  readonly name: string;
+  readonly arity: number;
+  /** The index of the call among the steps of its function. */
+  readonly at: number;
+  /** It relies on the specification that the supervisor kept. */
+  readonly needsSpec: boolean;
+  readonly supervisor: Makeup;
+  readonly child: Makeup;
+}
+
+const restartsIn = (file: FileFacts): readonly Restart[] =>
+  callsTo(file, [...restarting, ...starting]).flatMap((call) => {
+    const spot = spotOf(file, call);
+    if (!spot) return [];
+    const { module, name, arity } = spot.by;
+    const [supervisor, child] = [makeupOf(file, call.args.slice(0, 1)), makeupOf(file, call.args.slice(1))];
+    return { module, name, arity, at: spot.at, needsSpec: call.name === 'restart_child', supervisor, child };
+  });
+
+/** The atoms that stand as `id:` in child specifications, with the modules that these name. */
+function childIdsIn(file: FileFacts): readonly { readonly id: string; readonly modules: readonly string[] }[] {
+  const idsOf = (options: Expr | undefined): readonly string[] => {
+    const id = keywordValue(options, 'id');
+    return id ? makeupOf(file, [id]).atoms : [];
+  };
+  const written = collect(file.exprs, (e) => {
+    const isOverride = e.kind === 'call' && e.name === 'child_spec';
+    const [spec, options] = isOverride ? e.args : [keywordValue(e, 'start'), e];
+    return spec ? idsOf(options).map((id) => ({ id, modules: makeupOf(file, [spec]).modules })) : [];
+  });
+  const used = file.modules.flatMap(({ name, uses }) =>
+    uses.flatMap(({ options }) => idsOf(options)).map((id) => ({ id, modules: [name] })),
+  );
+  return [...written, ...used];
+}
+
+/** The names under which the file's modules start a supervisor. */
+const supervisorNamesIn = (file: FileFacts): readonly { readonly module: string | undefined; readonly names: readonly string[] }[] =>
+  callsTo(file, ['Supervisor.start_link']).map((call) => {
+    const { modules, atoms } = makeupOf(file, call.args.slice(1));
+    return { module: moduleOf(file, call)?.name, names: [...modules, ...atoms] };
+  });
+
+/** Whether a process that reacts to messages, such as node events or a timer, restarts the module's child. */
+export function isRestartedElsewhere(project: ProjectFacts, module: string): boolean {
+  const { code } = project;
+  const places = project.children.get(module) ?? [];
+  const ids = [...code.gatherAt(module, childIdsIn), ...places.flatMap(({ path }) => code.gatherIn(path, childIdsIn))]
+    .filter(({ modules }) => modules.includes(module))
+    .map(({ id }) => id);
+  const supervisors = places.flatMap(({ path, supervisor }) =>
+    code.gatherIn(path, supervisorNamesIn).flatMap((each) => (each.module === supervisor ? each.names : [])),
+  );
+  // The supervisor drops the specification of a temporary child that returns `:ignore`.
+  const isTemporary = code.moduleNamed(module)?.uses.some(({ options }) => options.restart === ':temporary');
+  const isPassed = (caller: Spot): boolean =>
+    stepAt(caller).args.some(({ constant }) => constant === module || ids.some((id) => constant === `:${id}`));
+  const reacts = ({ by }: Spot): true | undefined =>
+    /\.handle_(?:info|event)\//.test(by.callback ?? '') ||
+    code.functionsOf(by.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => watching.test(calls))) ||
+    undefined;
+
+  return code.gather([/start_child\b/], restartsIn).some((restart) => {
+    const by = code.functionsOf(restart.module).find(({ name, arity }) => name === restart.name && arity === restart.arity);
+    if (!by?.steps[restart.at] || (restart.needsSpec && isTemporary)) return false;
+    const spot = { by, at: restart.at };
+    const child = makeupInProject(project, restart.module, restart.child);
+    const { modules, atoms } = makeupInProject(project, restart.module, restart.supervisor);
+    const isAnyChild =
+      child.calls.some((name) => name.endsWith('.which_children')) && [...modules, ...atoms].some((name) => supervisors.includes(name));
+    const isNamed =
+      child.modules.includes(module) || child.calls.includes(`${module}.child_spec`) || ids.some((id) => child.atoms.includes(id));
+    const ways = isAnyChild || isNamed ? [spot] : child.isGiven ? callersOf(code, spot).filter(isPassed) : [];
+    return ways.some((way) => someWayTo(code, way, reacts));
+  });
+}

@@ -1,0 +1,69 @@
+/** Lets the process that loses its name after a partition shut down in order. */
+
+import { takesMessage } from '../../../analysis/processes/received-messages';
+import { type FileFacts, findFunction, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { codeOf, elixir, spliceArguments, suggest } from '../../../lint/edits/code';
+import { addCallbackClause, addFunction, requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { insertBefore } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
+
+const notify = '&:global.random_notify_name/3';
+const stopsInOrder = 'Notify the process that loses the name, and stop it cleanly';
+
+const isGenServer = (module: ModuleDef): boolean => module.behaviours.includes('GenServer');
+
+function stopOnConflict(file: FileFacts, module: ModuleDef): readonly TextEdit[] {
+  if (takesMessage(file, module, 'global_name_conflict', 2)) return [];
+  const clause = 'def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}';
+  return addCallbackClause(file, module, 'handle_info', ['global_name_conflict', undefined], clause);
+}
+
+/** For a resolver whose message nothing handles. `notify_all_name` would leave the name to neither process, so it is replaced. */
+export function conflictClauseSuggestions(file: FileFacts, module: ModuleDef, resolver: Expr): readonly Suggestion[] {
+  if (!isGenServer(module)) return [];
+  const edits = stopOnConflict(file, module);
+  if (textOf(file, resolver.range) === notify) return suggest('Stop the process that loses the name', ...edits);
+  return suggest('Notify only the process that loses the name, and stop it', replace(resolver.range, notify), ...edits);
+}
+
+/** For a registration without a resolver. `own` is the module whose process registers itself. */
+export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef | undefined): readonly Suggestion[] {
+  if (own && isGenServer(own)) return suggest(stopsInOrder, spliceArguments(file, call, 2, 0, [notify]), ...stopOnConflict(file, own));
+  const module = moduleOf(file, call);
+  if (module && findFunction(module, 'resolve_name_conflict', 3)?.kind === 'def')
+    return suggest('Use `resolve_name_conflict/3`', spliceArguments(file, call, 2, 0, ['&__MODULE__.resolve_name_conflict/3']));
+  const name = freshName(file, call, 'resolve_name_conflict');
+  const resolver = elixir`
+    # Called by :global when two nodes have registered the name. Returns the process that keeps it.
+    @doc false
+    def ${name}(name, pid1, pid2) do
+      [winner, loser] = Enum.sort_by([pid1, pid2], &node/1)
+      Logger.warning("#{inspect(name)} is registered twice, stopping it on #{node(loser)}")
+      # As a supervisor does: a process that traps exits has five seconds to clean up.
+      Process.exit(loser, {:shutdown, :name_conflict})
+      :timer.kill_after(5_000, loser)
+      winner
+    end`;
+  return suggest(
+    'Add a resolver that logs the conflict and shuts the loser down',
+    ...requireLogger(file, module),
+    spliceArguments(file, call, 2, 0, [`&__MODULE__.${name}/3`]),
+    addFunction(file, call, resolver),
+  );
+}
+
+/** For `name: {:global, term}`, which takes no resolver: registering the same process again sets one. */
+export function reRegisterSuggestions(file: FileFacts, module: ModuleDef, term: Expr): readonly Suggestion[] {
+  const [init, other] = findFunction(module, 'init', 1)?.clauses ?? [];
+  const body = init?.clause.body;
+  const first = body?.kind === 'block' ? body.body[0] : body;
+  const written = codeOf(file, term.range);
+  const usesVariable = [...descendants(term)].some(({ kind }) => kind === 'variable');
+  if (!first || other || first.kind === 'try' || !isGenServer(module) || usesVariable) return [];
+  const code = `# Replaces the default resolver, which kills one of two processes after a partition.\n:yes = :global.re_register_name(${written}, self(), ${notify})`;
+  return suggest(stopsInOrder, insertBefore(file, first, code), ...stopOnConflict(file, module));
+}

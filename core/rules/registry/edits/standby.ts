@@ -1,0 +1,113 @@
+/** What `start_link` of a cluster-wide singleton returns when another node has the name. */
+
+import { bindingAt, usesOf } from '../../../analysis/values/bindings';
+import { resultsOf } from '../../../analysis/values/data-flow';
+import { mayMatch } from '../../../analysis/values/pattern-matching';
+import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
+import { singletonWrapper } from '../../../libraries/highlander';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
+import { appendItem, insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { restartIn } from '../../../project/on-demand';
+import type { Place, TextEdit } from '../../../text/positions';
+
+type Edits = readonly (TextEdit | undefined)[];
+
+export function restartOf(module: ModuleDef): string | undefined {
+  const spec = findFunction(module, 'child_spec', 1);
+  const written = spec?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? module.uses.flatMap(({ options }) => options ?? []);
+  return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
+}
+
+/**
+ * Gives the supervisor a task that exits after the other process, so that it calls `start_link` again. Only a permanent child is restarted.
+ * `result` is what `start_link` returns for a taken name today: the start itself, or the end of a clause.
+ */
+export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Call, result: Expr, singletons = 1): readonly Suggestion[] {
+  if ((restartOf(module) ?? 'permanent') !== 'permanent') return [];
+  const name = freshName(file, start, 'stand_by');
+  const helper = elixir`
+    # Exits after the running process does, so the supervisor calls start_link again and one node
+    # takes over. Each takeover counts towards the supervisor's max_restarts.
+    defp ${name}(pid) do
+      ref = Process.monitor(pid)
+
+      receive do
+        # The pause lets the name be released.
+        {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+      end
+    end`;
+  const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`, true);
+  // A supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
+  const limit = singletons > 3 ? ` (raise the supervisor’s \`max_restarts\` above ${singletons})` : '';
+  return suggest(`Stand by if another node runs it, and take over when it exits${limit}`, ...edits, addFunction(file, start, helper));
+}
+
+export function wrapSuggestions(file: FileFacts, { path, range }: Place): readonly Suggestion[] {
+  const edits = [insertAt(range.start, `{${singletonWrapper.module}, `), insertAt(range.end, '}')];
+  return suggest(
+    `Start it on one node with \`${singletonWrapper.module}\``,
+    ...edits.map((edit) => (path === file.path ? edit : { ...edit, path })),
+  );
+}
+
+/** For a supervisor that moves the child to another node by itself. */
+export function ignoreSuggestions(file: FileFacts, start: Call, result: Expr): readonly Suggestion[] {
+  const title = 'Return `:ignore` if the name is taken (callers of `start_child` must accept it)';
+  return suggest(title, ...whenTaken(file, start, result, () => ':ignore', false));
+}
+
+export function temporarySuggestions(file: FileFacts, module: ModuleDef): readonly Suggestion[] {
+  const use = module.uses.find((each) => /^(?:GenServer|Agent)$/.test(each.module));
+  if (!use || findFunction(module, 'child_spec', 1)) return [];
+  const title = 'Use `restart: :temporary` (callers must start it again on demand)';
+  const { options, range } = use;
+  const restart = keywordValue(options, 'restart');
+  if (restart) return suggest(title, replace(restart.range, ':temporary'));
+  if (!options) return suggest(title, insertAt(range.end, ', restart: :temporary'));
+  return suggest(title, options.kind === 'list' ? appendItem(file, options, 'restart: :temporary') : undefined);
+}
+
+function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string, readsPid: boolean): Edits {
+  const added = `{:error, {:already_started, ${readsPid ? 'pid' : '_pid'}}} -> ${codeFor('pid')}`;
+  if (result === start) return [aroundStart(file, start, added)];
+  const clause = [...ancestorsOf(file, result)].find((e): e is Clause => e.kind === 'clause' && mayMatch(e.patterns[0], taken));
+  const holder = clause && parentOf(file, clause);
+  if (!clause || !holder) return [undefined];
+  const pid = [...descendants(clause.patterns[0] ?? clause)].flatMap((e) =>
+    e.kind === 'tuple' && tagOf(e) === 'already_started' ? e.items.slice(1) : [],
+  )[0];
+  if (!pid) return [holder.kind === 'case' ? addCaseClause(file, holder, added, holder.clauses.indexOf(clause)) : undefined];
+  if (pid.kind !== 'variable') return [undefined];
+  // A link to the other process would tie the supervisor itself to it.
+  const statements = clause.body.kind === 'block' ? clause.body.body : [];
+  const links = statements.filter((e) => e !== result && /^(?:true = )?Process\.link\(/.test(textOf(file, e.range)));
+  const binding = bindingAt(file, pid);
+  const isRead =
+    readsPid || (binding ? usesOf(file, binding).length : 0) > links.length + (textOf(file, result.range).includes(pid.name) ? 1 : 0);
+  const name = pid.name.startsWith('_') ? freshName(file, start, 'owner') : pid.name;
+  const renamed = isRead === !pid.name.startsWith('_') ? [] : [replace(pid.range, isRead ? name : `_${name}`)];
+  // `{:error, …} = error -> error` would leave its variable unused.
+  if (result.kind === 'variable') return [undefined];
+  return [...renamed, ...links.map((link) => removeStatement(file, link)), replace(result.range, codeFor(name))];
+}
+
+const taken = ['error', ['already_started', undefined]];
+
+/** The start is returned as it is, or its success is matched by `=` or `with`. */
+function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | undefined {
+  const parent = parentOf(file, start);
+  if (parent?.kind !== 'match' && parent?.kind !== 'arrow')
+    return replaceCode(file, start.range, caseOn(file, start, [clause, 'other -> other']));
+  const whole = parentOf(file, parent);
+  const isOnlyStep = whole?.kind === 'with' && whole.steps.length === 1 && whole.otherwise.length === 0;
+  if (parent.kind === 'arrow' && (!isOnlyStep || parent.guard || losesComment(file, whole.range, [whole.body.range]))) return undefined;
+  const rest = isOnlyStep ? { range: whole.range, code: codeOf(file, whole.body.range) } : restOfBlock(file, parent);
+  if (!rest.code) return undefined;
+  const success = clauseOf(codeOf(file, parent.pattern.range), rest.code);
+  return replaceCode(file, rest.range, caseOn(file, start, [success, clause, 'other -> other']));
+}

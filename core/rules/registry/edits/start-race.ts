@@ -1,0 +1,95 @@
+/** Lets the caller that loses the race to start a named process use the winner's process. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, tagOf } from '../../../elixir/ir';
+import { argumentOf } from '../../../libraries/functions';
+import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { addCaseClause, caseOn, endsFunction, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { contains } from '../../../text/positions';
+
+export interface Race {
+  readonly lookup: Call;
+  readonly start: Call;
+  /** Where the process gets its name, if not when it starts. */
+  readonly registration: Call | undefined;
+}
+
+/** The call that starts the process which a registration names. */
+export function starterOf(file: FileFacts, registration: Call): Call | undefined {
+  const pid = argumentOf(registration, 'process');
+  const source = pid?.kind === 'variable' ? bindingOf(file, pid)?.source : undefined;
+  return source?.from === 'value' && source.expr.kind === 'call' && /^(?:start|spawn)/.test(source.expr.name) ? source.expr : undefined;
+}
+
+export function startRaceSuggestions(file: FileFacts, race: Race): readonly Suggestion[] {
+  const found = race.registration ? stopLoser(file, race, race.registration) : acceptAlreadyStarted(file, race.start);
+  return found.length > 0 ? found : underLock(file, race);
+}
+
+function acceptAlreadyStarted(file: FileFacts, start: Call): readonly Suggestion[] {
+  const title = 'Treat `{:error, {:already_started, pid}}` as success';
+  const parent = parentOf(file, start);
+  const success = parent?.kind === 'case' ? parent.clauses[0] : undefined;
+  const pattern = parent?.kind === 'match' ? parent.pattern : success?.patterns[0];
+  const pid = pattern?.kind === 'tuple' && tagOf(pattern) === 'ok' && pattern.items.length === 2 ? pattern.items[1] : undefined;
+  if (!parent || !pattern || pid?.kind !== 'variable') return [];
+  const taken = (name: string) => `{:error, {:already_started, ${name}}}`;
+  if (parent.kind === 'case' && success)
+    return suggest(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd()));
+  if (statementOf(file, parent) !== parent) return [];
+  const [after, rest] = [statementsAfter(file, parent), restOfBlock(file, parent)];
+  const both = (body: string, name = pid.name) => caseOn(file, start, [clauseOf(`{:ok, ${name}}`, body), clauseOf(taken(name), body)]);
+  if (after.length === 0) return suggest(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
+  const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => [...descendants(e)].some(({ kind }) => kind === 'call'));
+  if (isOnlyReturned) return suggest(title, replaceCode(file, rest.range, both(rest.code)));
+  if (pid.name.startsWith('_')) return suggest(title, replaceCode(file, parent.range, both(':ok')));
+  const code = both(pid.name);
+  return code.startsWith('case') ? suggest(title, replaceCode(file, parent.range, `${pid.name} = ${code}`)) : [];
+}
+
+/** Stops the process that did not get the name, and runs the function again, which now finds the other one. */
+function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call): readonly Suggestion[] {
+  const [own, statement, pid] = [functionClauseOf(file, start), statementOf(file, registration), registration.args[1]];
+  if (!own || registration.module !== ':global' || pid?.kind !== 'variable' || !endsFunction(file, statement)) return [];
+  const params = own.clause.patterns.map((e) => (e.kind === 'variable' && !e.name.startsWith('_') ? e.name : undefined));
+  const first = own.clause.body.kind === 'block' ? own.clause.body.body[0] : own.clause.body;
+  const stop = stopCodeFor(file, starterOf(file, registration), pid.name);
+  const isAsserted = statement.kind === 'match' && statement.value === registration;
+  if (!stop || params.includes(undefined) || first !== statementOf(file, lookup) || (statement !== registration && !isAsserted)) return [];
+  const rest = restOfBlock(file, statement);
+  const lost = `# Another caller was faster: use its process.\n${stop}\n${own.def.name}(${params.join(', ')})`;
+  const code = caseOn(file, registration, [clauseOf(':yes', rest.code || ':yes'), clauseOf(':no', lost)]);
+  return suggest('Stop the new process if the name is taken, and use the registered one', replaceCode(file, rest.range, code));
+}
+
+function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): string | undefined {
+  if (!start) return undefined;
+  const {
+    module,
+    name,
+    args: [supervisor],
+  } = start;
+  if (name === 'spawn') return `Process.exit(${pid}, :kill)`;
+  if (name === 'start_link' || name === 'start') return module === 'Task' ? undefined : `GenServer.stop(${pid})`;
+  if (module !== 'DynamicSupervisor' || !supervisor) return undefined;
+  return `DynamicSupervisor.terminate_child(${codeOf(file, supervisor.range)}, ${pid})`;
+}
+
+/** Only `:global` has registered a name on every node by the time that the lock is released. */
+function underLock(file: FileFacts, { lookup, start }: Race): readonly Suggestion[] {
+  const name = textOf(file, lookup.callee) === ':global.whereis_name' ? lookup.args[0] : undefined;
+  const first = statementOf(file, lookup);
+  const last = [first, ...statementsAfter(file, first)].find(({ range }) => contains(range, start.range));
+  // What the statements bind would not be visible behind the function.
+  const leaks = last && statementsAfter(file, last).length > 0 && (last !== first || first.kind === 'match');
+  if (!name || !last || leaks || [...ancestorsOf(file, lookup)].some((e) => e.kind === 'fn' && e.capture)) return [];
+  const range = { start: first.range.start, end: last.range.end };
+  const code = elixir`
+    :global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->
+      ${codeOf(file, range)}
+    end)`;
+  return suggest('Look it up and start it under a cluster-wide lock', replaceCode(file, range, code));
+}

@@ -1,0 +1,170 @@
+/** Catches the exit of a call to a process that may be gone. */
+
+import { runnersOf } from '../../../analysis/calls/call-graph';
+import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { resultsOf } from '../../../analysis/values/data-flow';
+import { isStatement } from '../../../analysis/values/result-branches';
+import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, endOfLastLine, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction, requireLogger } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { continuesAfter, fallbackFor } from './failure-flow';
+
+const tryCatch = (body: string, clauses: string): string => elixir`
+  try do
+    ${body}
+  catch
+    ${clauses}
+  end`;
+
+/** For a call in a process that has to survive it. What depends on the reply moves into the `try`. */
+export function catchExitSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+  const statement = statementOf(file, call);
+  const holder = parentOf(file, statement);
+  const fn = holder && parentOf(file, holder);
+  if (fn?.kind === 'fn' && fn.capture) return [];
+  const reason = freshName(file, call, 'reason');
+  const log = `Logger.warning("Call to another node failed: #{inspect(${reason})}")`;
+  const isAlone = statement.kind !== 'match' && isStatement(file, statement);
+  if (!isAlone && continuesAfter(file, statementsAfter(file, statement).at(-1) ?? statement)) return [];
+  const { range } = isAlone ? statement : restOfBlock(file, statement);
+  const body = isAlone ? log : `${log}\n${tabStop(fallbackFor(file, statement, reason))}`;
+  return suggest(
+    `Catch the exit and log it (${isAlone ? 'check that the code below may run after a failure' : 'choose the result'})`,
+    ...requireLogger(file, moduleOf(file, call)),
+    replaceCode(file, range, tryCatch(codeOf(file, range), clauseOf(`:exit, ${reason}`, body))),
+  );
+}
+
+/** For `Task.Supervisor.async` on another node, whose function awaits the task. `Task.await` would exit without the link too. */
+export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+  const own = functionClauseOf(file, call);
+  if (!own || callsTo(file, ['Task.async', 'Task.Supervisor.async', 'Task.await_many'], own).length > 1) return [];
+  const calls = callsTo(file, ['Task.await'], own);
+  const captures = (file.captures.get('Task.await') ?? []).filter(({ range }) => contains(own.clause.range, range));
+  const [arity, otherArity] = new Set([...calls.map(({ args }) => args.length), ...captures.map((capture) => capture.arity)]);
+  if (arity === undefined || otherArity !== undefined) return [];
+  if ([...calls, ...captures].some((awaited) => continuesAfter(file, awaited))) return [];
+  const [start, name] = [freshName(file, call, 'async_remote'), freshName(file, call, 'await_remote')];
+  const params = ['supervisor', ...(call.args.length < 4 ? ['fun'] : ['module', 'function', 'args']), 'options']
+    .slice(0, call.args.length)
+    .join(', ');
+  // `async_nolink` itself exits if the node is already down.
+  const isCaught = runnersOf(file, call).includes('catch');
+  const starter = elixir`
+    defp ${start}(${params}) do
+      Task.Supervisor.async_nolink(${params})
+    catch
+      :exit, reason ->
+        Logger.warning("Task on another node did not start: #{inspect(reason)}")
+        {:not_started, reason}
+    end
+
+    defp ${name}({:not_started, reason}${arity === 2 ? ', _timeout' : ''}), do: ${tabStop('{:error, reason}')}`;
+  const helper = elixir`
+    defp ${name}(task${arity === 2 ? ', timeout' : ''}) do
+      case Task.yield(task, ${arity === 2 ? 'timeout' : '5_000'}) || Task.shutdown(task) || {:exit, :timeout} do
+        {:ok, result} ->
+          result
+
+        {:exit, reason} ->
+          Logger.warning("Task on another node failed: #{inspect(reason)}")
+          ${tabStop('{:error, reason}')}
+      end
+    end`;
+  return suggest(
+    'Use `async_nolink` and handle a failed task (choose the result)',
+    ...requireLogger(file, own.def.module),
+    isCaught ? insertAt(call.callee.end, '_nolink') : replace(call.callee, start),
+    ...calls.map(({ callee }) => replace(callee, name)),
+    ...captures.map(({ range }) => replace(range, `&${name}/${arity}`)),
+    addFunction(file, call, isCaught ? helper : `${starter}\n\n${helper}`),
+  );
+}
+
+function insertAfterClause(file: FileFacts, { range }: Clause, code: string, outdent = 0): TextEdit {
+  const indentation = indentationAt(file.text, range.start).slice(outdent);
+  return insertAt(endOfLastLine(file, range), `\n${code}`.replace(/\n(?=.)/g, `\n${indentation}`));
+}
+
+/** Adds the missing clause. An unreachable node never gets the result of a missing process: that process may still be running. */
+export function missingExitSuggestions(
+  file: FileFacts,
+  attempt: Try,
+  clauses: readonly Clause[],
+  missing: 'noproc' | 'nodedown',
+): readonly Suggestion[] {
+  const last = clauses.at(-1);
+  if (!last) return [];
+  const result = tabStop(fallbackFor(file, attempt, `:${missing}`));
+  if (missing === 'nodedown') {
+    // A boolean has no value for "unknown", and an error tuple would count as `true`.
+    const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => /^(?:true|false)$/.test(textOf(file, e.range))));
+    if (isBoolean || continuesAfter(file, attempt)) return [];
+    const title = 'Handle an unreachable node (choose the result: its process may still be running)';
+    return suggest(title, insertAfterClause(file, last, `:exit, {{:nodedown, _node}, _call} -> ${result}`));
+  }
+  const isRead = (e: Expr) => {
+    const binding = e.kind === 'variable' ? bindingAt(file, e) : undefined;
+    return binding !== undefined && usesOf(file, binding).length > 0;
+  };
+  for (const clause of clauses) {
+    const exit = clause.patterns[1];
+    const reason = exit?.kind === 'tuple' && exit.items.length === 2 ? exit.items[0] : undefined;
+    if (reason?.kind !== 'tuple' || !isAtom(reason.items[0], 'nodedown') || [...descendants(reason)].some(isRead)) continue;
+    const copy = codeOf(file, clause.range, [replace(reason.range, ':noproc')]).trimEnd();
+    return suggest('Handle a missing process in the same way', insertAfterClause(file, clause, copy));
+  }
+  return suggest('Handle a missing process too (choose the result)', insertAfterClause(file, last, `:exit, {:noproc, _call} -> ${result}`));
+}
+
+/** For a `rescue` that reads its variable. An exit reason is no exception: only `inspect` and a message carry over. */
+export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try): readonly Suggestion[] {
+  const [[first, other], last] = [rescue, rescue.at(-1)];
+  const pattern = first?.patterns[0];
+  if (!first || !last || !pattern) return [];
+  const uses = [...descendants(first.body)].filter((e) => e.kind === 'variable' && bindingOf(file, e)?.at === pattern);
+  const users = uses.map((use) => parentOf(file, use));
+  const messages = users.filter((by): by is Call => by?.kind === 'call' && by.module === 'Exception' && by.name === 'message');
+  const carriesOver = (by: Expr | undefined) =>
+    by?.kind === 'tuple' || (by?.kind === 'call' && (by.name === 'inspect' || messages.includes(by)));
+  const at = textOf(file, { start: body.range.end, end: pattern.range.start }).lastIndexOf('rescue');
+  if (other || at < 0 || !users.every(carriesOver)) {
+    const clause = `catch\n  :exit, reason -> ${tabStop('{:error, reason}')}`;
+    return suggest('Catch the exit too (choose the result)', insertAfterClause(file, last, clause, 2));
+  }
+  return suggest(
+    'Catch the exit instead',
+    replace({ start: body.range.end + at, end: body.range.end + at + 'rescue'.length }, 'catch'),
+    insertAt(pattern.range.start, ':exit, '),
+    ...messages.map(({ callee }) => replace(callee, 'Exception.format_exit')),
+  );
+}
+
+/** For a `stop` of a process that may be gone. Any other exit, such as a crash in `terminate/2`, stays one. */
+export function stopIfRunningSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+  const [pid, ...others] = call.args;
+  if (!pid || call.applied) return [];
+  const name = freshName(file, call, 'stop_if_running');
+  const params = ['pid', 'reason', 'timeout'].slice(0, others.length + 1).join(', ');
+  const wrapped = (reason: string) => (call.module?.startsWith(':') ? reason : `{${reason}, _call}`);
+  const helper = elixir`
+    defp ${name}(${params}) do
+      ${textOf(file, call.callee)}(${params})
+    catch
+      :exit, ${wrapped(':noproc')} -> :ok
+      # The process may still run on the unreachable node.
+      :exit, ${wrapped('{{:nodedown, _node}, _request}')} -> ${tabStop(':ok')}
+    end`;
+  return suggest(
+    'Continue if the process is gone (choose the result for an unreachable node)',
+    replace(call.callee, name),
+    addFunction(file, call, helper),
+  );
+}

@@ -1,0 +1,136 @@
+/** Turns an anonymous function that is sent to another node into module, function and arguments. */
+
+import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn } from '../../../elixir/ir';
+import { argumentCodeOf, codeOf, elixir, endOfLastLine, losesComment, spliceArguments, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { removeStatement, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+
+/** A public function that does the same. It takes `args` before the parameters of the anonymous function. */
+interface Named {
+  readonly title: string;
+  readonly module: string;
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly edits: readonly (TextEdit | undefined)[];
+}
+
+/** For a function that is an argument of `call`, or the first one of the `apply` that it runs. */
+export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonly Suggestion[] {
+  const named = namedFor(file, sent);
+  if (!named) return [];
+  const list = parentOf(file, sent);
+  const isApplied = list?.kind === 'list';
+  const given = isApplied ? list.items[1] : undefined;
+  if (isApplied && (given?.kind !== 'list' || given.tail)) return [];
+  const args = [...named.args, ...(given?.kind === 'list' ? given.items.map((item) => codeOf(file, item.range)) : [])];
+  const mfa = [named.module, `:${named.name}`, `[${args.join(', ')}]`];
+  if (isApplied) return suggest(named.title, spliceArguments(file, call, call.args.indexOf(list) - 2, 3, mfa, sent.range), ...named.edits);
+  return suggest(named.title, spliceArguments(file, call, call.args.indexOf(sent), 1, mfa, sent.range), ...named.edits);
+}
+
+/** For a query, which takes `{module, function, arguments}` and adds the state as the last argument. */
+export function mfaTupleSuggestions(file: FileFacts, call: Call, query: Expr): readonly Suggestion[] {
+  const named = namedFor(file, query);
+  const tuple = named && `{${named.module}, :${named.name}, [${named.args.join(', ')}]}`;
+  return tuple ? suggest(named.title, spliceArguments(file, call, 1, 1, [tuple], query.range), ...named.edits) : [];
+}
+
+function namedFor(file: FileFacts, sent: Expr): Named | undefined {
+  const fn = definitionOf(file, sent);
+  const named = fn.kind === 'capture' ? captured(file, fn) : fn.kind === 'fn' ? (forwarded(file, fn) ?? extracted(file, fn)) : undefined;
+  if (!named || fn === sent) return named;
+  // A variable is replaced if the statement before binds it for this use alone.
+  const [match, binding] = [parentOf(file, fn), sent.kind === 'variable' ? bindingOf(file, sent) : undefined];
+  if (match?.kind !== 'match' || !binding || usesOf(file, binding).length > 1) return undefined;
+  const [next] = statementsAfter(file, match);
+  return next === statementOf(file, sent) ? { ...named, edits: [...named.edits, removeStatement(file, match)] } : undefined;
+}
+
+const sendByName = 'Send module, function and arguments';
+
+function captured(file: FileFacts, fn: Capture): Named | undefined {
+  const written = /^&\s*([\w.:]+)\.[^.]+$/.exec(textOf(file, fn.range))?.[1];
+  if (written) return { title: sendByName, module: written, name: fn.name, args: [], edits: [] };
+  const module = moduleOf(file, fn);
+  return ownFunction(file, module && findFunction(module, fn.name, fn.arity), []);
+}
+
+/** A function of this module, which is made public if it is not. */
+function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readonly string[]): Named | undefined {
+  if (def?.kind !== 'def' && def?.kind !== 'defp') return undefined;
+  const named = { title: sendByName, module: '__MODULE__', name: def.name, args };
+  if (def.kind === 'def') return { ...named, edits: [] };
+  if (def.minArity < def.arity) return undefined;
+  const edits = def.clauses.map(({ clause: { range } }, index) => {
+    const keyword = { start: range.start, end: range.start + 'defp'.length };
+    if (textOf(file, keyword) !== 'defp') return undefined;
+    return replace(keyword, index === 0 ? `@doc false\n${indentationAt(file.text, range.start)}def` : 'def');
+  });
+  return { ...named, title: `Make \`${def.name}/${def.arity}\` public and send it by name`, edits };
+}
+
+/** `fn -> Store.put(key, value) end`, and `fn -> :ok end` as a ping. */
+function forwarded(file: FileFacts, { clauses, range }: Fn): Named | undefined {
+  const [clause, other] = clauses;
+  if (!clause || other || clause.patterns.length > 0 || losesComment(file, range)) return undefined;
+  const body = clause.body.kind === 'block' && clause.body.body.length === 1 ? clause.body.body[0] : clause.body;
+  if (body?.kind === 'atom')
+    return { title: sendByName, module: 'Function', name: 'identity', args: [codeOf(file, body.range)], edits: [] };
+  if (body?.kind !== 'call' || body.applied || body.blocks || !body.args.every(isData)) return undefined;
+  const args = body.args.map((arg) => argumentCodeOf(file, arg));
+  if (body.local) return ownFunction(file, calledFunction(file, body), args);
+  const module = textOf(file, body.callee).slice(0, -body.name.length - 1);
+  // A macro cannot be called by name.
+  const mayBeMacro = /^(?:Kernel|Logger)$/.test(module) || file.text.includes(`require ${body.module}`);
+  return mayBeMacro || (body.receiver && !isData(body.receiver))
+    ? undefined
+    : { title: sendByName, module, name: body.name, args, edits: [] };
+}
+
+/** Whether it has the same value on both nodes: it calls nothing. */
+const isData = (e: Expr): boolean =>
+  /^(?:atom|alias|integer|float|string|charlist|variable|attribute|tuple|list|pair|map|field|access)$/.test(e.kind) &&
+  children(e).every(isData);
+
+/** The body as a new public function of the variables that it closes over. */
+function extracted(file: FileFacts, fn: Fn): Named | undefined {
+  const [[clause, other], own] = [fn.clauses, functionClauseOf(file, fn)];
+  if (!clause || other || clause.guard || !own || /^[ \t]*(?:import|alias|require) /m.test(textOf(file, own.clause.range)))
+    return undefined;
+  const variables = [...descendants(fn)].filter((e) => e.kind === 'variable');
+  const isOuter = (binding: ReturnType<typeof bindingOf>) => binding !== undefined && !contains(fn.range, binding.at.range);
+  const args = [...new Set(variables.filter((e) => isOuter(bindingOf(file, e))).map(({ name }) => name))];
+  const placeholder = (name: string) => freshName(file, fn, clause.patterns.length === 1 ? 'state' : `arg${name.slice(1)}`);
+  const params = clause.patterns.map((p) => (fn.capture && p.kind === 'variable' ? placeholder(p.name) : codeOf(file, p.range)));
+  const renamed = variables
+    .filter((e) => fn.capture && textOf(file, e.range) === e.name && e.name.startsWith('&'))
+    .map((e) => replace(e.range, placeholder(e.name)));
+  const arrow = file.text.indexOf('->', clause.patterns.at(-1)?.range.end ?? fn.range.start) + 2;
+  const start = fn.capture ? clause.body.range.start : arrow + file.text.slice(arrow).search(/\S/);
+  const body = codeOf(file, { start, end: Math.min(endOfLastLine(file, clause.body.range), fn.range.end) }, [
+    ...new Map(renamed.map((edit) => [edit.range.start, edit])).values(),
+  ]);
+  const topic = own.def.callback ? (atomOrTagOf(own.clause.patterns[0])?.match(/^[a-z]\w*$/)?.[0] ?? 'run') : own.def.name;
+  const name = tabStop(freshName(file, fn, topic.replace(/[?!]?$/, '_on_node')));
+  const all = [...args, ...params];
+  const added = elixir`
+    @doc false
+    def ${name}${all.length > 0 ? `(${all.join(', ')})` : ''} do
+      ${body}
+    end`;
+  return {
+    title: 'Move it into a public function and send that by name',
+    module: '__MODULE__',
+    name,
+    args,
+    edits: [addFunction(file, fn, added)],
+  };
+}

@@ -1,0 +1,58 @@
+/** Runs a function that only accepts local pids on the node of the process. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, findFunction, moduleOf, textOf } from '../../../elixir/facts';
+import type { Call, Capture } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { statementOf } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+import { lookupOf } from '../../../project/usage/cluster-names';
+import { hasErpc } from './failure-flow';
+
+export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture, project: ProjectFacts | undefined): readonly Suggestion[] {
+  if (use.name === 'register' || (use.kind === 'call' && use.applied)) return [];
+  if (use.name === 'terminate_child') return use.kind === 'call' ? terminateOnOwnNode(file, use) : [];
+  const arity = use.kind === 'call' ? use.args.length : use.arity;
+  const isInfo = use.name.endsWith('info');
+  const wanted = isInfo ? 'process_info' : /alive/.test(use.name) ? 'process_alive?' : use.name;
+  const params = ['pid', isInfo ? 'item' : 'options'].slice(0, arity).join(', ');
+  const remote = `:erpc.call(node(pid), ${use.module}, :${use.name}, [${params}], 5_000)`;
+  const module = moduleOf(file, use);
+  const existing = module && findFunction(module, wanted, arity);
+  const isThere = existing?.clauses.some(({ clause }) => textOf(file, clause.range).includes(remote)) ?? false;
+  const name = isThere ? wanted : freshName(file, use, wanted);
+  const renamed = use.kind === 'call' ? replace(use.callee, name) : replace(use.range, `&${name}/${arity}`);
+  const title = `Run the call on the process's node${hasErpc(project) ? '' : ' (needs OTP 23)'}`;
+  if (isThere) return suggest(title, renamed);
+  // What the local function returns for a process that has exited.
+  const dead = isInfo ? (use.module === 'Process' ? 'nil' : ':undefined') : 'false';
+  const pid = use.kind === 'call' && use.args[0] ? definitionOf(file, use.args[0]) : undefined;
+  const absent = pid?.kind === 'call' ? lookupOf(file, pid)?.absent : undefined;
+  const notFound = [absent === 'nil' ? 'nil' : ':undefined', ...(arity > 1 ? ['_'] : [])].join(', ');
+  const helper = elixir`
+    defp ${name}(${params}) do
+      ${remote}
+    catch
+      # As with a monitor, a process on an unreachable node counts as down. It may still be running.
+      :error, {:erpc, :noconnection} -> ${dead}
+    end`;
+  const unregistered = absent && absent !== 'empty' ? `defp ${name}(${notFound}), do: ${dead}\n\n` : '';
+  return suggest(title, renamed, addFunction(file, use, unregistered + helper));
+}
+
+function terminateOnOwnNode(file: FileFacts, call: Call): readonly Suggestion[] {
+  const [supervisor, pid] = call.args;
+  if (!supervisor || !pid || call.piped) return [];
+  const title = "Call the supervisor on the process's node";
+  const isPlain = pid.kind === 'variable' || pid.kind === 'field';
+  const name = isPlain ? codeOf(file, pid.range) : freshName(file, call, 'pid');
+  const addressed = replace(supervisor.range, `{${codeOf(file, supervisor.range)}, node(${name})}`);
+  if (isPlain) return suggest(title, addressed);
+  if (statementOf(file, call) !== call || textOf(file, pid.range).includes('&')) return [];
+  const code = `${name} = ${codeOf(file, pid.range)}\n${codeOf(file, call.range, [addressed, replace(pid.range, name)])}`;
+  return suggest(title, replaceCode(file, call.range, code));
+}

@@ -1,0 +1,50 @@
+/** Suggestions that limit who joins the cluster, and what a request may run in it. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { children, type Expr, keywordValue } from '../../../elixir/ir';
+import { codeOf } from '../../../lint/edits/code';
+import { addItemAfter, addItems, suggestionOf } from '../../../lint/edits/lists';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { TopologyExpr } from '../../../project/topologies';
+import type { TextEdit } from '../../../text/positions';
+
+export function withGossipSecret(file: FileFacts, { strategy, config, environment }: TopologyExpr): readonly Suggestion[] {
+  const isConfig = file.path.endsWith('.exs');
+  const read = 'System.fetch_env!("CLUSTER_SECRET")';
+  const current = /^import Config\b/m.test(file.text) ? 'config_env()' : file.text.includes('Mix.Config') && 'Mix.env()';
+  // Development and tests go on without the variable.
+  const secret = current && environment === undefined ? `if(${current} == :prod, do: ${read})` : read;
+  const isReadAtBuild = isConfig && !/(?:runtime|releases)\.exs$/.test(file.path);
+  const title = `Give Gossip a secret (set \`CLUSTER_SECRET\` ${isReadAtBuild ? 'at build time' : 'on every node'})`;
+  if (!config) return suggestionOf(title, [strategy && addItemAfter(file.text, strategy.range, `config: [secret: ${secret}]`)]);
+  const list = evaluate(file, config.value).expr;
+  if (list.kind !== 'list') return [];
+  const given = keywordValue(list, 'secret');
+  return suggestionOf(title, [given ? replace(given.range, secret) : addItems(file.text, list, [`secret: ${secret}`])]);
+}
+
+const sampleEntries = { node: '"name" => :"app@10.0.0.1"', module: '"name" => AllowedModule', function: '"name" => :allowed_function' };
+
+export interface NamedByRequest {
+  readonly argument: Expr;
+  readonly what: keyof typeof sampleEntries;
+}
+
+/** Looks the request's strings up in maps, in place of converting them to atoms. Anything else raises. */
+export function withAllowList(file: FileFacts, named: readonly NamedByRequest[]): readonly Suggestion[] {
+  const edits = named.map(({ argument, what }): TextEdit | undefined => {
+    const conversion = definitionOf(file, argument);
+    const [input, ...others] = inputsOf(conversion);
+    const parent = parentOf(file, conversion);
+    if (!input || others.length > 0 || (parent?.kind === 'call' && parent.applied)) return undefined;
+    return replace(conversion.range, `Map.fetch!(%{${tabStop(sampleEntries[what])}}, ${codeOf(file, input.range)})`);
+  });
+  return suggestionOf(`Look up the ${named.map(({ what }) => what).join(' and ')} in an allowlist (fill in its entries)`, edits);
+}
+
+const inputsOf = (e: Expr): readonly Expr[] =>
+  e.kind === 'variable' || e.kind === 'field' || e.kind === 'access' ? [e] : children(e).flatMap(inputsOf);

@@ -1,0 +1,104 @@
+/** Suggestions that take a cookie out of the repository. */
+
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { removeItem, removeLines, suggestionOf } from '../../../lint/edits/lists';
+import { removeSetting } from '../../../lint/edits/manifests';
+import { replace } from '../../../lint/fix';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import { kindOf } from '../../../project/manifests';
+import type { ProjectFacts } from '../../../project/project';
+import { contains, type Range, type TextEdit } from '../../../text/positions';
+
+const readTitle = 'Read the cookie from the environment (set `RELEASE_COOKIE` to a new secret)';
+const removeTitle = 'Remove the cookie (set `RELEASE_COOKIE` to a new secret on every node)';
+
+/** For `Node.set_cookie`: replaces the literal, wherever it is written. */
+export function cookieFromEnvironment(file: FileFacts, call: Call, cookie: Expr): readonly Suggestion[] {
+  const atom = evaluate(file, cookie);
+  const [text] = atom.expr.kind === 'call' && atom.expr.module === 'String' && atom.expr.name === 'to_atom' ? atom.expr.args : [];
+  const { kind, expr: literal } = text ? evaluate(file, text) : atom;
+  const [node] = call.args.slice(0, -1);
+  const isOwn = !node || (node.kind === 'call' && node.args.length === 0 && /^(?:node|self)$/.test(node.name));
+  const read = `System.fetch_env!("${isOwn ? 'RELEASE_COOKIE' : tabStop('PEER_COOKIE')}")`;
+  const code = kind === 'text' ? read : `String.to_atom(${read})`;
+  const title = isOwn ? readTitle : 'Read the cookie from the environment (name the variable, and set it to a new secret)';
+  const write = parentOf(file, literal);
+  if (write?.kind !== 'attribute-write') {
+    const isEvaluated = functionClauseOf(file, literal) === undefined ? !moduleOf(file, literal)?.name : isInBody(file, literal);
+    return suggestionOf(title, isEvaluated ? [replace(literal.range, code)] : []);
+  }
+  // An attribute would read the variable at compile time.
+  const reads = readsOf(file, write.name, write);
+  const edits = reads.map((e) => (isInBody(file, e) ? replace(e.range, code) : undefined));
+  return suggestionOf(title, [removeLines(file.text, write.range), ...edits]);
+}
+
+const readsOf = (file: FileFacts, name: string, near: Expr): readonly Expr[] =>
+  file.exprs.filter((e) => e.kind === 'attribute' && e.name === name && moduleOf(file, e) === moduleOf(file, near));
+
+/** Whether a function evaluates the expression: it is not in a pattern or guard, where no call may stand. */
+function isInBody(file: FileFacts, e: Expr): boolean {
+  for (let at = e, parent = parentOf(file, e); parent; at = parent, parent = parentOf(file, parent)) {
+    if (parent.kind === 'clause' ? parent.body !== at : (parent.kind === 'match' || parent.kind === 'arrow') && parent.value !== at)
+      return false;
+  }
+  return functionClauseOf(file, e) !== undefined;
+}
+
+/** For `cookie:` in `mix.exs`. The option has to stay where `vm.args` reads it, as that of firmware does. */
+export function withoutReleaseCookie(file: FileFacts, range: Range, isRead: boolean): readonly Suggestion[] {
+  const pair = exprsAt(file, range).find((e) => e.kind === 'pair');
+  if (pair?.kind !== 'pair') return [];
+  const literal = evaluate(file, pair.value).expr;
+  const write = parentOf(file, literal);
+  const isOnlyRead = write?.kind === 'attribute-write' && readsOf(file, write.name, write).length === 1;
+  if (!contains(range, literal.range) && !isOnlyRead) return [];
+  const unused = isOnlyRead ? [removeLines(file.text, write.range)] : [];
+  if (!isRead) return suggestionOf(removeTitle, [...unused, removeItem(file.text, range)]);
+  const code = 'System.get_env("RELEASE_COOKIE") || Base.encode32(:crypto.strong_rand_bytes(40))';
+  return suggestionOf('Take the cookie from `RELEASE_COOKIE` at build time, or else generate one', [
+    ...unused,
+    replace(pair.value.range, code),
+  ]);
+}
+
+/** For a cookie in a file that is not Elixir. */
+export function withoutManifestCookie(
+  project: ProjectFacts,
+  { name, path, range }: ProjectFacts['release'][number],
+  value: Range,
+): readonly Suggestion[] {
+  const text = project.textOf(path) ?? '';
+  const isFlag = name === '-setcookie';
+  const isQuoted = range.end > value.end && /["']/.test(text[value.start - 1] ?? '');
+  const word = isQuoted ? { start: value.start - 1, end: value.end + 1 } : value;
+  const required = `\${RELEASE_COOKIE:?}`;
+  const isMixRelease = /(?:^|\/)rel\/.*\.eex$/.test(path) && !project.dependencies.has('distillery');
+  const kind = kindOf(path);
+  if (kind === 'flags') {
+    if (project.dependencies.has('nerves')) return suggestionOf(readTitle, [replace(word, '<%= System.fetch_env!("RELEASE_COOKIE") %>')]);
+    if (isMixRelease) return suggestionOf(removeTitle, [removeSetting(text, range)]);
+    // Where nothing expands variables, the reference itself would become the cookie.
+    const expands = project.release.some((other) => other.path === path && /\$\{\w/.test(other.value));
+    return suggestionOf(readTitle, expands ? [replace(word, `\${RELEASE_COOKIE}`)] : []);
+  }
+  // A Mix release passes `RELEASE_COOKIE` to the VM itself.
+  if (isFlag) return suggestionOf(removeTitle, project.releaseNames.length > 0 ? [removeSetting(text, range)] : []);
+  if (kind === 'shell') return suggestionOf(readTitle, [replace(word, `"${required}"`)]);
+  if (kind === 'image') return suggestionOf(removeTitle, [removeSetting(text, range)]);
+  if (kind === 'fly')
+    return suggestionOf('Remove the cookie (run `fly secrets set RELEASE_COOKIE=…` with a new one)', [removeLines(text, range)]);
+  if (!/^apiVersion:/m.test(text)) return suggestionOf(readTitle, [replace(value, required)]);
+  return suggestionOf('Read the cookie from a Secret (create it with a new cookie)', [secretReference(text, word, project.apps[0]?.name)]);
+}
+
+/** `value: …` of a Kubernetes variable becomes `valueFrom:`. */
+function secretReference(text: string, value: Range, app = 'erlang'): TextEdit | undefined {
+  const [, indentation, key] = /\n( +)(value: +)$/.exec(text.slice(Math.max(0, value.start - 200), value.start)) ?? [];
+  if (indentation === undefined || key === undefined) return undefined;
+  const lines = ['valueFrom:', '  secretKeyRef:', `    name: ${tabStop(`${app.replaceAll('_', '-')}-cookie`)}`, '    key: cookie'];
+  return replace({ start: value.start - key.length, end: value.end }, lines.join(`\n${indentation}`));
+}

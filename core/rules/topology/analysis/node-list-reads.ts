@@ -1,0 +1,61 @@
+/** Values that hold the result of `Node.list/0` as it was when they were built. */
+
+import { depth } from '../../../analysis/calls/call-graph';
+import { argumentsFor } from '../../../analysis/calls/value-composition';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { plain } from '../../../analysis/summaries/summary';
+import { definitionsOf, inputsOf, reachedFrom } from '../../../analysis/values/data-flow';
+import type { FileFacts } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { splitName } from '../../../libraries/functions';
+
+export const nodeListFunctions: readonly string[] = ['Node.list', ':erlang.nodes'];
+
+const nameOf = ({ module, name }: Call): string => `${module}.${name}`;
+
+const isNodeList = (e: Expr): boolean =>
+  e.kind === 'call' && nodeListFunctions.includes(nameOf(e)) && !e.args.some((arg) => arg.kind === 'atom' && arg.value === 'this');
+
+/** A value with more parts than these is not followed further. */
+const maxParts = 200;
+
+/** The calls that are evaluated for a value, without those in closures, in fallbacks, and in lists that other nodes are added to. */
+function eagerCallsOf(file: FileFacts, value: Expr): readonly Call[] {
+  let budget = maxParts;
+  const next = (e: Expr): readonly Expr[] => {
+    if (e.kind === 'fn' || budget-- <= 0) return [];
+    if (e.kind === 'binary' && e.operator === '||') return [e.left];
+    const joined = e.kind === 'binary' && e.operator === '++' ? [e.left, e.right] : e.kind === 'call' && e.name === 'concat' ? e.args : [];
+    if (joined.some(isNodeList) && joined.some((part) => !isNodeList(part) && part.kind !== 'list')) return [];
+    if (e.kind !== 'call') return [...inputsOf(file, e), ...definitionsOf(file, e), ...(argumentsFor(file, e) ?? [])];
+    if (/^(?:get|put_new)$/.test(e.name) && plain.has(e.module ?? '')) return e.args.slice(0, 1);
+    return plain.has(e.module ?? '') || e.name === 'child_spec' ? e.args : definitionsOf(file, e);
+  };
+  return [...reachedFrom([value], next)].filter((e) => e.kind === 'call');
+}
+
+const returnedCallsIn = (file: FileFacts): readonly { readonly name: string; readonly calls: readonly string[] }[] =>
+  file.modules.flatMap((module) =>
+    module.functions.map((def) => ({
+      name: `${module.name}.${def.name}`,
+      calls: def.clauses
+        .flatMap(({ clause }) => eagerCallsOf(file, clause.body))
+        .flatMap((call) =>
+          call.module === undefined || (nodeListFunctions.includes(nameOf(call)) && !isNodeList(call)) ? [] : nameOf(call),
+        ),
+    })),
+  );
+
+function returnsNodeList(code: Code, name: string, hops = depth - 1): boolean {
+  if (hops < 0 || !code.mayReach(name, /\blist\b|\bnodes\b/, hops)) return false;
+  return code
+    .gatherAt(splitName(name).module, returnedCallsIn)
+    .flatMap((each) => (each.name === name ? each.calls : []))
+    .some((called) => nodeListFunctions.includes(called) || returnsNodeList(code, called, hops - 1));
+}
+
+/** The call that lists the connected nodes for a value: `Node.list/0`, or a function of another file that returns its result. */
+export function nodeListReadFor(code: Code, file: FileFacts, value: Expr): Call | undefined {
+  const calls = eagerCallsOf(file, value);
+  return calls.find(isNodeList) ?? calls.find((call) => definitionsOf(file, call).length === 0 && returnsNodeList(code, nameOf(call)));
+}

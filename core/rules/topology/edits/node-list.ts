@@ -1,0 +1,65 @@
+/** Suggestions for a child that is given the connected nodes before there are any. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, keywordValue } from '../../../elixir/ir';
+import { mnesiaCache } from '../../../libraries/pow';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { freshName } from '../../../lint/edits/names';
+import { configuredNodes } from '../../../lint/edits/settings';
+import type { Suggestion } from '../../../lint/rule';
+import { isBefore, type ProjectFacts } from '../../../project/project';
+import { contains } from '../../../text/positions';
+
+/** The value of the option in which the child accepts a function that lists the nodes. */
+export function lazyOptionOf(child: string, spec: Expr): Expr | undefined {
+  return child === mnesiaCache.child && spec.kind === 'tuple' ? keywordValue(spec.items[1], mnesiaCache.option) : undefined;
+}
+
+const caveat = '(discovery must connect during its own start)';
+
+/** For a child that is listed after discovery. */
+export function readAtStartSuggestions(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  child: string,
+  spec: Expr,
+  read: Call,
+): readonly Suggestion[] {
+  const title = `Read the nodes when this child starts ${caveat}`;
+  if (lazyOptionOf(child, spec) === read && read.args.length === 0 && !isBefore(project, mnesiaCache.package, mnesiaCache.takesMfaSince)) {
+    const written = textOf(file, read.callee);
+    const module = read.local ? read.module : written.slice(0, written.lastIndexOf('.'));
+    return suggest(title, replaceCode(file, read.range, `{${module}, :${read.name}, []}`));
+  }
+  const usesOuterVariable = [...descendants(spec)].some((e) => {
+    const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
+    return binding !== undefined && !contains(spec.range, binding.at.range);
+  });
+  if (usesOuterVariable || parentOf(file, spec)?.kind !== 'list' || !functionClauseOf(file, read)) return [];
+  const last = child.slice(child.lastIndexOf('.') + 1);
+  const name = freshName(file, spec, `start_${last.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase()}`);
+  const start = elixir`
+    @doc false
+    def ${name} do
+      child = ${codeOf(file, spec.range)}
+      Supervisor.start_link([child], strategy: :one_for_one)
+    end`;
+  const deferred = `%{id: :${name}, start: {__MODULE__, :${name}, []}, type: :supervisor}`;
+  return suggest(title, replaceCode(file, spec.range, deferred), addFunction(file, spec, start));
+}
+
+export function configuredPeersSuggestions(file: FileFacts, project: ProjectFacts | undefined, read: Expr): readonly Suggestion[] {
+  const nodes = configuredNodes(file, project, 'nodes');
+  const omitsSelf = read.kind !== 'call' || (read.args.length === 0 && /^(?:Node|:erlang)$/.test(read.module ?? ''));
+  const code = omitsSelf ? `List.delete(${nodes}, node())` : nodes;
+  return suggest('Use a configured node list (set it in config/runtime.exs)', replaceCode(file, read.range, code));
+}
+
+/** Configuration cannot read the application environment that it is building. */
+export const nodesFromVariableSuggestions = (file: FileFacts, read: Call): readonly Suggestion[] =>
+  suggest(
+    'Read the other nodes from the environment (set `CLUSTER_NODES`)',
+    replaceCode(file, read.range, 'Enum.map(String.split(System.fetch_env!("CLUSTER_NODES"), ","), &String.to_atom/1)'),
+  );

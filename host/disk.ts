@@ -1,0 +1,133 @@
+/** The disk of this machine. */
+
+import { closeSync, constants, type Dirent, fstatSync, openSync, readdirSync, readSync, realpathSync, type Stats, statSync } from 'node:fs';
+import { decodeText, type Encoding, encodeText } from '../core/text/encoding';
+import {
+  type Entry,
+  type FileSystem,
+  type Followed,
+  type Missing,
+  maxFileSize,
+  type NotText,
+  type Source,
+  type SourceText,
+  type Unreadable,
+} from '../core/workspace/files';
+
+/** It answers at once. */
+export interface Disk extends FileSystem {
+  list(directory: string): readonly Entry[] | Unreadable | Missing;
+  read(file: string): Source;
+  stat(place: string): Followed | undefined;
+}
+
+export const disk: Disk = {
+  // As git has it by default.
+  ignoresCase: process.platform === 'win32' || process.platform === 'darwin',
+  list(directory) {
+    try {
+      return readdirSync(directory, { withFileTypes: true }).map((entry) => ({
+        name: entry.name,
+        kind: entry.isSymbolicLink() ? 'link' : kindOf(entry),
+      }));
+    } catch (error) {
+      return failed(error);
+    }
+  },
+  read(file) {
+    const bytes = readRegularFile(file);
+    return 'kind' in bytes ? bytes : decode(bytes);
+  },
+  stat(place) {
+    try {
+      const found = statSync(place, { throwIfNoEntry: false });
+      return found && { kind: kindOf(found), real: slashed(realpathSync(place)) };
+    } catch {
+      return undefined;
+    }
+  },
+};
+
+/** A path of this system as a place. */
+export function slashed(path: string): string {
+  return process.platform === 'win32' ? path.replaceAll('\\', '/') : path;
+}
+
+const kindOf = (found: Dirent | Stats): Followed['kind'] => (found.isFile() ? 'file' : found.isDirectory() ? 'directory' : 'other');
+
+/** Bytes → text, or why they are none. */
+export function decode(bytes: Buffer): SourceText | NotText {
+  if (bytes.length > maxFileSize) return tooLarge(bytes.length);
+  const decoded = decodeText(bytes);
+  return 'text' in decoded ? { kind: 'text', ...decoded } : { kind: 'not text', ...decoded };
+}
+
+/** The bytes of a source as they stand on the disk. */
+export function bytesOf(text: string, encoding?: Encoding): Buffer {
+  return Buffer.from(encodeText(text, encoding));
+}
+
+function tooLarge(size: number, limit = maxFileSize): NotText {
+  return { kind: 'not text', reason: `larger than ${limit / 1024 / 1024} MiB (${size} bytes)` };
+}
+
+/**
+ * The bytes of a file as they are at one moment, at most `limit` of them. Only of a regular one: a project can hold links to devices, which have no
+ * end, and pipes, which may never begin.
+ */
+export function readRegularFile(file: string, limit = maxFileSize): Buffer | NotText | Unreadable | Missing {
+  try {
+    // Without the flag, which is undefined on Windows, opening a pipe waits for somebody to write to it.
+    const descriptor = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
+    try {
+      return readOpen(descriptor, limit);
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch (error) {
+    return failed(error);
+  }
+}
+
+function readOpen(descriptor: number, limit: number): Buffer | NotText | Unreadable {
+  let stat = fstatSync(descriptor);
+  if (!stat.isFile()) return { kind: 'unreadable', reason: stat.isDirectory() ? 'is a directory' : 'not a regular file' };
+  for (let attempt = 0; attempt < 3; attempt++) {
+    if (stat.size > limit) return tooLarge(stat.size, limit);
+    const bytes = Buffer.allocUnsafe(stat.size);
+    let length = 0;
+    while (length < bytes.length) {
+      const count = readSync(descriptor, bytes, length, bytes.length - length, length);
+      if (count === 0) break;
+      length += count;
+    }
+    const after = fstatSync(descriptor);
+    if (length === stat.size && length === after.size && stat.mtimeMs === after.mtimeMs) return bytes;
+    stat = after;
+  }
+  return { kind: 'unreadable', reason: 'is being written to' };
+}
+
+function failed(error: unknown): Unreadable | Missing {
+  return { kind: codeOf(error) === 'ENOENT' ? 'missing' : 'unreadable', reason: reasonOf(error) };
+}
+
+function codeOf(error: unknown): string | undefined {
+  return error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  ENOENT: 'does not exist',
+  EACCES: 'permission denied',
+  EPERM: 'permission denied',
+  EISDIR: 'is a directory',
+  ENOTDIR: 'a part of the path is not a directory',
+  ELOOP: 'symbolic links form a cycle',
+  EROFS: 'the file system is read-only',
+  ENOSPC: 'no space left',
+};
+
+/** Why a file or a directory cannot be read or written, in the words of the operating system's errors. */
+export function reasonOf(error: unknown): string {
+  return reasons[codeOf(error) ?? ''] ?? (error instanceof Error ? error.message : String(error));
+}

@@ -1,0 +1,170 @@
+/** Keeps the client's diagnostics those of the newest texts: pulled by the clients that can, else published. */
+import type { DocumentDiagnosticParams, DocumentDiagnosticReport } from 'vscode-languageserver';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { Support } from '../protocol/client-capabilities';
+import { guard } from '../protocol/logged-failures';
+import type { Settings } from '../protocol/settings';
+import { createReports } from './result-ids';
+import { createWorkspaceDiagnostics, type WorkspaceDiagnostics, type WorkspaceOptions } from './workspace';
+
+/** Milliseconds without a change after which a document is published: a burst of changes is linted once. */
+const pause = 100;
+
+/** Milliseconds without a change after which the other files are linted again. */
+const longPause = 500;
+
+export interface Diagnostics {
+  pull(params: DocumentDiagnosticParams): Promise<DocumentDiagnosticReport>;
+  readonly workspace: WorkspaceDiagnostics;
+  opened(document: TextDocument): void;
+  changed(document: TextDocument): void;
+  saved(document: TextDocument): void;
+  closed(document: TextDocument): void;
+  /** Something beside the documents has changed that findings depend on. */
+  refresh(): void;
+  /** Ends what waits. */
+  stop(): void;
+}
+
+export interface DiagnosticsOptions extends WorkspaceOptions {
+  readonly support: Support;
+  settingsOf(uri: string): Promise<Settings>;
+  changesSummary(uri: string, before: string, after: string): Promise<boolean>;
+}
+
+export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
+  const { connection, support, documents, diagnose, settingsOf, workspaceFiles, changesSummary } = options;
+  const reports = createReports();
+  const workspace = createWorkspaceDiagnostics(options, reports);
+  /** Versions as opened or saved. */
+  const clean = new Map<string, number>();
+  const timers = new Map<string, ReturnType<typeof setTimeout>>();
+  let refreshing: ReturnType<typeof setTimeout> | undefined;
+
+  let typing: ReturnType<typeof setTimeout> | undefined;
+  const edited = new Set<TextDocument>();
+  /** The text of a document with which the files that are not open were linted last. */
+  const scanned = new WeakMap<TextDocument, string>();
+
+  const isDirty = (document: TextDocument): boolean => clean.get(document.uri) !== document.version;
+
+  function schedule(uri: string, delay: number): void {
+    clearTimeout(timers.get(uri));
+    timers.set(
+      uri,
+      setTimeout(() => {
+        timers.delete(uri);
+        guard(connection, `Publishing the diagnostics of ${uri}`, publish(uri));
+      }, delay),
+    );
+  }
+
+  async function publish(uri: string): Promise<void> {
+    const { run } = await settingsOf(uri);
+    const document = documents.get(uri);
+    if (!document || (run === 'onSave' && isDirty(document))) return;
+    let version = document.version;
+    const diagnostics = await diagnose(uri, () => {
+      version = document.version;
+      return document.getText();
+    });
+    // A change that came meanwhile has scheduled the next one.
+    if (documents.get(uri)?.version === version) await connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
+  }
+
+  /** The document that was opened or changed last: somebody looks at it. */
+  let current: string | undefined;
+  const turns: { readonly uri: string; start(): void }[] = [];
+
+  /** Resolves when a document may be linted: after the messages that have come meanwhile, and after the document that somebody looks at. */
+  function turnOf(uri: string): Promise<void> {
+    return new Promise((start) => {
+      if (turns.push({ uri, start }) === 1) setTimeout(nextTurn);
+    });
+  }
+
+  function nextTurn(): void {
+    const first = Math.max(
+      0,
+      turns.findIndex(({ uri }) => uri === current),
+    );
+    for (const { start } of turns.splice(first, 1)) start();
+    if (turns.length > 0) setTimeout(nextTurn);
+  }
+
+  async function pull({ textDocument: { uri }, previousResultId }: DocumentDiagnosticParams): Promise<DocumentDiagnosticReport> {
+    await turnOf(uri);
+    const { run } = await settingsOf(uri);
+    const document = documents.get(uri);
+    const last = run === 'onSave' && document && isDirty(document) ? reports.last(uri, previousResultId) : undefined;
+    if (last) return last;
+    const diagnostics = document ? await diagnose(uri, () => document.getText()) : [];
+    return reports.of(uri, diagnostics, previousResultId);
+  }
+
+  function lintOpenDocuments(except?: TextDocument): void {
+    if (!support.pull) for (const { uri } of documents.all().filter((other) => other !== except)) schedule(uri, 0);
+    else if (support.refresh) guard(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
+  }
+
+  /** An edit reaches all open documents. It reaches the many other files only if it changes the summary. */
+  async function spread(document: TextDocument): Promise<void> {
+    const [uri, text] = [document.uri, document.getText()];
+    if ((await settingsOf(uri)).run === 'onSave') return;
+    if ((await workspaceFiles.scope()) !== 'off' && (await changesSummary(uri, scanned.get(document) ?? '', text))) touchWorkspace();
+    if (documents.keys().length > 1) lintOpenDocuments(document);
+  }
+
+  function touchWorkspace(): void {
+    for (const document of documents.all()) scanned.set(document, document.getText());
+    workspace.touched();
+  }
+
+  function pausedTyping(): void {
+    for (const document of edited) guard(connection, `Following an edit of ${document.uri}`, spread(document));
+    edited.clear();
+  }
+
+  return {
+    pull,
+    workspace,
+    opened(document) {
+      scanned.set(document, document.getText());
+      clean.set(document.uri, document.version);
+    },
+    changed(document) {
+      current = document.uri;
+      if (!support.pull) schedule(document.uri, isDirty(document) ? pause : 0);
+      if (!isDirty(document)) return;
+      edited.add(document);
+      clearTimeout(typing);
+      typing = setTimeout(pausedTyping, longPause);
+    },
+    saved(document) {
+      clean.set(document.uri, document.version);
+    },
+    closed({ uri }) {
+      clean.delete(uri);
+      reports.forget(uri);
+      touchWorkspace();
+      if (support.pull) return;
+      clearTimeout(timers.get(uri));
+      timers.delete(uri);
+      guard(connection, `Clearing the diagnostics of ${uri}`, connection.sendDiagnostics({ uri, diagnostics: [] }));
+    },
+    refresh() {
+      clearTimeout(refreshing);
+      // Many files change at once when a branch is checked out.
+      refreshing = setTimeout(() => {
+        touchWorkspace();
+        lintOpenDocuments();
+      }, pause);
+    },
+    stop() {
+      clearTimeout(typing);
+      clearTimeout(refreshing);
+      for (const timer of timers.values()) clearTimeout(timer);
+      workspace.stop();
+    },
+  };
+}

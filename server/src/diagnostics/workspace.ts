@@ -1,0 +1,224 @@
+/** Diagnostics of files that are not open, for clients that pull those of the whole workspace. */
+import {
+  type CancellationToken,
+  CancellationTokenSource,
+  type Connection,
+  type Diagnostic,
+  type ResultProgressReporter,
+  type TextDocuments,
+  type WorkDoneProgressReporter,
+  type WorkspaceDiagnosticParams,
+  type WorkspaceDiagnosticReport,
+  type WorkspaceDiagnosticReportPartialResult,
+  type WorkspaceDocumentDiagnosticReport,
+} from 'vscode-languageserver';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { URI } from 'vscode-uri';
+import { textOf } from '../../../core/workspace/files';
+import type { WorkspaceSummary } from '../../../core/workspace/protocol';
+import type { Files } from '../files/open-files';
+import type { FoundFiles, WorkspaceFiles } from '../files/workspace-files';
+import { guard } from '../protocol/logged-failures';
+import { placeOf } from '../protocol/uris';
+import type { Reports } from './result-ids';
+
+/** Reports of the workspace that are sent at once. */
+const batch = 20;
+
+/** Milliseconds after which the user is told that the workspace is being linted. */
+const unnoticed = 500;
+
+/** Milliseconds after which linting the workspace ends, until something changes. */
+const longest = 60_000;
+
+/** Milliseconds after which messages such as a cancellation get in between two files. */
+const turn = 20;
+
+export interface WorkspaceDiagnostics {
+  pull(
+    params: WorkspaceDiagnosticParams,
+    token: CancellationToken,
+    progress: ResultProgressReporter<WorkspaceDiagnosticReportPartialResult> | undefined,
+  ): Promise<WorkspaceDiagnosticReport>;
+  /** Lints the files again, with the next pull. */
+  next(token: CancellationToken): Promise<WorkspaceSummary>;
+  /** Something has changed that findings depend on. */
+  touched(): void;
+  /** Ends what waits. */
+  stop(): void;
+}
+
+export interface WorkspaceOptions {
+  readonly connection: Connection;
+  readonly documents: TextDocuments<TextDocument>;
+  readonly files: Files;
+  /** The diagnostics of a text at a place; `complete`: its project is waited for. */
+  diagnose(uri: string, text: () => string, complete?: boolean): Promise<readonly Diagnostic[]>;
+  readonly workspaceFiles: WorkspaceFiles;
+}
+
+/** One way through the files of the workspace. */
+interface Scan {
+  readonly token: CancellationToken;
+  /** Resolves when the token is cancelled. */
+  readonly cancelled: Promise<undefined>;
+  files: number;
+  findings: number;
+  ended: WorkspaceSummary['ended'];
+  over?: boolean;
+  progress?: WorkDoneProgressReporter;
+}
+
+export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: Reports): WorkspaceDiagnostics {
+  const { connection, documents, files, diagnose, workspaceFiles } = options;
+  /** Counts what has changed: which state was linted last, and at which one the user wanted no more. */
+  let generation = 0;
+  let scanned = -1;
+  let givenUp = -1;
+  const waiting = new Set<() => void>();
+  const asked = new Set<{ readonly since: number; answer(summary: WorkspaceSummary): void }>();
+  let stopped = false;
+
+  function touched(): void {
+    generation++;
+    for (const resume of waiting) resume();
+    waiting.clear();
+  }
+
+  async function* workspaceReports(
+    scan: Scan,
+    { uris, complete }: FoundFiles,
+    previous: ReadonlyMap<string, string>,
+  ): AsyncGenerator<WorkspaceDocumentDiagnosticReport> {
+    const seen = new Set<string>();
+    const end = performance.now() + longest;
+    let breath = performance.now();
+    // What an edit has mended goes away first.
+    for (const uri of new Set([...uris.filter(reports.hasFindings), ...uris])) {
+      if (scan.token.isCancellationRequested) return;
+      if (performance.now() > end) {
+        scan.ended = 'time';
+        connection.console.warn(
+          `Stopped linting the workspace after ${longest / 1000} s: ${scan.files} of ${uris.length} files were linted.`,
+        );
+        return;
+      }
+      const file = placeOf(URI.parse(uri));
+      const document = files.document(file);
+      const name = document?.uri ?? uri;
+      seen.add(name);
+      const text = await textOf(files, file);
+      const linting = text === undefined ? [] : diagnose(name, () => document?.getText() ?? text, true);
+      // Reading a large project for the first time takes longer than anybody has to wait who gave up.
+      const diagnostics = await Promise.race([linting, scan.cancelled]);
+      if (diagnostics === undefined) return;
+      scan.files++;
+      scan.findings += diagnostics.length;
+      yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
+      if (performance.now() - breath > turn) {
+        scan.progress?.report(Math.round((100 * scan.files) / uris.length), `${scan.files} of ${uris.length} files`);
+        await new Promise((resume) => setTimeout(resume));
+        breath = performance.now();
+      }
+    }
+    if (scan.token.isCancellationRequested) return;
+    for (const uri of previous.keys()) {
+      if (!seen.has(uri) && !documents.get(uri)) yield { ...reports.of(uri, [], previous.get(uri)), uri, version: null };
+    }
+    scan.ended = complete ? 'complete' : 'maxFiles';
+  }
+
+  async function scanWorkspace(
+    previous: ReadonlyMap<string, string>,
+    token: CancellationToken,
+    report: (report: WorkspaceDocumentDiagnosticReport) => void,
+  ): Promise<void> {
+    const started = generation;
+    const cancellation = new CancellationTokenSource();
+    const scan: Scan = {
+      token: cancellation.token,
+      cancelled: new Promise((resolve) => cancellation.token.onCancellationRequested(() => resolve(undefined))),
+      files: 0,
+      findings: 0,
+      ended: 'cancelled',
+    };
+    const cancelling = token.onCancellationRequested(() => cancellation.cancel());
+    if (token.isCancellationRequested) cancellation.cancel();
+    const tell = () =>
+      guard(
+        connection,
+        'Showing the progress',
+        show(scan, () => cancellation.cancel()),
+      );
+    const showing = asked.size > 0 ? undefined : setTimeout(() => void tell(), unnoticed);
+    try {
+      if (!showing) await tell();
+      const files = await workspaceFiles.find(() => scan.token.isCancellationRequested);
+      for await (const item of workspaceReports(scan, files, previous)) report(item);
+    } finally {
+      clearTimeout(showing);
+      cancelling.dispose();
+      scan.over = true;
+      scan.progress?.done();
+    }
+    // The client may cancel to ask again at once; the user cancels to have it end.
+    if (token.isCancellationRequested) return;
+    scanned = started;
+    if (scan.ended === 'cancelled') givenUp = started;
+    const { files, findings, ended } = scan;
+    for (const question of asked) {
+      if (question.since > started) continue;
+      asked.delete(question);
+      question.answer({ files, findings, ended });
+    }
+  }
+
+  /** Tells the user of a scan, who can cancel it. */
+  async function show(scan: Scan, cancel: () => void): Promise<void> {
+    const progress = await connection.window.createWorkDoneProgress();
+    if (scan.over) return;
+    progress.begin('Netsplit: linting the workspace', 0, undefined, true);
+    progress.token.onCancellationRequested(cancel);
+    scan.progress = progress;
+  }
+
+  return {
+    touched,
+    async pull({ previousResultIds }, token, progress) {
+      // A client asks again as soon as it has its answer: the answer waits until there is something new.
+      // A token that was cancelled before it came here tells nobody any more.
+      // A client that has nothing yet is not kept waiting, unless the user wanted no more.
+      const isKnown = scanned === generation && (previousResultIds.length > 0 || givenUp === generation);
+      if (isKnown && !token.isCancellationRequested) {
+        await new Promise<void>((resume) => {
+          waiting.add(resume);
+          token.onCancellationRequested(() => resume());
+        });
+      }
+      if (stopped) return { items: [] };
+      const items: WorkspaceDocumentDiagnosticReport[] = [];
+      const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
+      await scanWorkspace(previous, token, (report) => {
+        items.push(report);
+        if (progress && items.length >= batch) progress.report({ items: items.splice(0) });
+      });
+      return { items };
+    },
+    next(token) {
+      touched();
+      return new Promise((answer) => {
+        const question = { since: generation, answer };
+        asked.add(question);
+        token.onCancellationRequested(() => {
+          asked.delete(question);
+          answer({ files: 0, findings: 0, ended: 'cancelled' });
+        });
+      });
+    },
+    stop() {
+      stopped = true;
+      for (const resume of waiting) resume();
+      for (const { answer } of asked) answer({ files: 0, findings: 0, ended: 'cancelled' });
+    },
+  };
+}

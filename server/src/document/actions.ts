@@ -1,0 +1,217 @@
+/** What can be done about findings: fixes, comments that turn rules off, explanations. Edits of texts; nothing of LSP. */
+
+import { groupBy } from '../../../core/elixir/facts';
+import type { LintFinding } from '../../../core/lint/linter';
+import type { Offer, OfferedEdit } from '../../../core/lint/suggestion';
+import { type Directive, parseDirectives } from '../../../core/lint/suppression';
+import { elixirCells, isNotebook } from '../../../core/text/livebook';
+import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../../core/text/positions';
+import { compatible, fixAll, safetyOf } from '../../../core/workspace/fixing';
+import type { Linted } from '../../../core/workspace/linting';
+import type { ReproduceArguments } from '../../../core/workspace/protocol';
+import { presetOf } from '../../../design/simulate/rule-presets';
+import { draftDrillFile } from '../lab-files/drill-draft';
+import { draftRaceFile } from '../lab-files/race-draft';
+import { uriOf } from '../protocol/uris';
+import type { LintText } from './linting';
+
+export interface Action {
+  readonly title: string;
+  readonly kind: 'fix' | 'fixAll';
+  /** The findings that it is for. */
+  readonly findings: readonly LintFinding[];
+  /** The one to take without asking. */
+  readonly preferred?: boolean;
+  readonly edits?: readonly OfferedEdit[];
+  /** An edit of a file that may be outside of the project, or not there yet: then it has no text. */
+  readonly elsewhere?: { readonly file: string; readonly text: string | undefined; readonly edits: readonly TextEdit[] };
+  /** What the client does instead of an edit. */
+  readonly command?: ActionCommand;
+}
+
+/** Something that the client shows: a rule's page, a scenario, or a new race file or drill file. */
+export type ActionCommand =
+  | { readonly name: 'explain'; readonly rule: string }
+  | { readonly name: 'simulate'; readonly preset: string }
+  | { readonly name: 'reproduce'; readonly file: ReproduceArguments }
+  | { readonly name: 'drill'; readonly file: ReproduceArguments };
+
+/** What the menu is made of besides the findings. */
+export interface Available {
+  readonly commands: ReadonlySet<ActionCommand['name']>;
+  readonly offers: ReadonlyMap<LintFinding, readonly Offer[]>;
+  /** Declares a cluster, where one of the findings is lowered for want of one. */
+  readonly declaration: Action | undefined;
+}
+
+/** Everything that can be done about these findings, with the commands that the client has: edits first, and turning a rule off last. */
+export function quickActions(
+  linted: Linted,
+  lintText: LintText,
+  findings: readonly LintFinding[],
+  { commands, offers, declaration }: Available,
+): readonly Action[] {
+  const byRule = [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()];
+  const byLine = [...new Map(findings.map((finding) => [`${finding.rule.id} ${lineOf(linted, finding)}`, finding])).values()];
+  return [
+    ...findings.flatMap(fixOf),
+    ...findings.flatMap((finding) => (offers.get(finding) ?? []).map((offer): Action => ({ ...offer, kind: 'fix', findings: [finding] }))),
+    ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
+    ...(declaration ? [declaration] : []),
+    ...(commands.has('reproduce') ? reproductions(linted, findings, 'reproduce') : []),
+    ...(commands.has('drill') ? reproductions(linted, findings, 'drill') : []),
+    ...(commands.has('explain') ? byRule.map(explanation) : []),
+    ...(commands.has('simulate') ? simulations(byRule) : []),
+    ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
+    ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
+  ];
+}
+
+function explanation(finding: LintFinding): Action {
+  const { id } = finding.rule;
+  return { title: `Explain ${id}`, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id } };
+}
+
+const labActions = {
+  reproduce: { title: 'Reproduce this race', draftOf: draftRaceFile },
+  drill: { title: 'Run this on real nodes', draftOf: draftDrillFile },
+};
+
+/** Findings that give the same race or drill share the action. Several actions name their rules. */
+function reproductions(linted: Linted, findings: readonly LintFinding[], name: keyof typeof labActions): readonly Action[] {
+  const { root, file } = linted.settings;
+  if (root === undefined || isNotebook(file)) return [];
+  const { title, draftOf } = labActions[name];
+  const drafts = findings.flatMap((finding) => {
+    const draft = draftOf(linted.facts(), finding, linted.project?.code);
+    return draft ? [{ finding, draft }] : [];
+  });
+  // The first line of a file names the rule.
+  const groups = groupBy(drafts, ({ draft }) => (name === 'drill' ? draft.text.slice(draft.text.indexOf('\n')) : draft.name));
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(
+      ({ finding, draft }): Action => ({
+        title: name === 'drill' && groups.size > 1 ? `${title}: ${finding.rule.id}` : title,
+        kind: 'fix',
+        findings: group.map(({ finding }) => finding),
+        command: { name, file: { ...draft, uri: uriOf(file).toString() } },
+      }),
+    ),
+  );
+}
+
+/** A scenario for each of the rules that has one; rules that share one share the action. */
+function simulations(findings: readonly LintFinding[]): readonly Action[] {
+  const byPreset = new Map<string, LintFinding[]>();
+  for (const finding of findings) {
+    const preset = presetOf(finding.rule.id);
+    if (preset !== undefined) byPreset.set(preset, [...(byPreset.get(preset) ?? []), finding]);
+  }
+  const title = 'Show what happens in a partition';
+  return [...byPreset].map(([preset, of]) => ({
+    title: byPreset.size === 1 ? title : `${title}: ${of[0]?.rule.id}`,
+    kind: 'fix',
+    findings: of,
+    command: { name: 'simulate', preset },
+  }));
+}
+
+function fixOf(finding: LintFinding): readonly Action[] {
+  const title = fixTitle(finding);
+  if (!finding.fix || title === undefined) return [];
+  return [{ title, kind: 'fix', findings: [finding], preferred: safetyOf(finding) === 'safe', edits: finding.fix.edits }];
+}
+
+/** What the fix of a finding is called in a menu. */
+export function fixTitle(finding: LintFinding): string | undefined {
+  return finding.fix && marked(finding.fix.title, [finding]);
+}
+
+/** Says of an unsafe fix that somebody has to look at what it did. */
+function marked(title: string, fixed: readonly LintFinding[]): string {
+  return fixed.every((finding) => safetyOf(finding) === 'safe') ? title : `${title} (review)`;
+}
+
+function fixAllOfRule({ result }: Linted, { rule }: LintFinding): readonly Action[] {
+  const { fixed, edits } = compatible(result.findings.filter((finding) => finding.rule === rule));
+  if (fixed.length < 2) return [];
+  const title = `Fix all ${fixed.length} ${rule.id} findings in this file`;
+  return [{ title: marked(title, fixed), kind: 'fix', findings: fixed, edits }];
+}
+
+/** All safe fixes of the file, also those that only others make possible. */
+export async function fixAllSafe(linted: Linted, lintText: LintText): Promise<Action | undefined> {
+  const { file } = linted.settings;
+  const isWanted = (finding: LintFinding): boolean => safetyOf(finding) === 'safe';
+  const { fixes } = await fixAll(new Map([[file, linted]]), {
+    isWanted,
+    isBroken: (_, text) => lintText(text).facts().broken,
+    relint: async (changed) => new Map([...changed].map(([each, text]) => [each, lintText(text)])),
+  });
+  const fixed = fixes.get(file);
+  if (!fixed) return undefined;
+  const { fixed: findings } = compatible(linted.result.findings.filter(isWanted));
+  return { title: 'Netsplit: Apply all safe fixes', kind: 'fixAll', findings, edits: fixed.edits };
+}
+
+function lineOf({ text }: Linted, finding: LintFinding): number {
+  return lineAt(lineStarts(text), finding.range.start);
+}
+
+function disableForLine(linted: Linted, lintText: LintText, finding: LintFinding): readonly Action[] {
+  const { text } = linted;
+  const { id } = finding.rule;
+  const starts = lineStarts(text);
+  const line = lineAt(starts, finding.range.start);
+  const start = starts[line] ?? 0;
+  const end = endOfLine(text, start);
+  const existing = parseDirectives(linted.facts()).find(
+    (directive) => !isForFile(directive, text) && directive.rules.length > 0 && directive.covers(finding.range.start),
+  );
+  const indentation = indentationAt(text, end);
+  const above = `${indentation}# netsplit:disable-for-next-line ${id}${lineEnding(text)}`;
+  const candidates = [
+    ...(existing ? [extend(existing, id)] : []),
+    insertion(start, above),
+    // A line above may be within a string.
+    insertion(end, ` # netsplit:disable-for-this-line ${id}`),
+  ];
+  const edit = candidates.find((candidate) => suppresses(candidate, linted, lintText, finding));
+  return edit ? [{ title: `Disable ${id} for this line`, kind: 'fix', findings: [finding], edits: [edit] }] : [];
+}
+
+/** At the top, but below what must stand there: a shebang, and what a Dockerfile tells its parser. In a notebook, in the first cell. */
+function disableForFile(linted: Linted, lintText: LintText, finding: LintFinding): readonly Action[] {
+  const { text } = linted;
+  const { id } = finding.rule;
+  const existing = parseDirectives(linted.facts()).find((directive) => isForFile(directive, text) && directive.rules.length > 0);
+  const head = /^\uFEFF?(?:#(?:!|[ \t]*(?:syntax|escape|check)[ \t]*=).*(?:\r\n|\n|\r|$))*/.exec(text)?.[0] ?? '';
+  const top = isNotebook(linted.settings.path) ? (elixirCells(text)[0]?.start ?? 0) : head.length;
+  const edit = existing ? extend(existing, id) : insertion(top, `# netsplit:disable-for-this-file ${id}${lineEnding(text)}`);
+  if (!suppresses(edit, linted, lintText, finding)) return [];
+  return [{ title: `Disable ${id} for this file`, kind: 'fix', findings: [finding], edits: [edit] }];
+}
+
+function isForFile(directive: Directive, text: string): boolean {
+  return text.slice(directive.range.start, directive.range.end).includes('netsplit:disable-for-this-file');
+}
+
+/** Names one more rule in a comment. */
+function extend(directive: Directive, id: string): TextEdit {
+  return insertion(directive.rules.at(-1)?.range.end ?? directive.range.end, `, ${id}`);
+}
+
+function insertion(at: number, newText: string): TextEdit {
+  return { range: { start: at, end: at }, newText };
+}
+
+function endOfLine(text: string, start: number): number {
+  const at = text.slice(start).search(/[\r\n]/);
+  return at < 0 ? text.length : start + at;
+}
+
+/** Tries it: whether the comment turns the finding off, and is not text of a string. */
+function suppresses(edit: TextEdit, linted: Linted, lintText: LintText, { rule }: LintFinding): boolean {
+  const count = ({ result }: Linted): number => result.suppressed.filter((finding) => finding.rule === rule).length;
+  return count(lintText(applyEdits(linted.text, [edit]))) > count(linted);
+}

@@ -1,0 +1,264 @@
+/** What is asked about one document: its diagnostics, what can be done about them, and what they mean. Each answer lints the newest text. */
+
+import {
+  type CodeAction,
+  type CodeActionContext,
+  CodeActionKind,
+  type CodeActionParams,
+  CodeActionTriggerKind,
+  type Diagnostic,
+  type Hover,
+  type HoverParams,
+  type TextDocuments,
+} from 'vscode-languageserver';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { URI } from 'vscode-uri';
+import { summaryChanges } from '../../../core/analysis/summaries/last-good-summary';
+import { groupBy } from '../../../core/elixir/facts';
+import type { Failure, LintFinding } from '../../../core/lint/linter';
+import type { Rule } from '../../../core/lint/rule';
+import type { Offer } from '../../../core/lint/suggestion';
+import { parseDirectives } from '../../../core/lint/suppression';
+import { isElixir as isElixirFile, kindOf } from '../../../core/project/manifests';
+import { lessonAt } from '../../../core/teach/teach';
+import { isNotebook } from '../../../core/text/livebook';
+import { textOf } from '../../../core/workspace/files';
+import type { Linted } from '../../../core/workspace/linting';
+import { placeIn } from '../../../core/workspace/places';
+import {
+  drillFindingCommand,
+  explainCommand,
+  type FileStatus,
+  type FixArguments,
+  fixCommand,
+  reproduceCommand,
+  simulateCommand,
+} from '../../../core/workspace/protocol';
+import { offeringAt, offersWith } from '../../../core/workspace/suggestions';
+import type { Workspace } from '../../../core/workspace/workspace';
+import { type Files, isTooLarge } from '../files/open-files';
+import type { Support } from '../protocol/client-capabilities';
+import { detailOf } from '../protocol/logged-failures';
+import { uriOf } from '../protocol/uris';
+import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
+import { declareCluster } from './declare-cluster';
+import { findingText, type Link, lessonText, ruleText } from './hover';
+import type { Linting } from './linting';
+import * as convert from './to-protocol';
+import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
+
+export interface Answers {
+  /** The diagnostics of the text that `text` returns once it is known what holds at the place; `complete`: the project is waited for. */
+  diagnose(uri: string, text: () => string, complete?: boolean): Promise<readonly Diagnostic[]>;
+  changesSummary(uri: string, before: string, after: string): Promise<boolean>;
+  codeActions(params: CodeActionParams): Promise<CodeAction[]>;
+  hover(params: HoverParams): Promise<Hover | null>;
+  status(uri: string): Promise<FileStatus>;
+}
+
+export interface AnswersOptions {
+  readonly rules: readonly Rule[];
+  readonly documents: TextDocuments<TextDocument>;
+  readonly files: Files;
+  readonly linting: Linting;
+  readonly workspace: Workspace;
+  readonly support: Support;
+  /** URI of the folder with the rules' pages. */
+  readonly pages: string | undefined;
+  log(message: string): void;
+}
+
+export function createAnswers({ rules, documents, files, linting, workspace, support, pages, log }: AnswersOptions): Answers {
+  const { linterAt, standingOf } = linting;
+  const { projects } = workspace;
+  /** By document: its version that was linted last, the milliseconds that this took, and the rules that did not finish. */
+  const measured = new Map<string, { readonly version: number; readonly took: number; readonly unfinished: readonly string[] }>();
+  documents.onDidClose(({ document }) => void measured.delete(document.uri));
+  /** Where a client finds the page of a rule: one that can shows it rendered. */
+  const pageOf = (id: string): string | undefined =>
+    support.options.commandLinks ? convert.commandUri(explainCommand, id) : pages && `${pages.replace(/\/$/, '')}/${id}.md`;
+
+  const known: Readonly<Record<string, ActionCommand['name']>> = {
+    [explainCommand]: 'explain',
+    [simulateCommand]: 'simulate',
+    [reproduceCommand]: 'reproduce',
+    [drillFindingCommand]: 'drill',
+  };
+  const commands = new Set((support.options.commands ?? []).flatMap((command) => known[command] ?? []));
+
+  function toDiagnostic(lines: convert.Lines, finding: LintFinding, uri: string, { settings: { root } }: Linted): Diagnostic {
+    const fileAt = (path: string) => {
+      const text = root && projects.textOf(root, path);
+      return root && text !== undefined ? { uri: uriOf(placeIn(root, path)).toString(), text } : undefined;
+    };
+    return convert.toDiagnostic(lines, finding, { support, uri, pageOf, fileAt });
+  }
+
+  async function openLinted(uri: string) {
+    const document = documents.get(uri);
+    if (!document || !isLinted(document)) return undefined;
+    const lintText = await linterAt(uri);
+    if (!lintText) return undefined;
+    const linted = lintText(document.getText());
+    return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
+  }
+
+  async function offersFor(findings: readonly LintFinding[], linted: Linted): Promise<ReadonlyMap<LintFinding, readonly Offer[]>> {
+    const failed = ({ rule, error }: Failure): void =>
+      log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
+    const offering = await offeringAt(linted.settings, workspace);
+    return new Map(findings.map((finding) => [finding, offersWith(offering, finding, linted, failed)]));
+  }
+
+  /** What an action changes, file by file; `own` is the document that it was asked for. */
+  async function editsOf({ edits = [], elsewhere }: Action, own: Omit<FileEdit, 'edits'>, root = ''): Promise<readonly FileEdit[]> {
+    const documentAt = (file: string) => ({
+      uri: files.document(file)?.uri ?? uriOf(file).toString(),
+      version: files.document(file)?.version ?? null,
+    });
+    const all: FileEdit[] = elsewhere ? [{ ...documentAt(elsewhere.file), text: elsewhere.text, edits: elsewhere.edits }] : [];
+    for (const [path, ofFile] of groupBy(edits, (edit) => edit.path)) {
+      const file = path && placeIn(root, path);
+      all.push({ ...(file ? { ...documentAt(file), text: await textOf(files, file) } : own), edits: ofFile });
+    }
+    return all;
+  }
+
+  return {
+    async diagnose(uri, text, complete) {
+      const document = documents.get(uri);
+      const lintText = document && !isLinted(document) ? undefined : await linterAt(uri, complete);
+      if (!lintText) return [];
+      const started = performance.now();
+      const linted = lintText(text());
+      // The same text again is quicker, as its facts are known.
+      if (document && measured.get(uri)?.version !== document.version) {
+        const unfinished = linted.result.failures.map(({ rule }) => rule.id);
+        measured.set(uri, { version: document.version, took: performance.now() - started, unfinished });
+      }
+      const lines = convert.linesOf(linted.text);
+      return linted.result.findings.map((finding) => toDiagnostic(lines, finding, uri, linted));
+    },
+
+    async changesSummary(uri, before, after) {
+      const standing = await standingOf(uri);
+      if (standing.notLinted === 'foreign') return false;
+      const { root, path, subject } = standing.settings;
+      if (root === undefined || subject !== 'elixir' || isTooLarge(before, path) || isTooLarge(after, path)) return false;
+      return summaryChanges(projects.sourceOf(root, path, before), projects.sourceOf(root, path, after));
+    },
+
+    async codeActions({ textDocument: { uri }, range, context }) {
+      const opened = support.codeActionLiterals ? await openLinted(uri) : undefined;
+      if (!opened) return [];
+      const { version, lintText, linted, lines } = opened;
+      const start = convert.toOffset(lines, range.start);
+      const end = convert.toOffset(lines, range.end);
+      const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
+      const findings = linted.result.findings.filter(
+        (finding) =>
+          touches(finding, start, end) && (asked.length === 0 || asked.some((diagnostic) => diagnostic.code === finding.rule.id)),
+      );
+      const fixAll = isWanted(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
+      const toFix = isWanted(context, CodeActionKind.QuickFix) ? findings : [];
+      const declaration = declareCluster(toFix, linted.settings, support.documentChanges && support.createsFiles);
+      const actions = [
+        ...quickActions(linted, lintText, toFix, { commands, offers: await offersFor(toFix, linted), declaration }),
+        ...(fixAll ? [fixAll] : []),
+      ];
+      const diagnosticOf = (finding: LintFinding): Diagnostic => {
+        const own = toDiagnostic(lines, finding, uri, linted);
+        return asked.find((diagnostic) => diagnostic.code === own.code && startsTogether(diagnostic, own)) ?? own;
+      };
+      return Promise.all(
+        actions.map(async (action) => {
+          const edits = await editsOf(action, { uri, version, text: linted.text }, linted.settings.root);
+          return convert.toCodeAction(action, toWorkspaceEdit(edits, uri, support), diagnosticOf);
+        }),
+      );
+    },
+
+    async hover({ textDocument: { uri }, position }) {
+      const opened = await openLinted(uri);
+      if (!opened) return null;
+      const { linted, lines } = opened;
+      const offset = convert.toOffset(lines, position);
+      const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
+      const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
+      const offers = await offersFor(findings, linted);
+      const fix = (finding: LintFinding): readonly Link[] => {
+        const link = (label: string, title: string): Link => {
+          const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
+          return {
+            text: `${label}: ${title}`,
+            href: support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined,
+          };
+        };
+        const title = fixTitle(finding);
+        const suggestions = (offers.get(finding) ?? []).map((offer) => link('Suggestion', offer.title));
+        return title === undefined ? suggestions : [link('Fix', title), ...suggestions];
+      };
+      const texts = new Map(
+        findings.map((finding) => [finding.rule.id, findingText(finding.rule, [...fix(finding), explain(finding.rule)])]),
+      );
+      const named = parseDirectives(linted.facts())
+        .flatMap((directive) => directive.rules)
+        .find((name) => touches(name, offset, offset));
+      const rule = rules.find((candidate) => candidate.id === named?.id);
+      if (rule) texts.set(rule.id, ruleText(rule, [explain(rule)]));
+      const range = findings[0]?.range ?? named?.range;
+      if (range && texts.size > 0) return convert.toHover(lines, range, [...texts.values()], support);
+      // A table below a finding would push its fix out of sight.
+      const lesson = lessonAt(linted.facts(), offset, linted.project);
+      return lesson ? convert.toHover(lines, lesson.range, [lessonText(lesson, pageOf)], support) : null;
+    },
+
+    async status(uri) {
+      const standing = await standingOf(uri);
+      if (standing.notLinted === 'foreign') return { notLinted: 'foreign' };
+      const { notLinted, editor, settings } = standing;
+      const { root, configuration, path } = settings;
+      const document = documents.get(uri);
+      const { version, took, unfinished = [] } = measured.get(uri) ?? {};
+      const why = notLinted ?? (document && isTooLarge(document.getText(), path) ? 'tooLarge' : undefined);
+      // With `onSave` a change waits for the next save.
+      const isPending = document && !why && (version === undefined || (version !== document.version && editor.run !== 'onSave'));
+      const problem = document && !why && !isPending && isLinted(document) ? linting.problemOf(settings, document.getText()) : undefined;
+      return {
+        ...(problem && { problem }),
+        ...(why && { notLinted: why }),
+        ...(configuration && { configuration: uriOf(configuration.file).toString(), configurationErrors: configuration.errors.length }),
+        ...(root && projects.isTooLarge(root) && { projectTooLarge: true }),
+        ...(took !== undefined && { took }),
+        ...(isPending && { pending: true as const }),
+        ...(unfinished.length > 0 && { unfinished }),
+      };
+    },
+  };
+}
+
+/** Whether a document is Elixir or a notebook: editors may be set up to send others as well. */
+export function isElixir(document: TextDocument): boolean {
+  const { path } = URI.parse(document.uri);
+  return document.languageId === 'elixir' || isElixirFile(path) || isNotebook(path);
+}
+
+/** Elixir, and what may be a manifest of a project. */
+function isLinted(document: TextDocument): boolean {
+  return isElixir(document) || kindOf(URI.parse(document.uri).path) !== undefined;
+}
+
+/** A caret at either end of a range touches it. */
+function touches({ range }: Pick<LintFinding, 'range'>, start: number, end: number): boolean {
+  return range.start <= end && start <= range.end;
+}
+
+function startsTogether(a: Diagnostic, b: Diagnostic): boolean {
+  return a.range.start.line === b.range.start.line && a.range.start.character === b.range.start.character;
+}
+
+/** Whether code actions of a kind are asked for; `source` asks for `source.fixAll.netsplit` too, which nobody wants with every move of the caret. */
+function isWanted({ only, triggerKind }: CodeActionContext, kind: string): boolean {
+  if (only) return only.some((wanted) => kind === wanted || kind.startsWith(`${wanted}.`));
+  return kind === CodeActionKind.QuickFix || triggerKind === CodeActionTriggerKind.Invoked;
+}

@@ -1,0 +1,50 @@
+/** Edits of one or more files as the Language Server Protocol has them, with tab stops where the client has snippet edits. */
+import type { CreateFile, SnippetTextEdit, TextDocumentEdit, TextEdit, WorkspaceEdit } from 'vscode-languageserver';
+import type { OfferedEdit } from '../../../core/lint/suggestion';
+import type { Support } from '../protocol/client-capabilities';
+import { linesOf, toRange } from './to-protocol';
+
+/** What an action changes in one file. */
+export interface FileEdit {
+  readonly uri: string;
+  /** Of the open document; null for a file that is not open. */
+  readonly version: number | null;
+  /** Undefined for a file that has to be created. */
+  readonly text: string | undefined;
+  readonly edits: readonly OfferedEdit[];
+}
+
+/** Only `active` gets snippet edits: the protocol allows them in one document. */
+export function toWorkspaceEdit(files: readonly FileEdit[], active: string, support: Support): WorkspaceEdit {
+  const plain = ({ text = '', edits }: FileEdit): TextEdit[] => {
+    const lines = linesOf(text);
+    return edits.map(({ range, newText }) => ({ range: toRange(lines, range), newText }));
+  };
+  if (!support.documentChanges) return { changes: Object.fromEntries(files.map((file) => [file.uri, plain(file)])) };
+  const documentChanges = files.flatMap((file): readonly (CreateFile | TextDocumentEdit)[] => {
+    const { uri, version, text } = file;
+    const edits = support.snippetEdits && uri === active ? withSnippets(file.edits, plain(file)) : plain(file);
+    const change = { textDocument: { uri, version }, edits };
+    return text === undefined ? [{ kind: 'create', uri }, change] : [change];
+  });
+  return { documentChanges };
+}
+
+/** Stops with the same text share a number, so they are edited together. */
+function withSnippets(offered: readonly OfferedEdit[], edits: readonly TextEdit[]): (TextEdit | SnippetTextEdit)[] {
+  const numbers = new Map<string, number>();
+  return edits.map((edit, index) => {
+    const stops = offered[index]?.tabStops;
+    if (!stops) return edit;
+    let [value, at] = ['', 0];
+    for (const { start, end } of stops) {
+      const text = edit.newText.slice(start, end);
+      numbers.set(text, numbers.get(text) ?? numbers.size + 1);
+      value += `${escaped(edit.newText.slice(at, start))}\${${numbers.get(text)}:${escaped(text)}}`;
+      at = end;
+    }
+    return { range: edit.range, snippet: { kind: 'snippet', value: value + escaped(edit.newText.slice(at)) } };
+  });
+}
+
+const escaped = (text: string): string => text.replace(/[$}\\]/g, '\\$&');

@@ -1,0 +1,70 @@
+/** Files as the user sees them: of an open document what the editor shows, else what is stored. */
+import type { Connection, TextDocuments } from 'vscode-languageserver';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { URI } from 'vscode-uri';
+import { isTooLongYaml } from '../../../core/project/platforms/yaml';
+import { type FileSystem, maxFileSize } from '../../../core/workspace/files';
+import { placeOf } from '../protocol/uris';
+import { clientFiles, noFiles } from './client-files';
+
+export interface Files extends FileSystem {
+  /** The open document at a place: editors spell one URI in several ways. */
+  document(place: string): TextDocument | undefined;
+}
+
+export interface FilesOptions {
+  readonly connection: Connection;
+  readonly documents: TextDocuments<TextDocument>;
+  /** Absent in a browser. */
+  readonly disk?: FileSystem;
+  /** The client answers for files. */
+  readonly hasClientFiles: boolean;
+}
+
+/** Milliseconds after which messages such as a cancellation get in between two files. */
+const turn = 20;
+
+export function createFiles({ connection, documents, disk, hasClientFiles }: FilesOptions): Files {
+  const client = hasClientFiles ? clientFiles(connection) : noFiles;
+  const hostOf = (place: string): FileSystem => {
+    if (place.startsWith('untitled:')) return noFiles;
+    return (place.includes('://') ? undefined : disk) ?? client;
+  };
+
+  const uris = new Map<string, string>();
+  documents.onDidOpen(({ document: { uri } }) => uris.set(placeOf(URI.parse(uri)), uri));
+  documents.onDidClose(({ document: { uri } }) => uris.delete(placeOf(URI.parse(uri))));
+  const document = (place: string): TextDocument | undefined => documents.get(uris.get(place) ?? '');
+
+  let last = Date.now();
+  const breath = async (): Promise<void> => {
+    if (Date.now() - last < turn) return;
+    await new Promise((resume) => setTimeout(resume));
+    last = Date.now();
+  };
+
+  return {
+    document,
+    ignoresCase: disk?.ignoresCase ?? false,
+    async list(directory) {
+      await breath();
+      return hostOf(directory).list(directory);
+    },
+    async read(file) {
+      // At once: the next change may come before the answer is looked at.
+      const text = document(file)?.getText();
+      if (text !== undefined) return isTooLarge(text) ? { kind: 'not text', reason: 'too large' } : { kind: 'text', text };
+      await breath();
+      return hostOf(file).read(file);
+    },
+    stat: (place) => hostOf(place).stat(place),
+  };
+}
+
+const encoder = new TextEncoder();
+
+/** Whether a text would be larger than `maxFileSize` as a file, or is YAML that takes too long to read. */
+export function isTooLarge(text: string, path = ''): boolean {
+  if (isTooLongYaml(path, text)) return true;
+  return text.length > maxFileSize || (text.length * 3 > maxFileSize && encoder.encode(text).byteLength > maxFileSize);
+}

@@ -1,0 +1,68 @@
+/** Which files of the workspace are linted although they are not open. */
+import type { TextDocuments } from 'vscode-languageserver';
+import type { TextDocument } from 'vscode-languageserver-textdocument';
+import { URI } from 'vscode-uri';
+import { folderOf } from '../../../core/workspace/places';
+import type { Workspace } from '../../../core/workspace/workspace';
+import type { Settings, SettingsSource } from '../protocol/settings';
+import { placeOf, uriOf } from '../protocol/uris';
+
+export interface FoundFiles {
+  readonly uris: readonly string[];
+  /** There are no more. */
+  readonly complete: boolean;
+}
+
+export interface WorkspaceFiles {
+  scope(): Promise<Settings['workspaceDiagnostics']>;
+  /** From now on every file counts, whatever the settings say. */
+  askForAll(): void;
+  /** The Elixir files and manifests of every folder, or of every project that has an open file. */
+  find(isCancelled: () => boolean): Promise<FoundFiles>;
+  /** The Elixir files and manifests below these folders, each once, as many as the settings allow. */
+  findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles>;
+}
+
+interface Options {
+  readonly documents: TextDocuments<TextDocument>;
+  readonly workspace: Workspace;
+  readonly settings: SettingsSource;
+  folders(): readonly string[];
+  log(message: string): void;
+}
+
+export function createWorkspaceFiles({ documents, workspace, settings, folders, log }: Options): WorkspaceFiles {
+  let everything = false;
+  const scope = async () => (everything ? 'all' : (await settings.of()).workspaceDiagnostics);
+
+  async function findBelow(roots: readonly string[], isCancelled: () => boolean): Promise<FoundFiles> {
+    const { maxFiles: limit } = await settings.of();
+    let all = true;
+    const found = new Set<string>();
+    for (const root of roots) {
+      const { files: below, complete } = await workspace.filesBelow(root, { limit: limit - found.size, isCancelled });
+      for (const { file } of below) found.add(uriOf(file).toString());
+      if (!complete) all = false;
+      if (!complete && !isCancelled()) log(`Background linting is limited to ${found.size} files (netsplit.maxFiles).`);
+    }
+    return { uris: [...found], complete: all };
+  }
+
+  return {
+    scope,
+    askForAll() {
+      everything = true;
+    },
+    findBelow,
+    async find(isCancelled) {
+      const wanted = await scope();
+      const roots = new Set(wanted === 'all' ? folders() : []);
+      for (const document of wanted === 'open' ? documents.all() : []) {
+        const file = placeOf(URI.parse(document.uri));
+        const root = await workspace.projects.rootOf(folderOf(file) ?? file);
+        if (root !== undefined) roots.add(root);
+      }
+      return findBelow([...roots], isCancelled);
+    },
+  };
+}

@@ -1,0 +1,213 @@
+/** *Run this on real nodes*: a drill file whose scenarios show a finding. What the code does not show is a `raise "TODO: …"`. */
+import type { Code } from '../../../core/analysis/summaries/project-code';
+import { definitionOf } from '../../../core/analysis/values/data-flow';
+import { callsIn, type FileFacts, type ModuleDef, textOf } from '../../../core/elixir/facts';
+import type { Expr } from '../../../core/elixir/ir';
+import type { LintFinding } from '../../../core/lint/linter';
+import { nameOfStart, registrationsIn } from '../../../core/project/usage/cluster-names';
+import { fileStemOf } from '../../../core/text/elixir';
+import type { Range } from '../../../core/text/positions';
+import type { LabFile } from '../../../core/workspace/protocol';
+import { leaderTestOf } from './leader-expression';
+import { headOf, isAlias, todo } from './placeholders';
+
+/** Where the finding is. There is no module in a configuration file. */
+interface Site {
+  readonly file: FileFacts;
+  readonly range: Range;
+  readonly code: Code | undefined;
+  readonly module: ModuleDef | undefined;
+  /** The module's name, or else words for what runs. */
+  readonly subject: string;
+}
+
+/** The name of a drill and its body. */
+interface Draft {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+/** Undefined where no drill can show the finding. */
+type Drafter = (site: Site) => Draft | undefined;
+
+/** The rules whose findings a drill can show. */
+export const drafters: Readonly<Record<string, Drafter>> = {
+  'bootstrap-by-sleep': ({ subject }) => ({ title: `${subject} forms one cluster`, lines: ['scenarios [:boot_together, :meet]'] }),
+  'clock-wall-lease': lease,
+  'election-by-node-order': (site) => election(site, 5, site.range),
+  'election-without-quorum': (site) => election(site, 5),
+  'global-conflict-message-unhandled': conflict,
+  'global-default-resolver-kills': twoHolders,
+  'global-name-already-started': (site) => named(site, 'starts on every node', [':boot']),
+  'global-singleton-no-takeover': (site) => named(site, 'runs again when its node is lost', [':kill', ':rolling']),
+  'horde-name-conflict-swallowed': conflict,
+  'horde-quorum-not-enforced': (site) => libraryQuorum(site, 3),
+  'horde-quorum-with-auto-members': (site) => libraryQuorum(site, 3),
+  'mnesia-no-partition-strategy': (site) => mnesia(site, 'is one database again after a cut', [':cut']),
+  'mnesia-schema-from-visible-nodes': (site) => mnesia(site, 'is one database after a boot', [':boot', ':boot_together']),
+  'quorum-forgets-self': strictQuorum,
+  'quorum-from-visible-nodes': (site) => election(site, 5),
+  // With an even number of nodes, both halves pass the check.
+  'quorum-half-is-not-majority': (site) => election(site, 4),
+  'quorum-over-strict': strictQuorum,
+  'register-result-ignored': conflict,
+  'swarm-message-unhandled': conflict,
+  'swarm-static-quorum-misconfigured': (site) => libraryQuorum(site, 5),
+  'syn-wall-clock-conflict': conflict,
+};
+
+export function draftDrillFile(file: FileFacts, { rule, range }: Pick<LintFinding, 'rule' | 'range'>, code?: Code): LabFile | undefined {
+  const module = file.modules.filter((each) => contains(each.range, range)).at(-1);
+  if (module && !isAlias(module.name)) return undefined;
+  const draft = drafters[rule.id]?.({ file, range, code, module, subject: module?.name ?? 'the application' });
+  if (!draft) return undefined;
+  const { title, lines } = draft;
+  return {
+    name: `${fileStemOf(module?.name ?? rule.id)}.drill.exs`,
+    text: [...headOf(rule.id, 'drill', lines), `drill "${title}" do`, ...lines.map((line) => `  ${line}`), 'end', ''].join('\n'),
+  };
+}
+
+const contains = (outer: Range, { start }: Range): boolean => outer.start <= start && start < outer.end;
+
+const scenarios = (names: readonly string[]): string => `scenarios [${names.join(', ')}]`;
+
+const halvesOf = (nodes: number): readonly number[] => [Math.ceil(nodes / 2), Math.floor(nodes / 2)];
+
+const sizeNote = '# Must be the cluster size that your code expects.';
+
+function election(site: Site, usualSize: number, choice?: Range): Draft {
+  const nodes = statedSize(site) ?? usualSize;
+  const sides = halvesOf(nodes);
+  // Only a side that keeps its majority without its leader can be expected to elect another.
+  const faults = nodes >= 5 ? [':cut', ':kill_in_cut'] : [':cut'];
+  return {
+    title: `${site.subject} has one leader in a ${sides.join(' | ')} split`,
+    lines: [
+      sizeNote,
+      `nodes ${nodes}`,
+      `split [${sides.join(', ')}]`,
+      scenarios(faults),
+      oneLeader(leaderTestOf(site.module, site.code, choice)),
+    ],
+  };
+}
+
+/** A quorum of one more than a majority is lost with a single node only in a cluster of up to four. */
+function strictQuorum(site: Site): Draft | undefined {
+  const nodes = statedSize(site) ?? 3;
+  if (nodes < 3 || nodes > 4) return undefined;
+  return {
+    title: `${site.subject} has a leader after one of ${nodes} nodes is lost`,
+    lines: [sizeNote, `nodes ${nodes}`, scenarios([':kill']), oneLeader(leaderTestOf(site.module, site.code))],
+  };
+}
+
+/** A lease that is not a leadership has no holder that a drill could ask for. */
+function lease(site: Site): Draft | undefined {
+  const test = leaderTestOf(site.module, site.code);
+  if (!test) return undefined;
+  return { title: `${site.subject} has one leader when a clock jumps`, lines: [scenarios([':clock', ':freeze']), oneLeader(test)] };
+}
+
+const oneLeader = (test = todo('a call that returns true only on the leader')): string => `at_most_one "leader", ${test}`;
+
+/** The size of the cluster in a module attribute. With another number of nodes even a correct quorum would fail. */
+function statedSize({ module }: Site): number | undefined {
+  const sizes = [...(module?.attributes ?? [])].flatMap(([name, [value]]) =>
+    value?.kind === 'integer' && /^(?:cluster_size|(?:total|expected|num)_nodes|(?:expected_)?node_count)$/.test(name) ? value.value : [],
+  );
+  return sizes.find((size) => size >= 2 && size <= 9);
+}
+
+/** The one process that runs under this name must exist before the fault. */
+function named(site: Site, claim: string, faults: readonly string[]): Draft {
+  const name = clusterName(site);
+  const setup = name === undefined ? [`setup ${todo(`start ${site.subject} under its cluster-wide name`)}`] : [];
+  return {
+    title: `${site.subject} ${claim}`,
+    lines: [scenarios(faults), ...setup, ...(name === undefined ? [] : [startNote, `unique_name ${name}`])],
+  };
+}
+
+const startNote = '# If the application does not start this process by itself, start it in `setup`.';
+
+/** Each side of a cut gets a holder even after the fix, so `unique_name` would never pass. The drill looks for a twin after the heal. */
+function conflict(site: Site): Draft {
+  const name = clusterName(site);
+  const rest =
+    name === undefined
+      ? ['# Runs on every node, also during the cut.', `always "it runs", ${todo('find or start the named process, and return true')}`]
+      : [startNote, `# To forbid a second holder during the cut as well: unique_name ${name}`];
+  return { title: `${site.subject} has one process for each name after a heal`, lines: [scenarios([':cut', ':meet']), ...rest] };
+}
+
+function twoHolders(site: Site): Draft {
+  const name = clusterName(site);
+  return {
+    title: `${site.subject} has no second process that a heal would kill`,
+    lines: [
+      scenarios([':cut', ':meet']),
+      ...(name === undefined ? conflict(site).lines.slice(1) : [startNote]),
+      '# Remove this once a resolver merges the two processes.',
+      `unique_name ${name ?? todo('the name that it registers')}`,
+    ],
+  };
+}
+
+function libraryQuorum({ subject }: Site, nodes: number): Draft {
+  const sides = halvesOf(nodes);
+  return {
+    title: `${subject} runs a child on one side of a ${sides.join(' | ')} split`,
+    lines: [
+      `nodes ${nodes}`,
+      `split [${sides.join(', ')}]`,
+      scenarios([':cut']),
+      `setup ${todo('start a child that has a cluster-wide name')}`,
+      `unique_name ${todo('the name of that child')}`,
+    ],
+  };
+}
+
+function mnesia({ subject }: Site, claim: string, faults: readonly string[]): Draft {
+  return {
+    title: `Mnesia of ${subject} ${claim}`,
+    lines: [scenarios(faults), '# If the application does not create its tables when it starts, create them in `setup`.'],
+  };
+}
+
+/** As source, the constant name that the module registers nearest to the finding. Undefined if it is made at run time. */
+function clusterName({ file, module, range }: Site): string | undefined {
+  if (!module) return undefined;
+  // Where a library has several registries or scopes, a drill knows a name as `{registry, key}`.
+  const isScoped = (registry: string) => registry === 'Horde.Registry' || registry === ':syn';
+  const names = [
+    ...registrationsIn(file, module).map(({ call, registry, name }) => ({
+      call,
+      parts: isScoped(registry) ? call.args.slice(0, call.args.indexOf(name) + 1) : [name],
+    })),
+    ...callsIn(file, module).flatMap((call) => {
+      const name = nameOfStart(file, call);
+      if (!name) return [];
+      const term = definitionOf(file, name.term);
+      return { call, parts: isScoped(name.registry) && term.kind === 'tuple' ? term.items.slice(0, 2) : [term] };
+    }),
+  ];
+  const distance = ({ call }: (typeof names)[number]) => (contains(call.range, range) ? 0 : Math.abs(call.range.start - range.start));
+  const [nearest] = names.sort((a, b) => distance(a) - distance(b));
+  const [first, ...more] = nearest?.parts ?? [];
+  return first && (more.length === 0 ? constantOf(file, first) : tupleOf(file, [first, ...more]));
+}
+
+function constantOf(file: FileFacts, term: Expr, depth = 4): string | undefined {
+  const e = definitionOf(file, term);
+  if (e.kind === 'alias') return isAlias(e.name) ? e.name : undefined;
+  if (e.kind === 'tuple' && depth > 0) return tupleOf(file, e.items, depth - 1);
+  const isLiteral = e.kind === 'atom' || e.kind === 'integer' || (e.kind === 'string' && e.parts.every((part) => typeof part === 'string'));
+  return isLiteral && !textOf(file, e.range).includes('\n') ? textOf(file, e.range) : undefined;
+}
+
+function tupleOf(file: FileFacts, terms: readonly Expr[], depth?: number): string | undefined {
+  const items = terms.map((term) => constantOf(file, term, depth));
+  return items.includes(undefined) ? undefined : `{${items.join(', ')}}`;
+}

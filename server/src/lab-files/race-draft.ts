@@ -1,0 +1,137 @@
+/** *Reproduce this race*: a race file for the function with a finding. What the code does not show is a `raise "TODO: …"`, which fails loudly. */
+import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../../core/elixir/facts';
+import { descendants, type Expr } from '../../../core/elixir/ir';
+import type { LintFinding } from '../../../core/lint/linter';
+import { fileStemOf } from '../../../core/text/elixir';
+import type { RaceFile } from '../../../core/workspace/protocol';
+import { headOf, isAlias, todo } from './placeholders';
+
+interface Shape {
+  /** Rows are always compared; other state needs `observe`. State of one node is raced on one, since two nodes would differ even after the fix. */
+  readonly state: 'rows' | 'node' | 'store';
+  /** The other call reads the state. Without it, the function races with itself. */
+  readonly hasReader?: true;
+}
+
+/** The rules whose findings two calls can show. */
+export const shapes: Readonly<Record<string, Shape>> = {
+  'cache-cleared-on-one-node': { state: 'store', hasReader: true },
+  'crdt-read-modify-write': { state: 'store' },
+  'ets-check-then-insert': { state: 'node' },
+  'ets-emptied-then-filled': { state: 'node', hasReader: true },
+  'ets-read-modify-write': { state: 'node' },
+  'kv-get-then-put': { state: 'store' },
+  'mnesia-dirty-read-modify-write': { state: 'store' },
+  'registry-check-then-act': { state: 'store' },
+  'repo-check-then-insert': { state: 'rows' },
+  'repo-check-then-update': { state: 'rows' },
+  'repo-read-modify-write': { state: 'rows' },
+  'told-before-commit': { state: 'store', hasReader: true },
+};
+
+const nodeLocal: ReadonlySet<string | undefined> = new Set([':atomics', ':counters', ':persistent_term']);
+
+/** A call, with the lines that bind its arguments before the race and inside the call. */
+interface Draft {
+  readonly setup: readonly string[];
+  readonly call: readonly string[];
+}
+
+export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding, 'rule' | 'range'>): RaceFile | undefined {
+  const shape = shapes[rule.id];
+  if (!shape) return undefined;
+  const holder = [...file.owners.values()].find(({ clause }) => clause.range.start <= range.start && range.start < clause.range.end);
+  if (!holder || !isAlias(holder.def.module.name) || !/^[a-z_]\w*[?!]?$/.test(holder.def.name)) return undefined;
+  const entry = entryOf(file, holder);
+  const { def } = entry ?? holder;
+  const { setup, call } = entry ? callOf(file, entry) : { setup: [], call: [todo(`the call that makes ${nameOf(def)} run`)] };
+  const isOfOneNode =
+    shape.state === 'node' || (rule.id === 'kv-get-then-put' && callsIn(file, holder).some(({ module }) => nodeLocal.has(module)));
+  const table = shape.state === 'node' ? tableOf(file, holder) : undefined;
+  const observe = table ? `Enum.sort(:ets.tab2list(${table}))` : todo('read the state that the calls change');
+  const lines = [
+    ...(setup.length > 0 ? ['  # Runs before each schedule. Fixtures from test/support work.', ...block('setup', setup), ''] : []),
+    ...(shape.state === 'rows' && setup.length + call.length > 1
+      ? ['  # Load rows inside the call: a struct from the setup is stale in a serial order too.']
+      : []),
+    ...(call.length === 1 ? [`  a ${call[0]}`] : block('a', call)),
+    ...(shape.hasReader ? [`  b ${todo('the call that reads this state')}`] : []),
+    ...(shape.state === 'rows' ? [] : [`  observe ${observe}`]),
+    ...(isOfOneNode ? ['  nodes 1'] : []),
+  ];
+  return {
+    name: `${fileStemOf(`${def.module.name}.${def.name}`)}.race.exs`,
+    text: [
+      ...headOf(rule.id, 'race', lines),
+      `race "${nameOf(def)} with ${shape.hasReader ? 'a reader' : 'itself'}" do`,
+      ...lines,
+      'end',
+      '',
+    ].join('\n'),
+  };
+}
+
+const nameOf = ({ module, name, arity }: FunctionDef): string => `${module.name}.${name}/${arity}`;
+
+const block = (keyword: string, lines: readonly string[]): readonly string[] => [
+  `  ${keyword} do`,
+  ...lines.map((line) => `    ${line}`),
+  '  end',
+];
+
+/** The nearest public function of the module that leads to the clause. A callback is not one: only its process calls it. */
+function entryOf(file: FileFacts, holder: FunctionClause): FunctionClause | undefined {
+  const { module } = holder.def;
+  const callers = new Map<FunctionDef | undefined, FunctionClause[]>();
+  for (const clause of module.functions.flatMap(({ clauses }) => clauses)) {
+    for (const call of callsIn(file, clause).filter((call) => call.module === module.name)) {
+      const callee = findFunction(module, call.name, call.args.length);
+      callers.set(callee, [...(callers.get(callee) ?? []), clause]);
+    }
+  }
+  const reached = new Set([holder]);
+  for (const clause of reached) {
+    if (clause.def.callback !== undefined) continue;
+    if (clause.def.kind === 'def') return clause;
+    for (const caller of callers.get(clause.def) ?? []) reached.add(caller);
+  }
+  return undefined;
+}
+
+/** Literal patterns are passed as they are. A struct is bound inside the call, where its caller would load it. */
+function callOf(file: FileFacts, { def, clause }: FunctionClause): Draft {
+  const defaults = def.clauses.find((other) => other.defaults.size > 0)?.defaults;
+  const isOptional = (index: number) => def.minArity < def.arity && (defaults ? defaults.has(index) : index >= def.minArity);
+  const needsAll = clause.patterns.some((pattern, index) => isOptional(index) && pattern.kind !== 'variable');
+  const setup: string[] = [];
+  const loads: string[] = [];
+  const names = new Set<string>();
+  const args = clause.patterns.flatMap((pattern, index) => {
+    if (isOptional(index) && !needsAll) return [];
+    const source = textOf(file, pattern.range).replace(/\s+/g, ' ');
+    if (isLiteral(pattern) && !textOf(file, pattern.range).includes('\n')) return [textOf(file, pattern.range)];
+    if (pattern.kind === 'alias') return [pattern.name];
+    const sides = pattern.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern];
+    const variable = sides.flatMap((side) => (side.kind === 'variable' ? side.name.replace(/^_+/, '') : []))[0];
+    const struct = sides.flatMap((side) => (side.kind === 'map' && side.struct?.kind === 'alias' ? side.struct.name : []))[0];
+    const name = variable && /^[a-z]/.test(variable) && !names.has(variable) ? variable : `argument${index + 1}`;
+    names.add(name);
+    if (struct) loads.push(`${name} = ${todo(`load the %${struct}{}`)}`);
+    else setup.push(`${name} = ${todo(`a value ${pattern.kind === 'variable' ? `for ${name}` : `that matches ${source}`}`)}`);
+    return [name];
+  });
+  if (loads.length > 0) setup.unshift(todo('insert the rows that the call loads'));
+  return { setup, call: [...loads, `${def.module.name}.${def.name}(${args.join(', ')})`] };
+}
+
+const literalKinds: ReadonlySet<Expr['kind']> = new Set(['atom', 'integer', 'float', 'string', 'tuple', 'list', 'pair']);
+
+const isLiteral = (pattern: Expr): boolean => [...descendants(pattern)].every(({ kind }) => literalKinds.has(kind));
+
+/** The named ETS table that the clause writes to. */
+function tableOf(file: FileFacts, holder: FunctionClause): string | undefined {
+  const [argument] = callsTo(file, [':ets.insert', ':ets.update_element', ':ets.delete_all_objects'], holder)[0]?.args ?? [];
+  const table = argument?.kind === 'attribute' ? holder.def.module.attributes.get(argument.name)?.at(-1) : argument;
+  if (table?.kind === 'alias') return table.name;
+  return table?.kind === 'atom' ? textOf(file, table.range) : undefined;
+}

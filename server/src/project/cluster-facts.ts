@@ -1,0 +1,32 @@
+/** What a diagnosis needs of a project: how its nodes meet, its own names, and what a few rules find. */
+import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
+import { formationOf } from '../../../core/project/formation/formation';
+import { ownNamesOf } from '../../../core/project/own-names';
+import { nameOf, placeIn } from '../../../core/workspace/places';
+import type { ClusterFacts, ClusterFactsParams } from '../../../core/workspace/protocol';
+import type { Workspace } from '../../../core/workspace/workspace';
+import { uriOf } from '../protocol/uris';
+import { projectAt } from './project-at';
+import type { createEvidence } from './rule-evidence';
+
+export async function clusterFactsAt(
+  { uri, rules }: ClusterFactsParams,
+  { projects }: Workspace,
+  evidenceOf: ReturnType<typeof createEvidence>,
+  token: CancellationToken,
+): Promise<ClusterFacts | ResponseError<void>> {
+  const opened = await projectAt(uri, projects);
+  if ('none' in opened) return opened;
+  const { root, project } = opened;
+  const paths = new Map(projects.pathsOf(root).map((path) => [uriOf(placeIn(root, path)).toString(), path]));
+  const evidence = await evidenceOf({ rules, files: [...paths.keys()] }, () => token.isCancellationRequested);
+  if (token.isCancellationRequested) return new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled');
+  const [app] = project.apps;
+  return {
+    name: app && !project.umbrella ? app.name : nameOf(root),
+    root: uriOf(root).toString(),
+    formation: formationOf(project),
+    names: ownNamesOf(project),
+    evidence: { ...evidence, findings: evidence.findings.map((finding) => ({ ...finding, path: paths.get(finding.uri) ?? finding.path })) },
+  };
+}

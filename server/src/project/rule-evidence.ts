@@ -1,0 +1,55 @@
+/** What a few rules find, for documents: gotchas and investigations. */
+
+import { URI } from 'vscode-uri';
+import { factsOfRetired, retiredRules } from '../../../core/lint/retired';
+import type { Rule } from '../../../core/lint/rule';
+import { textOf } from '../../../core/workspace/files';
+import { nameOf, pathWithin } from '../../../core/workspace/places';
+import type { Evidence, EvidenceParams } from '../../../core/workspace/protocol';
+import { factsOfFinding } from '../../../design/investigate/evidence';
+import type { RuleFacts } from '../../../design/investigate/gotcha';
+import { createLinting, type LintingOptions } from '../document/linting';
+import { placeOf } from '../protocol/uris';
+
+export interface EvidenceOptions {
+  /** Of the session; its rules are those that can be asked for. */
+  readonly linting: Omit<LintingOptions, 'onLate' | 'named'>;
+  /** The Elixir files of these folders, as URIs. */
+  filesBelow(folders: readonly string[], isCancelled: () => boolean): Promise<{ readonly uris: readonly string[] }>;
+}
+
+/** A document with more evidence than this is read by nobody. */
+const enough = 200;
+
+/** Answers `netsplit/evidence`: lints the files with the rules that are named, also those that are off until asked for. */
+export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
+  return async ({ rules: ids, files }: EvidenceParams, isCancelled: () => boolean): Promise<Evidence> => {
+    const retired = retiredRules.filter(({ id }) => ids.includes(id));
+    const rules = linting.rules.filter(({ id }) => ids.includes(id) || retired.some(({ mergedInto }) => mergedInto === id));
+    const { linterAt } = createLinting({ ...linting, rules, named: true, onLate: () => {} });
+    const folders = linting.folders();
+    const found: Evidence['findings'][number][] = [];
+    for (const uri of rules.length === 0 ? [] : (files ?? (await filesBelow(folders, isCancelled)).uris)) {
+      if (isCancelled() || found.length >= enough) break;
+      const file = placeOf(URI.parse(uri));
+      const lintText = await linterAt(uri, true);
+      const text = lintText && (await textOf(linting.workspace.files, file));
+      if (!lintText || text === undefined) continue;
+      const { result } = lintText(text);
+      const path = folders.map((folder) => pathWithin(folder, file)).find((below) => below !== undefined) ?? nameOf(file);
+      for (const finding of result.findings) {
+        const { rule, ...rest } = factsOfFinding(finding, path, text);
+        const id = [rule.id, finding.formerRule].find((one) => one !== undefined && ids.includes(one));
+        if (id !== undefined) found.push({ ...rest, rule: id, uri });
+      }
+    }
+    const asked = rules.filter(({ id }) => ids.includes(id));
+    return { rules: [...asked.map(ruleFacts), ...retired.map(factsOfRetired)], findings: found.slice(0, enough) };
+  };
+}
+
+/** As plain data: a rule of the linter holds its function. */
+function ruleFacts({ id, summary, category, rationale, references, examples }: Rule): RuleFacts {
+  const plain = examples.map(({ title, bad, good }) => ({ title, ...(bad !== undefined && { bad }), ...(good !== undefined && { good }) }));
+  return { id, summary, category, rationale, references, examples: plain };
+}
