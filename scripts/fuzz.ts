@@ -1,5 +1,7 @@
+// npm run fuzz [-- SECONDS|PATH…]: changes real code at random, and looks for what throws, hangs or grows. npm run fuzz -- --seed N PATH… does
+// one change again. Each run changes something else; in CI all runs begin with the same change, so that only a commit can break it.
 /**
- * What `npm run fuzz` does: texts of rules' examples, `examples/` and the folders that are named are changed at random, and everything that reads
+ * Texts of rules' examples, `examples/` and the folders that are named are changed at random, and everything that reads
  * code reads them. One thread works and says what it begins; the other waits, and so knows where it hangs. Each change has a seed.
  */
 
@@ -13,9 +15,9 @@ import { rules } from '../core/rules/index';
 import { dedent } from '../core/text/positions';
 import { randomFrom } from '../design/simulate/random';
 import { withoutCarets } from '../test/support/carets';
+import { elixirFilesAt } from '../test/support/elixir-files';
 import { parsedProject } from '../test/support/project';
 import { inManyFunctions, inOneFunction } from '../test/support/repeat';
-import { elixirFilesAt } from './elixir-files';
 
 interface Work {
   readonly paths: readonly string[];
@@ -33,7 +35,7 @@ const longest = 200_000;
 const ordinary = 50_000;
 
 /** Returns the exit status: 1 where something was found. */
-export async function fuzz(args: readonly string[]): Promise<number> {
+async function fuzz(args: readonly string[]): Promise<number> {
   const at = args.indexOf('--seed');
   const seed = at < 0 ? undefined : Number(args[at + 1]);
   const others = args.filter((_, index) => at < 0 || (index !== at && index !== at + 1));
@@ -158,4 +160,5 @@ function placeOf(error: unknown): string {
   return error instanceof Error ? (error.stack ?? error.message).split('\n').slice(0, 2).join('') : String(error);
 }
 
-if (!isMainThread) await run(workerData as Work);
+if (isMainThread) process.exitCode = await fuzz(process.argv.slice(2));
+else await run(workerData as Work);

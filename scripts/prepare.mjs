@@ -11,8 +11,7 @@ const { env } = process;
 // npm 10 runs `prepare` for `npm pack --ignore-scripts` too.
 if (env.npm_config_ignore_scripts !== 'true') {
   if (!existsSync(path.join(root, 'node_modules/esbuild'))) installDependencies();
-  const { buildProducts } = await import('./bundles.mjs');
-  await buildProducts();
+  execFileSync(process.execPath, ['scripts/run.mjs', 'build', '--quiet'], { cwd: root, stdio: 'inherit' });
   if (isPackingGitClone()) unlinkFromGlobalFolder();
 }
 

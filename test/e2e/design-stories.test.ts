@@ -10,7 +10,7 @@ import { storedAnswers } from '../support/stored-answers';
 import { design, fileWith } from './design-window';
 import { folder, openWindow, step, workbench } from './window';
 
-/** Filled by scripts/install-for-tests.mjs. */
+/** Filled by `npm run pretest:all`. */
 const ra = path.resolve('node_modules/.cache/netsplit/ra');
 
 /** Types "CAP" into the palette and `word` into the picker, and takes the kind that is offered first. */
@@ -148,4 +148,4 @@ function stories(): void {
 }
 
 if (existsSync(ra) || process.env.CI === 'true') stories();
-else test('the two design stories', { skip: `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it on Debian` });
+else test('the two design stories', { skip: `:ra is not in ${ra}: npm run pretest:all fetches it on Debian` });

@@ -12,9 +12,9 @@ import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { elixirFiles, readSource } from './sources';
 
-/** Filled by scripts/install-for-tests.mjs. */
+/** Filled by `npm run pretest:all`. */
 const ra = path.resolve('node_modules/.cache/netsplit/ra');
-const raMissing = existsSync(ra) ? undefined : `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it on Debian`;
+const raMissing = existsSync(ra) ? undefined : `:ra is not in ${ra}: npm run pretest:all fetches it on Debian`;
 
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-code-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

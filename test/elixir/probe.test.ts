@@ -32,7 +32,7 @@ test('the script is formatted', () => {
   assert.equal(status, 0, stderr);
 });
 
-const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it on Debian`;
+const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: npm run pretest:all fetches it on Debian`;
 
 describe('a release with Mnesia and :ra', { skip }, () => {
   let release: Awaited<ReturnType<typeof buildRelease>>;

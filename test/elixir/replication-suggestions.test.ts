@@ -51,6 +51,6 @@ function run(name: string, tests: number): void {
 
 test('after their edits, Mnesia loses no update and refuses a minority, and :pg reaches other nodes', () => run('mnesia', 2));
 
-const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it on Debian`;
+const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: npm run pretest:all fetches it on Debian`;
 
 test('after its edits, a :ra cluster forms, its replicas agree, and an effect runs once', { skip }, () => run('ra', 1));

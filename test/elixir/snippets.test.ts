@@ -7,10 +7,10 @@ import path from 'node:path';
 import test, { after } from 'node:test';
 import { expand, filesOf, indent, snippet, snippets } from '../support/snippets';
 
-/** Filled by scripts/install-for-tests.mjs. */
+/** Filled by `npm run pretest:all`. */
 const ra = path.resolve('node_modules/.cache/netsplit/ra');
 const hasRa = existsSync(ra);
-const needsRa = hasRa || process.env.CI === 'true' ? {} : { skip: `:ra is not in ${ra}: node scripts/install-for-tests.mjs fetches it` };
+const needsRa = hasRa || process.env.CI === 'true' ? {} : { skip: `:ra is not in ${ra}: npm run pretest:all fetches it` };
 
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-snippets-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,4 +1,4 @@
-/** Runs dist/server.js from the bytecode that scripts/test.mjs writes beside it. Its arguments are V8's flags, then the server's. */
+/** Runs dist/server.js from the bytecode that scripts/test.ts writes beside it. Its arguments are V8's flags, then the server's. */
 import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { runBundle } from '../../cli/src/process/bytecode';

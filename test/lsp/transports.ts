@@ -45,7 +45,7 @@ export interface Transport {
 
 const bundle = path.resolve('dist/server.js');
 
-/** The server is as short-lived as the test: what scripts/test.mjs says of V8 holds for it, too. */
+/** The server is as short-lived as the test: what scripts/test.ts says of V8 holds for it, too. */
 const execArgv = process.execArgv.filter((flag) => /^--(?:wasm-|no-turbo-|interrupt-|invocation-)/.test(flag));
 
 /** A process that ends with the test, and its exit code. */

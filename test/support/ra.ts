@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** Filled by scripts/install-for-tests.mjs. */
+/** Filled by `npm run pretest:all`. */
 const ra = path.resolve('node_modules/.cache/netsplit/ra');
 
 /** The options of a test that needs it. */

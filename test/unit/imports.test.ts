@@ -1,6 +1,5 @@
 /** Who may import what: the borders that docs/architecture.md describes. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
 
@@ -232,12 +231,8 @@ test('no files import each other in a circle, not even for types', () => {
 
 test('the product uses every value that it exports', () => {
   assert.deepEqual(unusedExportsIn(twoFiles), ['x/a: a']);
-  const scripts = readdirSync('scripts').flatMap((name) => (name.endsWith('.mjs') ? [readFileSync(`scripts/${name}`, 'utf8')] : []));
-  // VS Code calls `activate`, and the scripts in JavaScript load TypeScript by its path.
-  const isEntry = (unused: string) => {
-    const [file, name = ''] = unused.split(': ');
-    return /^(?:de)?activate$/.test(name) || scripts.some((text) => text.includes(`'${file}.ts'`) && text.includes(name));
-  };
+  // VS Code calls `activate`, and scripts/run.mjs reads `forScripts`.
+  const isEntry = (unused: string) => /: (?:(?:de)?activate|forScripts)$/.test(unused);
   assert.deepEqual(
     unusedExportsIn(files).filter((unused) => !isEntry(unused)),
     [],

@@ -97,7 +97,7 @@ test('each rule has a page', () => {
 });
 
 test('generated files are up to date', () => {
-  const { status, stderr } = spawnSync(process.execPath, ['scripts/generate.mjs', '--check'], { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, ['scripts/run.mjs', 'generate', '--check'], { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
 });
 

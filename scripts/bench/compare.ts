@@ -1,0 +1,140 @@
+// npm run bench:compare -- [--no-growth] PATH…: `netsplit check` beside `ast-grep scan` with ten patterns, on a copy of each project (default:
+// examples/tickets). Needs GNU time.
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { buildProducts } from '../bundling/products';
+import { grownProject } from './grown-project';
+
+const rounds = 5;
+const astGrep = '@ast-grep/cli@0.51.1';
+const patterns = [
+  ':rpc.call($$$)',
+  'GenServer.multi_call($$$)',
+  'GenServer.call($SERVER, $MESSAGE, :infinity)',
+  ':global.register_name($$$)',
+  'Node.connect($NODE)',
+  'Process.sleep($TIME)',
+  '$REPO.transaction($$$)',
+  'DateTime.diff(DateTime.utc_now(), $THEN)',
+  'div($TOTAL, 2)',
+  'case $ANSWER do $$$ end',
+];
+
+/** Seconds and megabytes. */
+interface Cost {
+  readonly wall: number;
+  readonly cpu: number;
+  readonly memory: number;
+}
+
+type Grow = (folder: string, copies: number, project: string) => string;
+
+function compare(folder: string, grow: Grow | undefined, print: (line: string) => void): void {
+  const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-compare-'));
+  try {
+    const project = path.join(scratch, 'project');
+    cpSync(folder, project, { recursive: true, filter: (file) => !/^(?:\.git|deps|_build|node_modules)$/.test(path.basename(file)) });
+    print(`\n${folder.padEnd(40)}       wall  processor     memory  times ast-grep`);
+    compareRuns(project, scratch, print);
+    if (grow) compareSizes((copies) => grow(project, copies, path.join(scratch, `copies-${copies}`)), scratch, print);
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+
+function compareRuns(project: string, scratch: string, print: (line: string) => void): void {
+  const [scan, files] = [scanner(scratch), bySize(project)];
+  const runs = Array.from({ length: rounds }, (_, round) => {
+    // Each round edits another file: from the smallest fifth up to the largest.
+    const file = files[Math.floor(((round + 0.5) / rounds) * files.length)] as string;
+    return {
+      'first run': firstCheck(project, scratch),
+      'nothing changed': check(project, scratch),
+      'a function added to one file': checkAfterEdit(file, project, scratch),
+      'a function added to the largest file': checkAfterEdit(files.at(-1) as string, project, scratch),
+      'ast-grep': scan(project),
+    };
+  });
+  const other = medians(runs.map((run) => run['ast-grep']));
+  for (const name of Object.keys(runs[0] ?? {}) as (keyof (typeof runs)[number])[]) {
+    const { wall, cpu, memory } = medians(runs.map((run) => run[name]));
+    const cells = [`${wall.toFixed(2)} s`, `${cpu.toFixed(2)} s`, `${memory.toFixed(0)} MB`, (wall / other.wall).toFixed(2)];
+    print(name.padEnd(40) + cells.map((cell) => cell.padStart(11)).join(''));
+  }
+}
+
+function compareSizes(projectOf: (copies: number) => string, scratch: string, print: (line: string) => void): void {
+  const [one, ten] = [1, 10].map((copies) => {
+    const project = projectOf(copies);
+    const files = bySize(project);
+    const runs = [0, 1, 2].map(() => [firstCheck(project, scratch), checkAfterEdit(files[files.length >> 1] as string, project, scratch)]);
+    return [0, 1].map((at) => medians(runs.map((run) => run[at] as Cost)).wall);
+  });
+  const [first, edited] = [0, 1].map((at) => (Number(ten?.[at]) / Number(one?.[at])).toFixed(1));
+  print(`With ten times the code, a first run takes ${first} times as long, and one after an edit ${edited} times.`);
+}
+
+/** The modules of the application, the smallest first. */
+function bySize(project: string): readonly string[] {
+  return readdirSync(project, { recursive: true, encoding: 'utf8' })
+    .filter((file) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(file))
+    .map((file) => path.join(project, file))
+    .sort((a, b) => statSync(a).size - statSync(b).size || (a < b ? -1 : 1));
+}
+
+const check = (project: string, scratch: string): Cost =>
+  measured([process.execPath, path.resolve('dist/cli.js'), 'check', project], scratch);
+
+function firstCheck(project: string, scratch: string): Cost {
+  rmSync(path.join(scratch, 'cache'), { recursive: true, force: true });
+  return check(project, scratch);
+}
+
+let edits = 0;
+
+/** The function goes before the first one, so that all others move. */
+function checkAfterEdit(file: string, project: string, scratch: string): Cost {
+  const text = readFileSync(file, 'utf8');
+  const edited = text.replace(/^(?= {2}(?:@doc|@spec|@impl|defp?) |end\b)/m, `  def added_${edits++}(value), do: List.wrap(value)\n\n`);
+  assert.notEqual(edited, text, `${file} holds no module.`);
+  writeFileSync(file, edited);
+  return check(project, scratch);
+}
+
+/** ast-grep as npm has it, which nothing else here needs. */
+function scanner(scratch: string): (project: string) => Cost {
+  const { stdout, stderr, status } = spawnSync('npm', ['exec', '--yes', `--package=${astGrep}`, '-c', 'command -v ast-grep'], {
+    encoding: 'utf8',
+  });
+  if (status !== 0) throw new Error(`npm cannot fetch ${astGrep}: ${stderr}`);
+  const rules = path.join(scratch, 'rules.yml');
+  writeFileSync(
+    rules,
+    patterns.map((pattern, at) => `id: rule-${at}\nmessage: found\nlanguage: elixir\nrule: { pattern: '${pattern}' }\n`).join('---\n'),
+  );
+  return (project) => measured([stdout.trim(), 'scan', '--rule', rules, '--report-style', 'short', project], scratch);
+}
+
+function measured(command: readonly string[], scratch: string): Cost {
+  const report = path.join(scratch, 'time');
+  const { error, status, stderr } = spawnSync('time', ['-q', '-o', report, '-f', '%e %U %S %M', ...command], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    env: { ...process.env, XDG_CACHE_HOME: path.join(scratch, 'cache') },
+  });
+  if (error || (status !== 0 && status !== 1)) throw error ?? new Error(`${command.join(' ')} failed: ${stderr}`);
+  const [wall = 0, user = 0, system = 0, memory = 0] = readFileSync(report, 'utf8').trim().split(' ').map(Number);
+  return { wall, cpu: user + system, memory: memory / 1000 };
+}
+
+function medians(runs: readonly Cost[]): Cost {
+  const median = (name: keyof Cost): number => runs.map((run) => run[name]).sort((a, b) => a - b)[runs.length >> 1] ?? Number.NaN;
+  return { wall: median('wall'), cpu: median('cpu'), memory: median('memory') };
+}
+
+const folders = process.argv.slice(2).filter((argument) => argument !== '--no-growth');
+await buildProducts();
+for (const folder of folders.length > 0 ? folders : ['examples/tickets'])
+  compare(folder, process.argv.includes('--no-growth') ? undefined : grownProject, console.log);

@@ -1,0 +1,88 @@
+// npm run bench:drill [-- [--compare COMMAND] [PROJECT…]]: the time and memory of `netsplit drill` with all default scenarios.
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import path from 'node:path';
+import { parseArgs } from 'node:util';
+import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../test/support/lab';
+import { buildProducts } from '../bundling/products';
+import { timed, timedNetsplit } from './timed';
+
+const limits = { ratio: 0.5, megabytes: 300 };
+const header = `| Project | Nodes | Result | Time | Peak memory | Compared | Ratio |\n${'| --- '.repeat(7)}|`;
+
+/** One `:global` process that every node takes over. It passes every scenario, so that none ends early. */
+function generatedProject(): string {
+  return writeProject({
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
+    'lib/shop.ex': `defmodule Shop do
+      def start(_, _), do: Supervisor.start_link([Shop.Keeper], strategy: :one_for_one)
+    end
+
+    defmodule Shop.Billing do
+      use GenServer
+      def init(_), do: {:ok, nil}
+    end
+
+    defmodule Shop.Keeper do
+      use GenServer
+      def start_link(_), do: GenServer.start_link(__MODULE__, nil)
+      def init(_), do: {:ok, claim()}
+      def handle_info({:DOWN, _, _, _, _}, _), do: {:noreply, claim()}
+
+      defp claim do
+        case GenServer.start(Shop.Billing, nil, name: {:global, Shop.Billing}) do
+          {:ok, pid} -> Process.monitor(pid)
+          {:error, {:already_started, pid}} when is_pid(pid) -> Process.monitor(pid)
+          {:error, _} -> claim()
+        end
+      end
+    end`,
+  });
+}
+
+/** The other tool needs `mix compile`, which must not write to the original. */
+function copyOf(project: string): string {
+  const copy = temporaryDirectory();
+  cpSync(project, copy, { recursive: true, preserveTimestamps: true });
+  return copy;
+}
+
+/** `compare` is a program or a Node script that drills three nodes of the compiled project whose directory it gets. */
+async function measureDrills(projects: readonly string[], compare: string | undefined, print: (line: string) => void): Promise<boolean> {
+  const cases =
+    projects.length > 0
+      ? projects.map((each) => [path.basename(path.resolve(each)), copyOf(each)] as const)
+      : [['generated', generatedProject()] as const];
+  let isWithinLimits = true;
+  print(header);
+  for (const [name, cwd] of cases) {
+    const drill = (...args: string[]) => timedNetsplit(['drill', '--format', 'json', ...args], cwd, labEnv);
+    const compiled = await timed('mix', ['compile'], cwd, labEnv);
+    assert.equal(compiled.status, 0, compiled.stderr);
+    await drill('--time-budget', '1ms');
+    for (const nodes of [3, 9]) {
+      const { seconds, megabytes, stdout, stderr } = await drill('--nodes', String(nodes));
+      assert.notEqual(stdout, '', stderr);
+      const result = JSON.parse(stdout)
+        .drills.map(({ status }: { status: string }) => status)
+        .join(', ');
+      const other = compare !== undefined && nodes === 3 ? await timeOf(path.resolve(compare), cwd) : undefined;
+      const compared = other === undefined ? ' | ' : `${other.toFixed(1)} s | ${(seconds / other).toFixed(2)}×`;
+      print(`| ${name} | ${nodes} | ${result} | ${seconds.toFixed(1)} s | ${Math.round(megabytes)} MB | ${compared} |`);
+      isWithinLimits &&= megabytes < limits.megabytes && (other === undefined || seconds / other <= limits.ratio);
+    }
+  }
+  return isWithinLimits;
+}
+
+/** Exit status 1 means findings, as for Netsplit. */
+async function timeOf(command: string, project: string): Promise<number> {
+  const [program, args] = /\.[cm]?js$/.test(command) ? [process.execPath, [command, project]] : [command, [project]];
+  const { seconds, status, stdout, stderr } = await timed(program, args, project, labEnv);
+  assert.ok(status === 0 || status === 1, stdout + stderr);
+  return seconds;
+}
+
+const { values, positionals } = parseArgs({ allowPositionals: true, options: { compare: { type: 'string' } } });
+await buildProducts();
+process.exitCode = (await measureDrills(positionals, values.compare, console.log)) ? 0 : 1;

@@ -1,0 +1,116 @@
+// npm run bench:editor -- [PATH…]: how long a keystroke takes in a project of 10,000 files, copies of one application, beside a parse of the edited file.
+import assert from 'node:assert/strict';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { loadParser } from '../../core/elixir/parser';
+import { type Editor, startEditor, uriOf } from '../../test/lsp/editor';
+import { stdio } from '../../test/lsp/transports';
+import { clearing, inTransaction } from '../../test/support/cross-file';
+import { buildProducts } from '../bundling/products';
+import { grownProject } from './grown-project';
+
+const rounds = 21;
+const lines = 2_000;
+
+interface Measured {
+  readonly report: string;
+  /** Of the kinds of keystroke, in parses. */
+  readonly worst: number;
+}
+
+async function measureEditor(project: string): Promise<Measured> {
+  const ending: (() => unknown)[] = [];
+  const editor = await startEditor({ after: (end) => void ending.push(end as () => unknown) }, stdio, {
+    folders: [uriOf(project)],
+    settings: { maxFiles: 100_000 },
+  });
+  try {
+    return await measureIn(editor, project);
+  } finally {
+    for (const end of ending) await end();
+  }
+}
+
+async function measureIn(editor: Editor, project: string): Promise<Measured> {
+  const sources = readdirSync(project, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
+  // The longest file there is, until it has enough lines: its modules call one another as they did.
+  const longest = sources.map((file) => readFileSync(path.join(project, file), 'utf8')).sort((a, b) => b.length - a.length)[0] ?? '';
+  let text = '';
+  for (let copy = 0; text.split('\n').length < lines; copy++) text += longest.replace(/^defmodule \S+/gm, `$&.Copy${copy}`);
+  const file = path.join(project, 'lib/edited.ex');
+  writeFileSync(file, text);
+  writeFileSync(path.join(project, 'lib/prices.ex'), clearing);
+  writeFileSync(path.join(project, 'lib/updates.ex'), inTransaction);
+  const uri = uriOf(file);
+  await editor.open(uri, text);
+  const [, first] = await timed(() => editor.diagnostics(uri));
+
+  const { parse } = await loadParser();
+  const heads = text.split('\n').flatMap((line, at) => (/^ *defp? .* do\r?$/.test(line) ? at : []));
+  const place = { line: median(heads) + 1, character: 0 };
+  let worst = 0;
+  const typing = async (what: string, typed: (round: number) => string): Promise<string> => {
+    const keystrokes: number[] = [];
+    const parses: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      await editor.change(uri, typed(round), { start: place, end: place });
+      keystrokes.push((await timed(() => editor.pull(uri)))[1]);
+      parses.push((await timed(async () => parse(editor.textOf(uri)).delete()))[1]);
+    }
+    const [keystroke, parsing] = [median(keystrokes), median(parses)];
+    worst = Math.max(worst, keystroke / parsing);
+    return `${what}: ${keystroke.toFixed(0)} ms, ${(keystroke / parsing).toFixed(2)} times a parse (${parsing.toFixed(0)} ms)`;
+  };
+  const report = [
+    `${sources.length + 3} files; the edited one has ${text.split('\n').length} lines`,
+    `first answer: ${first.toFixed(0)} ms`,
+    await typing('a keystroke', (round) => `    x${round} = ${round}\n`),
+    await typing('a keystroke that leaves a syntax error', (round) => (round === 0 ? '(\n' : 'x')),
+    `an edit mends a finding in another file: ${(await mending(editor, project)).toFixed(0)} ms`,
+  ].join('\n');
+  return { report, worst };
+}
+
+async function mending(editor: Editor, project: string): Promise<number> {
+  const [callee, caller] = [uriOf(project, 'lib/prices.ex'), uriOf(project, 'lib/updates.ex')];
+  await editor.open(callee, clearing);
+  await editor.open(caller, inTransaction);
+  const times: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    assert.equal((await editor.diagnostics(caller)).length, 1);
+    await editor.change(callee, clearing.replace('del', 'get'));
+    const [left, time] = await timed(() => editor.diagnostics(caller));
+    assert.deepEqual(left, []);
+    times.push(time);
+    await editor.change(callee, clearing);
+  }
+  return median(times);
+}
+
+async function timed<Result>(work: () => Promise<Result>): Promise<[Result, number]> {
+  const start = performance.now();
+  return [await work(), performance.now() - start];
+}
+
+function median(values: readonly number[]): number {
+  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN;
+}
+
+const files = 10_000;
+
+await buildProducts();
+const applications = process.argv.length > 2 ? process.argv.slice(2) : ['examples/inventory'];
+const ratios: number[] = [];
+for (const application of applications) {
+  const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-editor-'));
+  try {
+    const own = readdirSync(application, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex')).length;
+    const { report, worst } = await measureEditor(grownProject(application, Math.ceil(files / own), path.join(scratch, 'project')));
+    console.log(applications.length > 1 ? `${application}\n${report}\n` : report);
+    ratios.push(worst);
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+if (applications.length > 1) console.log(`the worst keystroke: ${Math.max(...ratios).toFixed(2)} times a parse`);

@@ -1,0 +1,64 @@
+// The bundles that are shipped, in dist/.
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmod } from 'node:fs/promises';
+import path from 'node:path';
+import type { BuildOptions } from 'esbuild';
+import { writeBytecode } from '../../cli/src/process/bytecode';
+import { bundle } from './bundle';
+import { browser, commonjs, everywhere, root, script } from './options';
+
+interface Product {
+  readonly entry: string;
+  readonly outfile: string;
+  readonly options: BuildOptions;
+  readonly executable?: true;
+  readonly bytecode?: true;
+}
+
+const products: readonly Product[] = [
+  { entry: 'cli/src/start.ts', outfile: 'dist/cli.js', options: commonjs, executable: true },
+  { entry: 'cli/src/check/main.ts', outfile: 'dist/check.js', options: script, bytecode: true },
+  { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: script },
+  { entry: 'lab/index.ts', outfile: 'dist/lab.js', options: commonjs },
+  { entry: 'cli/src/lint/parser-thread-main.ts', outfile: 'dist/parser-thread.js', options: script },
+  {
+    entry: 'cli/src/start-for-editors.ts',
+    outfile: 'dist/server.js',
+    options: { ...everywhere, format: 'iife', supported: script.supported },
+  },
+  { entry: 'client/src/main.ts', outfile: 'dist/client.js', options: { ...everywhere, external: ['vscode'] } },
+  { entry: 'client/webview/main.ts', outfile: 'dist/webview.js', options: { ...browser, format: 'iife' } },
+];
+
+/** Builds `dist/` and returns the files that it wrote, relative to the repository. */
+export async function buildProducts(): Promise<readonly string[]> {
+  const inputs = await Promise.all(
+    products.map(async ({ entry, outfile, options, executable }) => {
+      const start = executable ? `#!/usr/bin/env node\n${options.banner?.js}` : options.banner?.js;
+      const made = { ...options, entryPoints: [entry], outfile, minify: true, metafile: true, ...(start && { banner: { js: start } }) };
+      const { metafile } = await bundle(made);
+      if (executable) await chmod(path.join(root, outfile), 0o755);
+      return Object.keys(metafile?.inputs ?? {});
+    }),
+  );
+  writeFileSync(path.join(root, licenses), licensesOf(inputs.flat()));
+  const compiled = products.flatMap(({ outfile, bytecode }) =>
+    bytecode ? path.relative(root, writeBytecode(path.join(root, outfile))) : [],
+  );
+  return [...products.map(({ outfile }) => outfile), ...compiled, licenses];
+}
+
+const licenses = 'dist/licenses.txt';
+
+/** The licenses of the packages that these files come from, which ask to be told wherever their code goes. */
+function licensesOf(files: readonly string[]): string {
+  const folders = new Set(files.flatMap((file) => /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []));
+  return [...folders, 'core/elixir/tree-sitter-elixir']
+    .sort()
+    .map((folder) => {
+      const text = readdirSync(path.join(root, folder)).find((name) => /^licen[cs]e/i.test(name));
+      if (text === undefined) throw new Error(`${folder} has no license.`);
+      return `${folder.replace(/^.*(?:node_modules|elixir)\//, '')}\n\n${readFileSync(path.join(root, folder, text), 'utf8').trim()}\n`;
+    })
+    .join(`\n${'-'.repeat(80)}\n\n`);
+}

@@ -1,0 +1,22 @@
+// The bundles of the tests, in out/test.
+import { chmod } from 'node:fs/promises';
+import path from 'node:path';
+import { bundle } from './bundle';
+import { browser, commonjs, modules, root } from './options';
+
+/** Bundles test files, given relative to the repository, into `out/test` and returns the files to run. */
+export async function buildTests(files: string[]): Promise<string[]> {
+  await bundle({ ...modules, entryPoints: files, outdir: 'out/test', outbase: 'test', splitting: true, chunkNames: 'shared/[hash]' });
+  await bundle({ ...commonjs, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' });
+  await bundle({ ...modules, entryPoints: ['test/support/totals-reporter.ts'], outfile: 'out/test/totals-reporter.mjs' });
+  return files.map((file) => path.join('out', file.replace(/\.ts$/, '.mjs')));
+}
+
+/** Bundles what the tests in VS Code are made of beside their test files: what runs within VS Code, and what starts it. */
+export async function buildEditorTests(): Promise<void> {
+  await bundle({ ...commonjs, entryPoints: ['test/e2e/suite/run.ts'], outfile: 'out/test/e2e/suite.cjs', external: ['vscode', 'mocha'] });
+  await bundle({ ...browser, format: 'cjs', entryPoints: ['test/e2e/web/run.ts'], outfile: 'out/test/e2e/web.js', external: ['vscode'] });
+  const launcher = 'out/test/e2e/launcher.mjs';
+  await bundle({ ...modules, entryPoints: ['test/e2e/host/launcher.ts'], outfile: launcher });
+  await chmod(path.join(root, launcher), 0o755);
+}

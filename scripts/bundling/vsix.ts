@@ -1,0 +1,72 @@
+// The extension as one file: only what it needs, in a folder of its own, so that nothing else can get in.
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { inEditor } from '../../client/webview/wording';
+import { root } from './options';
+
+/** Files and folders of the repository that are shipped. */
+const shipped = [
+  'CHANGELOG.md',
+  'LICENSE',
+  'client/media/icon.png',
+  'client/media/walkthrough',
+  'client/netsplit.schema.json',
+  'dist/client.js',
+  'dist/lab.js',
+  'dist/licenses.txt',
+  'dist/server.js',
+  'dist/webview.js',
+  'docs/rules',
+  'snippets/elixir.code-snippets',
+  'syntaxes',
+];
+
+/** JSON that only VS Code reads, which is shipped without its white space. */
+const data = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
+
+/** What VS Code shows under Details. It loads images and follows links only over HTTP(S), so the repository's README would not work there. */
+const page = 'client/extension-page.md';
+
+/** The most that the compressed extension may weigh, in bytes. */
+const budget = 3 * 1024 * 1024;
+
+/** Writes the extension, whose parts are built, to `file` and returns its size in bytes. Throws when it is above the budget. */
+export async function packageExtension(file: string): Promise<number> {
+  const stage = path.join(root, 'out/vsix');
+  rmSync(stage, { recursive: true, force: true });
+  for (const part of shipped) cpSync(path.join(root, part), path.join(stage, part), { recursive: true });
+  for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
+  // VS Code cannot follow a link into the repository.
+  const changes = path.join(stage, 'CHANGELOG.md');
+  writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
+  rewordPages(path.join(stage, 'docs/rules'));
+  cpSync(path.join(root, page), path.join(stage, 'README.md'));
+  writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
+
+  // It takes a second to load, and most runs of the tests package nothing.
+  const { createVSIX } = await import('@vscode/vsce');
+  await createVSIX({ cwd: stage, packagePath: file, dependencies: false, allowMissingRepository: true });
+  const { size } = statSync(file);
+  if (size > budget) throw new Error(`The extension weighs ${size} bytes compressed; ${budget} are allowed.`);
+  return size;
+}
+
+/** The pages of the rules are written for the command line. */
+function rewordPages(folder: string): void {
+  for (const name of readdirSync(folder)) {
+    const file = path.join(folder, name);
+    writeFileSync(
+      file,
+      inEditor(
+        readFileSync(file, 'utf8'),
+        (['race', 'drill'] as const).find((run) => name.startsWith(`${run}-`)),
+      ),
+    );
+  }
+}
+
+/** Without what is only for development and for npm. */
+function manifest(): object {
+  const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  return { ...rest, files: [...shipped, 'README.md'] };
+}

@@ -1,0 +1,32 @@
+/** docs/cli.md: what the commands share, from `shared.md`, then the help of each. */
+import { readFileSync } from 'node:fs';
+import { commands, help } from '../../cli/src/commands/index';
+import { formatNames } from '../../cli/src/format/formats';
+import { flagsAndStatus, sharedFlags } from '../../cli/src/options/shared-flags';
+
+/** It stands once on the page, with the defaults of all four commands. */
+const sharedPart = /^Flags of check, doctor, race and drill:\n[\s\S]+?^Exit status: .+\n\n/m;
+
+export function cliPage(): string {
+  const names = Object.keys(commands).map((name) => `[${name}](#netsplit-${name})`);
+  const sections = Object.entries(commands).map(([name, command]) => {
+    const link = sharedPart.test(command.help) ? '\n\nIt also takes [the shared flags](#shared-flags).' : '';
+    return `## netsplit ${name}\n\n${fenced(command.help.replace(sharedPart, ''))}${link}`;
+  });
+  const shared = sharedFlags(formatNames, 'pretty; for check without a terminal, concise', 'warning; for doctor, info');
+  const flags = fenced(sharedPart.exec(`${flagsAndStatus({}, shared)}\n\n`)?.[0] ?? '');
+  return `# Command line
+
+<!-- Written by \`npm run generate\` from the help in cli/src and from scripts/generated/cli-page.md. -->
+
+The blocks on this page come from \`netsplit --help\` and \`netsplit COMMAND --help\`. For \`.netsplit.json\`, see [Configuration](configuration.md).
+
+${names.join(' · ')}
+
+${[fenced(help), '## Shared flags', flags, readFileSync('scripts/generated/cli-page.md', 'utf8').trimEnd(), ...sections].join('\n\n')}
+`;
+}
+
+function fenced(text: string): string {
+  return `\`\`\`text\n${text.trimEnd()}\n\`\`\``;
+}

@@ -1,0 +1,15 @@
+// The model-labelled tables in test/corpus.
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from '../bundling/options';
+
+export type Row = Readonly<Record<string, string | undefined>>;
+
+/** The lines of a table as objects, with the names of its first line as keys. */
+export function table(name: string): readonly Row[] {
+  const [head = '', ...lines] = readFileSync(path.join(root, 'test/corpus', name), 'utf8')
+    .replace(/\n$/, '')
+    .split('\n');
+  const keys = head.split('\t');
+  return lines.map((line) => Object.fromEntries(line.split('\t').map((cell, at) => [keys[at], cell])));
+}

@@ -1,0 +1,80 @@
+/** The snippets of VS Code and their documentation page. `npm run generate` writes both. */
+import { packageOf } from '../../../core/libraries/functions';
+import { bodyOf } from './body';
+import type { Draft } from './draft';
+import { sourceDrafts } from './sources';
+import { templateDrafts } from './templates';
+
+interface Snippet {
+  readonly prefix: string;
+  readonly body: readonly string[];
+  readonly description: string;
+  readonly include?: readonly string[];
+  readonly exclude?: readonly string[];
+}
+
+/** By title, which VS Code shows beside the prefix. */
+type Snippets = Readonly<Record<string, Snippet>>;
+
+/** All snippets, sorted by prefix. A file in snippets/source replaces the template with the same prefix. */
+export function readSnippets(root: string): Snippets {
+  const drafts = new Map([...templateDrafts(root), ...sourceDrafts(root)].map((draft) => [draft.prefix, draft]));
+  const snippets: Record<string, Snippet> = {};
+  for (const draft of [...drafts.values()].sort((a, b) => (a.prefix < b.prefix ? -1 : 1))) {
+    if (draft.title in snippets) throw new Error(`Two snippets have the title "${draft.title}".`);
+    snippets[draft.title] = snippetOf(draft);
+  }
+  return snippets;
+}
+
+function snippetOf({ prefix, description, needs, code, folder }: Draft): Snippet {
+  const isConfig = code.startsWith('import Config');
+  const packages = needs.map((name) => `${name} ${packageOf(name)?.requirement}`).join(', ');
+  const snippet = {
+    prefix,
+    body: bodyOf(code.replace(/^import Config\n\n/, '')),
+    description: `${isConfig ? 'For config/*.exs: ' : ''}${description}${packages && ` Needs ${packages}.`}`,
+  };
+  if (isConfig) return { ...snippet, include: ['**/config/*.exs'] };
+  if (folder) return { ...snippet, include: [folder === 'test' ? '**/test/**/*.exs' : '**/migrations/*.exs'] };
+  return { ...snippet, exclude: ['**/config/*.exs', 'mix.exs'] };
+}
+
+/** docs/snippets.md. */
+export function snippetsPage(snippets: Snippets): string {
+  const rows = Object.entries(snippets).map(
+    ([title, { prefix, description }]) => `| \`${prefix}\` | ${title} | ${description.replaceAll('|', '\\|')} |`,
+  );
+  return `# Snippets
+
+Type a prefix in an Elixir file, accept the completion, and press Tab to move through the names and values. A module is named after its file.
+Configuration is offered only in \`config/*.exs\`, migrations only in \`migrations/\`, and tests only in \`test/\`.
+
+A snippet includes the helper modules that it calls. Names that start with \`MyApp\` are tab stops for your own modules and processes, such as your repo.
+
+## Start a \`:ra\` cluster
+
+1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Add \`MyApp.Raft\` to the supervision tree.
+2. In \`config/runtime.exs\`, insert \`ra-config\` and name the three nodes.
+3. Start the nodes. On one of them, once, call \`MyApp.Raft.form()\`.
+
+\`\`\`elixir
+{:ok, :ok} = MyApp.Raft.command("request-1", {:put, :colour, :green})
+{:ok, :green} = MyApp.Raft.get(:colour)
+\`\`\`
+
+To write the module yourself, insert \`ra-machine\` in \`lib/my_app/machine.ex\`, and \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module
+of your own. \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` fit into either.
+
+## Connect nodes with libcluster
+
+Insert \`libcluster-topology\` in \`config/runtime.exs\`, and \`libcluster-supervisor\` as the first child of the application. For another discovery strategy, use
+its own \`libcluster-\` snippet in place of \`libcluster-topology\`.
+
+## All snippets
+
+| Prefix | Inserts | Details |
+| --- | --- | --- |
+${rows.join('\n')}
+`;
+}

@@ -1,0 +1,113 @@
+/** The templates of design/code as snippets. Each includes the modules that it calls, so that it compiles alone. */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Recipe } from '../../../design/code/recipe';
+import { recipes } from '../../../design/code/recipes';
+import type { Draft } from './draft';
+import { titles } from './titles';
+
+const peerClusterImport = /^Code\.require_file\(.*peer_cluster\.exs.*\n\n/;
+
+/** One snippet for each template that is not a drill file. Its path is the prefix: `postgres/stock.ex` is `postgres-stock`. */
+export function templateDrafts(root: string): readonly Draft[] {
+  const files = readdirSync(path.join(root, 'design/code'), { recursive: true, encoding: 'utf8' })
+    .map((file) => file.split(path.sep).join('/'))
+    .filter((file) => /\.exs?$/.test(file) && !file.endsWith('.drill.exs'));
+  const texts = new Map(files.map((file) => [file, readTemplate(root, file)]));
+
+  return [...texts].map(([file, text]) => {
+    const prefix = prefixOf(file);
+    const recipe = recipeOf(file, text);
+    const setup = [...texts]
+      .filter(([other, otherText]) => other !== file && /config|migration/.test(other) && recipe && uses(recipe, otherText))
+      .map(([other]) => `\`${prefixOf(other)}\``);
+    const summary = summaryOf(file, text);
+    const isMigration = /migration\.exs$/.test(file);
+    return {
+      prefix,
+      title: titles[prefix] ?? summary,
+      description: file.endsWith('.ex') && setup.length > 0 ? `${summary} Use with ${setup.join(' and ')}.` : summary,
+      needs: recipe?.needs ?? [],
+      code: templateCode(root, file),
+      ...(file.endsWith('.exs') && !text.startsWith('import Config') && { folder: isMigration ? 'migrations' : 'test' }),
+    };
+  });
+}
+
+/** A template, followed by the modules that it needs, with tab stops for its names. */
+export function templateCode(root: string, file: string): string {
+  const text = readTemplate(root, file);
+  const own = moduleOf(text);
+  if (own?.startsWith('MyApp.Repo.Migrations.')) return withTabStops(text.replace(own, `MyApp.Repo.Migrations.\${migration}`), undefined);
+  if (peerClusterImport.test(text)) {
+    const test = text
+      .replace(peerClusterImport, '')
+      // Here the helper follows the test, so it cannot be called while the test compiles.
+      .replace(/^ *@moduletag skip: PeerCluster\.unavailable.*\n/m, '')
+      .replace('alias MyApp.{PeerCluster, Thing}', 'alias MyApp.PeerCluster\n  alias MyApp.Thing, as: Subject')
+      .replace(/(?<![\w.])Thing\b/g, 'Subject');
+    const code = `${test}\n${readTemplate(root, 'partition/cluster.exs')}`;
+    return withTabStops(code.replaceAll('MyApp.PeerCluster', `${own}.PeerCluster`), own);
+  }
+
+  const others = (recipeOf(file, text)?.pieces ?? []).filter(([target]) => target.startsWith('lib/')).map(([, other]) => other);
+  const included = new Set(file.endsWith('.ex') ? [text] : []);
+  for (const one of included) for (const other of others) if (namesIn(one).includes(moduleOf(other) ?? '')) included.add(other);
+  return included.size > 1 ? withTabStops([...included].join('\n'), 'MyApp.Thing') : withTabStops(text, own);
+}
+
+/** `own`, and the modules below it, are named after the file. Each other sample name is a tab stop of its own. */
+function withTabStops(code: string, own: string | undefined): string {
+  return code.replace(/MyApp(?:\.[A-Z]\w*)*|my_app|(?<![A-Za-z])thing(?![a-z])/g, (name) => {
+    if (own && `${name}.`.startsWith(`${own}.`)) return `\${module}${name.slice(own.length)}`;
+    // `MyApp.Thing.Raft` follows `MyApp.Thing` when the user renames that.
+    const [stop = name] = /^MyApp\.(?:Thing|Repo)\b/.exec(name) ?? [];
+    return `\${${stop.replaceAll('.', '_')}:${stop}}${name.slice(stop.length)}`;
+  });
+}
+
+function readTemplate(root: string, file: string): string {
+  return readFileSync(path.join(root, 'design/code', file), 'utf8');
+}
+
+function moduleOf(text: string): string | undefined {
+  return /^defmodule (\S+) do$/m.exec(text)?.[1];
+}
+
+/** The sample modules that code refers to, outside documentation and comments. */
+function namesIn(text: string): readonly string[] {
+  const code = text.replaceAll('__MODULE__.', `${moduleOf(text)}.`);
+  return code.replace(/"""[\s\S]*?"""|^\s*(?:#|@doc ).*/gm, '').match(/MyApp(?:\.[A-Z]\w*)+/g) ?? [];
+}
+
+function uses(recipe: Recipe, text: string): boolean {
+  return recipe.pieces.some(([, template]) => template === text);
+}
+
+/** The most general recipe with this template. Those of the option that its folder is named after come first. */
+function recipeOf(file: string, text: string): Recipe | undefined {
+  const options = Object.entries(recipes);
+  return [...options.filter(([option]) => option === path.dirname(file)), ...options]
+    .flatMap(([, byKind]) => Object.values(byKind).reverse())
+    .filter((recipe) => typeof recipe !== 'string')
+    .find((recipe) => uses(recipe, text));
+}
+
+/** `postgres-lock/lock.ex` is `postgres-lock`. */
+function prefixOf(file: string): string {
+  return file
+    .replace(/\.exs?$/, '')
+    .replace(/[/_]/g, '-')
+    .replace(/(^|-)(\w+)-\2$/, '$1$2');
+}
+
+/** The first sentence of a module's documentation, or of the comment above a setting. */
+function summaryOf(file: string, text: string): string {
+  if (/migration\.exs$/.test(file)) return `${titles[prefixOf(file)] ?? 'Tables'}, as an Ecto migration.`;
+  const [, test] = /^ {2}test "(.*)"/m.exec(text) ?? [];
+  if (test) return `A test: ${test}.${file.endsWith('_test.exs') ? ` Use with \`${prefixOf(file).replace(/-test$/, '')}\`.` : ''}`;
+  const [, comment] = /^import Config\n\n((?:#.*\n)+)/.exec(text) ?? [];
+  const [, documentation = ''] = /@moduledoc """\n([\s\S]*?)"""/.exec(text) ?? [];
+  const paragraph = (comment?.replaceAll('# ', '') ?? documentation).replace(/\s+/g, ' ').replace('`MyApp.Thing`', 'a store');
+  return /^.*?\.(?= |$)/.exec(paragraph.trim())?.[0] ?? '';
+}

@@ -1,0 +1,18 @@
+// npm run pictures: retakes the screenshots of the walkthrough and the README in a real VS Code, from the extension as it is built now,
+// and the picture of a drill. `npm run pictures -- drill` retakes only that.
+import path from 'node:path';
+import { takeDrillPicture } from '../test/e2e/drill-picture';
+import { takePictures, takeReadmePictures } from '../test/e2e/walkthrough-pictures';
+import { root } from './bundling/options';
+import { buildProducts } from './bundling/products';
+import { packageExtension } from './bundling/vsix';
+
+await buildProducts();
+await takeDrillPicture(path.join(root, 'docs/images/drill.png'));
+
+if (!process.argv.includes('drill')) {
+  const vsix = path.join(root, 'out/netsplit.vsix');
+  await packageExtension(vsix);
+  await takePictures(vsix, path.join(root, 'client/media/walkthrough'));
+  await takeReadmePictures(vsix, path.join(root, 'docs/images'));
+}

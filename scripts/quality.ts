@@ -1,0 +1,37 @@
+// npm run quality -- DIR: lints the repositories of the newest round in DIR/owner__name, and names the errors and warnings that nobody has judged.
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { root } from './bundling/options';
+import { buildProducts } from './bundling/products';
+import { table } from './generated/corpus';
+
+async function compare(folder: string): Promise<void> {
+  const repositories = table('repositories.tsv');
+  const newest = repositories.at(-1)?.round;
+  const judged = new Set(table('verdicts.tsv').map((one) => [one.repository, one.path, one.line, one.rule].join('\t')));
+  await buildProducts();
+  for (const { repository = '', commit } of repositories.filter(({ round }) => round === newest)) {
+    const cwd = path.join(folder, repository.replace('/', '__'));
+    if (!existsSync(cwd)) {
+      console.log(`missing: ${repository} at ${commit}`);
+      continue;
+    }
+    const command = [path.join(root, 'dist/cli.js'), 'check', '--format', 'json', '--fail-on', 'never'];
+    const { stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8', maxBuffer: 2 ** 29 });
+    if (!stdout) throw new Error(`${repository}: ${stderr}`);
+    for (const { severity, rule, path: file, range, message } of JSON.parse(stdout).findings) {
+      const key = [repository, file, range.start.line, rule].join('\t');
+      if ((severity === 'error' || severity === 'warning') && !judged.has(key)) console.log(`not judged: ${key}\t${message}`);
+    }
+  }
+}
+
+const [folder] = process.argv.slice(2);
+if (folder) await compare(path.resolve(folder));
+else {
+  console.error(
+    'Usage: npm run quality -- DIR\n\nDIR holds the repositories of the newest round of test/corpus/repositories.tsv as owner__name.',
+  );
+  process.exitCode = 2;
+}

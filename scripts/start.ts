@@ -1,0 +1,12 @@
+// npm start: shows what Netsplit finds in the example project; npm start -- PATH…: in other files.
+import { spawnSync } from 'node:child_process';
+import path from 'node:path';
+import { root } from './bundling/options';
+
+const asked = process.argv.slice(2);
+const paths = asked.length > 0 ? asked : ['examples/inventory'];
+const cli = path.join(root, 'dist/cli.js');
+const { status, error } = spawnSync(process.execPath, [cli, 'check', '--format', 'pretty', ...paths], { stdio: 'inherit' });
+if (error) throw error;
+// The example is full of mistakes: that they are found is no failure.
+process.exitCode = asked.length === 0 && status === 1 ? 0 : (status ?? 2);

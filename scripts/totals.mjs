@@ -1,6 +1,0 @@
-// A reporter for node --test: the counts at the end of its summary, one a line.
-export default async function* totals(source) {
-  for await (const { type, data } of source) {
-    if (type === 'test:diagnostic' && data.nesting === 0 && /^\w+ [\d.]+$/.test(data.message)) yield `${data.message}\n`;
-  }
-}

@@ -1,0 +1,23 @@
+/** The Elixir files at a place, as `netsplit check` finds and reads them. */
+import path from 'node:path';
+import { isElixir } from '../../core/project/manifests';
+import { createAround } from '../../core/workspace/around';
+import { textOf } from '../../core/workspace/files';
+import { walk } from '../../core/workspace/walk';
+import { disk, slashed } from '../../host/disk';
+
+export interface ElixirFile {
+  /** Relative to the place. */
+  readonly path: string;
+  readonly text: string;
+}
+
+/** In an order that does not change. */
+export async function elixirFilesAt(place: string): Promise<readonly ElixirFile[]> {
+  const start = slashed(path.resolve(place));
+  const isFolder = disk.stat(start)?.kind === 'directory';
+  const around = createAround(disk, () => []);
+  const files = isFolder ? (await walk(disk, around, start, { wanted: isElixir })).files.map(({ file }) => file) : [start];
+  const read = await Promise.all(files.map(async (file) => ({ path: path.posix.relative(start, file), text: await textOf(disk, file) })));
+  return read.filter((file): file is ElixirFile => file.text !== undefined);
+}

@@ -1,0 +1,8 @@
+// A reporter for node --test: the counts at the end of its summary, one a line.
+import type { TestEvent } from 'node:test/reporters';
+
+export default async function* totals(source: AsyncIterable<TestEvent>): AsyncGenerator<string> {
+  for await (const { type, data } of source) {
+    if (type === 'test:diagnostic' && data.nesting === 0 && /^\w+ [\d.]+$/.test(data.message)) yield `${data.message}\n`;
+  }
+}
