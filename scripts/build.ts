@@ -1,8 +1,8 @@
 // npm run build: bundles every part of the product into dist/.
 import { statSync } from 'node:fs';
 import path from 'node:path';
-import { root } from './bundling/options';
 import { buildProducts } from './bundling/products';
+import { root } from './root';
 
 const built = await buildProducts();
 for (const file of process.argv.includes('--quiet') ? [] : built) {

@@ -1,6 +1,6 @@
 // npm run check: types, format, generated files and unit tests; with --no-tests, all but the tests.
 import { spawnSync } from 'node:child_process';
-import { root } from './bundling/options';
+import { root } from './root';
 
 type Step = readonly [name: string, command: string, args: readonly string[]];
 

@@ -12,12 +12,12 @@ import { OutOfSteps } from '../core/elixir/step-budget';
 import { lint } from '../core/lint/linter';
 import { reviewProject } from '../core/review/review';
 import { rules } from '../core/rules/index';
-import { dedent } from '../core/text/positions';
 import { randomFrom } from '../design/simulate/random';
 import { withoutCarets } from '../test/support/carets';
 import { elixirFilesAt } from '../test/support/elixir-files';
 import { parsedProject } from '../test/support/project';
 import { inManyFunctions, inOneFunction } from '../test/support/repeat';
+import { casesOf } from '../test/support/rule-cases';
 
 interface Work {
   readonly paths: readonly string[];
@@ -81,10 +81,10 @@ async function fuzz(args: readonly string[]): Promise<number> {
 
 async function run({ paths, first, count = Number.POSITIVE_INFINITY }: Work): Promise<void> {
   const extract = await createExtractor();
-  const examples = rules.flatMap((rule) => rule.examples).flatMap(({ bad, good }) => [bad, good].filter((text) => text !== undefined));
+  const examples = rules.flatMap(casesOf).flatMap(({ bad, good }) => [bad, good].filter((text) => text !== undefined));
   const files = (await Promise.all(['examples', ...paths].map(elixirFilesAt))).flat();
   const written = files.map(({ text }) => text).filter((text) => text.length < longest);
-  const texts = [...examples.map((text) => withoutCarets(dedent(text))), ...written];
+  const texts = [...examples.map(withoutCarets), ...written];
   for (let seed = first; seed < first + count; seed++) {
     parentPort?.postMessage({ seed } satisfies Report);
     const text = changed(texts, seed, extract);

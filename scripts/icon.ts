@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { startBrowser } from '../test/e2e/host/browser';
-import { root } from './bundling/options';
+import { root } from './root';
 
 const folder = path.join(root, 'client/media');
 const size = 256;

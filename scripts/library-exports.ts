@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { root } from './bundling/options';
+import { root } from './root';
 
 const table = path.join(root, 'core/libraries/exports.tsv');
 const header = 'library\tversion\tmodule\tfunction\tarity';

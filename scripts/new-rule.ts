@@ -1,12 +1,12 @@
-// npm run new-rule ID [FAMILY]: begins a rule: one file below core/rules, and its line in core/rules/index.ts.
+// npm run new-rule ID [FAMILY]: begins a rule: its file below core/rules, its page and its cases.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from './bundling/options';
+import { pageMarker } from '../core/lint/pages/read';
+import { root } from './root';
 
 const usage = 'Usage: npm run new-rule ID [FAMILY], for example: npm run new-rule rpc-infinite-timeout rpc';
 const folder = path.join(root, 'core/rules');
-const index = path.join(folder, 'index.ts');
 
 const [id = '', family = id.split('-')[0] ?? ''] = process.argv.slice(2);
 if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(id))
@@ -17,76 +17,66 @@ const families = readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
 if (process.argv.length < 4 && !families.includes(family)) stop(`Name the family: ${families.join(', ')}, or a new one. ${usage}`);
 const existing = families.find((name) => existsSync(path.join(folder, name, `${id}.ts`)));
 if (existing) stop(`The rule is there already: core/rules/${existing}/${id}.ts`);
-
-const name = id.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-const text = readFileSync(index, 'utf8');
-const list = /(export const rules: readonly Rule\[\] = \[)([^\]]*)\]/.exec(text);
-if (!list) stop('core/rules/index.ts has no list `rules`.');
-const names = (list[2] ?? '').split(',').flatMap((entry) => entry.trim() || []);
-const byId = [...text.matchAll(/^import (\w+) from '\.\/[\w-]+\/([\w-]+)';$/gm)].map(([, imported, file]) => ({ imported, file }));
-const idOf = (imported: string) => byId.find((entry) => entry.imported === imported)?.file ?? imported;
-const at = names.findIndex((entry) => idOf(entry) > id);
-names.splice(at < 0 ? names.length : at, 0, name);
-const withImport = text.replace(/^(import type \{ Rule \}.*\n)/m, `$1import ${name} from './${family}/${id}';\n`);
+const [logic, page, cases] = [`core/rules/${family}/${id}.ts`, `docs/rules/${id}.md`, `test/rules/${id}.md`];
+for (const file of [page, cases]) if (existsSync(path.join(root, file))) stop(`The id is taken: ${file} is there already.`);
 
 mkdirSync(path.join(folder, family), { recursive: true });
-writeFileSync(path.join(folder, family, `${id}.ts`), template());
-writeFileSync(index, withImport.replace(list[0], `${list[1]}${names.join(', ')}]`));
-spawnSync(process.execPath, [path.join(root, 'node_modules/@biomejs/biome/bin/biome'), 'check', '--write', index], { cwd: root });
+writeFileSync(path.join(root, logic), logicTemplate());
+writeFileSync(path.join(root, page), pageTemplate());
+writeFileSync(path.join(root, cases), `# ${id}\n\n${example('## In a comment', 'Not reported', '# :the.mistake(argument)')}`);
+process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'generate'], { cwd: root, stdio: 'inherit' }).status ?? 1;
 
-console.log(`Wrote core/rules/${family}/${id}.ts and its line in core/rules/index.ts. Now:
+console.log(`
+Now write, and run \`npm run cases -- ${id}\` as you go:
 
-1. Write what must be found: \`bad\`, with carets under it.
-2. Write what must not be found, or how the mended code looks: \`good\`.
-3. Write \`check\`, and the \`triggers\` without which it has nothing to say.
-4. Run npm test -- unit/rules, then npm run generate.
-5. Plant the mistake in one of examples/, and add its line to test/fixtures/NAME.expected.tsv.
+1. ${page}: why it matters, the code that is reported, and the right code.
+2. ${logic}: \`check\`, and the \`triggers\` without which it has nothing to report.
+3. ${cases}: its other cases.
 
-docs/contributing.md says more.`);
+docs/contributing.md has the remaining steps.`);
 
 function stop(message: string): never {
   console.error(message);
   process.exit(1);
 }
 
-function template(): string {
+function example(heading: string, label: string, ...lines: readonly string[]): string {
+  return `${heading}\n\n${label}:\n\n\`\`\`elixir\ndef example(argument) do\n  ${lines.join('\n')}\nend\n\`\`\`\n`;
+}
+
+function pageTemplate(): string {
+  return `${pageMarker}
+
+Why it matters: what happens in a cluster, and to whom.
+
+When it does not matter.
+
+## Examples
+
+${example('### The mistake', 'Reported', ':the.mistake(argument)', '# ^^^^^^^^^^^^')}
+${example('### What looks like it and is right', 'Not reported', ':the.right_way(argument)')}
+## References
+
+- <https://www.erlang.org/doc/>
+`;
+}
+
+function logicTemplate(): string {
   return `import { callsTo, type Mfa } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 
-const functions: readonly Mfa[] = [':module.function/1'];
+const functions: readonly Mfa[] = [':the.mistake/1'];
 
 export default {
   id: '${id}',
   summary: 'What is wrong, as one sentence.',
   category: 'consistency',
   severity: 'warning',
-  rationale: \`
-    Why it matters: what happens in a cluster, and to whom.
-
-    When it does not matter.\`,
-  references: ['https://www.erlang.org/doc/'],
-  examples: [
-    {
-      title: 'The mistake',
-      bad: \`
-        def example(argument) do
-          :the.mistake(argument)
-        # ^^^^^^^^^^^^
-        end\`,
-    },
-    {
-      title: 'What looks like it and is right',
-      good: \`
-        def example(argument) do
-          :the.right_way(argument)
-        end\`,
-    },
-  ],
   triggers: { calls: functions },
 
   *check(file) {
     for (const call of callsTo(file, functions)) {
-      yield { range: call.callee, message: 'What happens. What to do.' };
+      yield { range: call.callee, message: 'The defect: its consequence. The remedy.' };
     }
   },
 } satisfies Rule;

@@ -3,9 +3,9 @@
 import path from 'node:path';
 import { takeDrillPicture } from '../test/e2e/drill-picture';
 import { takePictures, takeReadmePictures } from '../test/e2e/walkthrough-pictures';
-import { root } from './bundling/options';
 import { buildProducts } from './bundling/products';
 import { packageExtension } from './bundling/vsix';
+import { root } from './root';
 
 await buildProducts();
 await takeDrillPicture(path.join(root, 'docs/images/drill.png'));

@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { root } from './bundling/options';
 import { buildProducts } from './bundling/products';
 import { table } from './generated/corpus';
+import { root } from './root';
 
 async function compare(folder: string): Promise<void> {
   const repositories = table('repositories.tsv');

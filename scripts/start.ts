@@ -1,7 +1,7 @@
 // npm start: shows what Netsplit finds in the example project; npm start -- PATH…: in other files.
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { root } from './bundling/options';
+import { root } from './root';
 
 const asked = process.argv.slice(2);
 const paths = asked.length > 0 ? asked : ['examples/inventory'];

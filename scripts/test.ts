@@ -11,10 +11,10 @@ import * as editor from '../test/e2e/host/machine';
 import { elixirMissing } from '../test/support/machine/elixir';
 import { neovimMissing } from '../test/support/machine/neovim';
 import { hexMissing, labMissing, postgresMissing } from '../test/support/machine/postgres';
-import { root } from './bundling/options';
 import { buildProducts } from './bundling/products';
 import { buildEditorTests, buildTests } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
+import { root } from './root';
 
 const all = process.argv.includes('--all');
 const rest = process.argv.includes('--rest');

@@ -1,6 +1,8 @@
 /** A finding and its rule, as documents need them: plain data that also travels between server and client. */
+import { pageOf } from './pages/index';
+import type { Rule } from './rule';
 
-/** What a document needs of a rule; a `Rule` of the linter is one. */
+/** What a document needs of a rule. */
 export interface RuleFacts {
   readonly id: string;
   readonly summary: string;
@@ -11,6 +13,11 @@ export interface RuleFacts {
   readonly retired?: string;
   /** `path` is where the text stands, where that is not a file of code in Elixir. */
   readonly examples: readonly { readonly title: string; readonly bad?: string; readonly good?: string; readonly path?: string }[];
+}
+
+export function factsOfRule({ id, summary, category }: Rule): RuleFacts {
+  const { rationale, references, examples } = pageOf({ id });
+  return { id, summary, category, rationale, references, examples: examples.map(({ markdown, showsRemedy, ...example }) => example) };
 }
 
 /** What a document needs of a finding. */

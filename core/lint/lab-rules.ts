@@ -1,14 +1,130 @@
 /** What the lab reports. Configuration, comments and baselines take these ids as they take those of `check`, which never reports them. */
-import { drillRules } from './drill-rules';
-import { raceRules } from './race-rules';
 import type { Rule } from './rule';
 
-export const labRules: readonly Rule[] = [...raceRules, ...drillRules].map((rule) => ({
-  ...rule,
-  triggers: {},
-  check: () => [],
-  references: [],
-}));
+const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [
+  {
+    id: 'race-call-fails',
+    summary: 'A call raises, exits or never returns when it overlaps with another.',
+    category: 'availability',
+    severity: 'warning',
+  },
+  {
+    id: 'race-nodes-differ',
+    summary: 'Two calls give another outcome on two nodes than on one.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'race-not-serializable',
+    summary: 'Two overlapping calls give an outcome that no serial order gives.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'race-ordering-tie',
+    summary: 'Two overlapping calls give two rows the same position in an ordering column.',
+    category: 'consistency',
+    severity: 'info',
+  },
+  {
+    id: 'drill-application-exits',
+    summary: 'An application exits on a node that the fault did not hit.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
+    id: 'drill-boot-fails',
+    summary: 'The application starts on a single node, but fails or hangs when it starts in a cluster.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
+    id: 'drill-calls-fail',
+    summary: 'Calls on healthy nodes fail during a deploy, or keep failing after the cluster has recovered.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
+    id: 'drill-dead-node-listed',
+    summary: 'The observed value still names a node that is gone.',
+    category: 'availability',
+    severity: 'warning',
+  },
+  {
+    id: 'drill-deadlock',
+    summary: 'Processes wait for each other and never continue.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
+    id: 'drill-invariant-broken',
+    summary: 'An invariant of a drill file does not hold, such as at most one leader.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'drill-mnesia-split',
+    summary: 'Mnesia stays partitioned after the nodes reconnect.',
+    category: 'partition-tolerance',
+    severity: 'error',
+  },
+  {
+    id: 'drill-process-crashes',
+    summary: 'Your code crashes during a fault, and not on a single node without faults.',
+    category: 'availability',
+    severity: 'warning',
+  },
+  {
+    id: 'drill-process-duplicated',
+    summary: 'A process that should run once in the cluster keeps running twice.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'drill-process-lost',
+    summary: 'A cluster-wide name, a leader or a singleton has no process after a fault, or its process runs on without the name.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
+    id: 'drill-state-differs',
+    summary: 'The observed state differs between nodes and does not converge.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'drill-state-lost',
+    summary: 'State that the setup created is gone or unreadable after a fault.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'drill-stop-hangs',
+    summary: 'A node does not finish a graceful shutdown.',
+    category: 'availability',
+    severity: 'error',
+  },
+  {
+    id: 'drill-views-differ',
+    summary: 'Nodes keep disagreeing about connections, a registry or the members of a group.',
+    category: 'partition-tolerance',
+    severity: 'error',
+  },
+  {
+    id: 'drill-write-duplicated',
+    summary: 'One write is applied more than once.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'drill-write-lost',
+    summary: 'An acknowledged write is missing after a fault.',
+    category: 'consistency',
+    severity: 'error',
+  },
+];
+
+export const labRules: readonly Rule[] = reported.map((rule) => ({ ...rule, triggers: {}, check: () => [] }));
 
 export function labRule(id: string): Rule | undefined {
   return labRules.find((rule) => rule.id === id);

@@ -12,6 +12,7 @@ export type Category = 'consistency' | 'availability' | 'partition-tolerance' | 
 /** A safe fix changes nothing but the defect; an unsafe one needs a person's eyes. */
 export type Safety = 'safe' | 'unsafe';
 
+/** Its rationale and examples are its page, `docs/rules/ID.md`. */
 export interface Rule {
   /** Kebab-case, names the pattern: file name, page, `Diagnostic.code`, settings key and comment. */
   readonly id: string;
@@ -29,12 +30,6 @@ export interface Rule {
   readonly fixable?: Safety;
   /** Some of its findings have suggestions. */
   readonly hasSuggestions?: true;
-  /** Markdown for the page of a rule that has neither fixes nor suggestions: why no edit can exist. */
-  readonly whyNoEdit?: string;
-  /** Markdown: why it matters, when it does not, what the fix does. Hovers show the first sentence, below the message. */
-  readonly rationale: string;
-  readonly references: readonly string[];
-  readonly examples: readonly Example[];
   readonly triggers: Triggers;
   /** Runs after all other rules, and is told by `context.suppressions` what became of the comments. */
   readonly last?: true;
@@ -165,32 +160,3 @@ export interface SuggestedEdit extends TextEdit {
   /** Another file, relative to the project's root. Absent: the file of the finding. */
   readonly path?: string;
 }
-
-/**
- * An example is a test and a part of the page. `bad` is reported exactly where comments `# ^^^` under a line point; `good` is not reported;
- * where the rule has a fix, `bad` with `good` says that the fix turns the one into the other, character for character.
- */
-export interface Example {
-  readonly title: string;
-  readonly bad?: string;
-  readonly good?: string;
-  /**
-   * What each suggestion for the first finding of `bad` turns it into, character for character. One that edits other files of `project` is
-   * shown as the changed files by their paths.
-   */
-  readonly suggested?: readonly (string | Readonly<Record<string, string>>)[];
-  /** Of the gravest finding in `bad`, where it is not the rule's. */
-  readonly severity?: Severity;
-  /** The findings in `bad` are for the strict profile only. */
-  readonly strict?: true;
-  /**
-   * Where the text stands, `lib/example.ex` unless said: rules for configuration need `config/config.exs`. The text of a file that is not Elixir,
-   * such as `rel/vm.args.eex`, is looked at by `checkProject`, always within a project.
-   */
-  readonly path?: string;
-  /** Other files of the project by path, for rules that look beyond the file; without them the file is alone. */
-  readonly project?: Readonly<Record<string, string>>;
-}
-
-/** A rule that a run of the application reports: it has a page and a severity, but no check. */
-export type LabRule = Omit<Rule, 'triggers' | 'check' | 'references'>;

@@ -1,6 +1,7 @@
 /** Finds what a project calls the modules and processes that the commands of an investigation name. */
 import { roleOf } from '../analysis/sources/file-role';
 import { declaredKinds } from '../libraries/kinds';
+import { placeholdersByStart, placeholdersByUse } from '../libraries/placeholders';
 import { findParts } from './parts';
 import type { ProjectFacts } from './project';
 import { type Site, startsOf, usesOf } from './sites';
@@ -10,7 +11,7 @@ export function ownNamesOf(project: ProjectFacts): Readonly<Record<string, strin
   const around = { project };
   const inProduction = <Item extends { readonly path: string }>(items: readonly Item[]) =>
     items.filter(({ path }) => roleOf(path) === 'production');
-  const users = (...modules: readonly string[]) =>
+  const users = (modules: readonly string[]) =>
     inProduction(modules.flatMap((module) => usesOf(module, around))).map(({ within }) => within);
   const started = (module: string) => inProduction(startsOf(module, around)).map(nameOf);
   const definers = (name: string, arity: number) =>
@@ -20,13 +21,8 @@ export function ownNamesOf(project: ProjectFacts): Readonly<Record<string, strin
   const globalNames = declaredKinds.filter(({ id }) => id === 'global-name').flatMap((kind) => findParts(kind, around));
   const candidates: Readonly<Record<string, readonly (string | undefined)[]>> = {
     my_app: project.releaseNames,
-    'MyApp.Repo': users('Ecto.Repo'),
-    'MyApp.PubSub': started('Phoenix.PubSub'),
-    'MyApp.Presence': users('Phoenix.Presence'),
-    'MyApp.Scheduler': users('Quantum', 'Quantum.Scheduler'),
-    'MyApp.Supervisor': started('Horde.DynamicSupervisor'),
-    'MyApp.Map': started('DeltaCrdt'),
-    'MyApp.Counters': started('DeltaCrdt'),
+    ...Object.fromEntries(Object.entries(placeholdersByUse).map(([name, modules]) => [name, users(modules)])),
+    ...Object.fromEntries(Object.entries(placeholdersByStart).map(([name, module]) => [name, started(module)])),
     'MyApp.Leader': definers('leader?', 0),
     'MyApp.Singleton': globalNames.map(nameOf),
   };

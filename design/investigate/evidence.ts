@@ -1,5 +1,6 @@
 /** A finding of the linter as documents need it: with the code around it, before and after its fix. */
 
+import { factsOfRule } from '../../core/lint/evidence';
 import type { LintFinding } from '../../core/lint/linter';
 import { applyEdits, lineAt, lineStarts } from '../../core/text/positions';
 import type { FindingFacts } from './gotcha';
@@ -24,7 +25,7 @@ export function factsOfFinding(
   // A fix that reaches beyond the excerpt is not shown: half of it would be wrong.
   const shownWhole = edits.length > 0 && edits.every((edit) => edit.range.start >= start && edit.range.end <= end);
   const moved = edits.map(({ range: { start: from, end: to }, newText }) => ({ range: { start: from - start, end: to - start }, newText }));
-  return { rule, message, path, line: line + 1, before, ...(shownWhole && { after: applyEdits(before, moved) }) };
+  return { rule: factsOfRule(rule), message, path, line: line + 1, before, ...(shownWhole && { after: applyEdits(before, moved) }) };
 }
 
 /** The lines of the function around a finding; where there is none, or it is long, a few around the finding itself. Lines count from 0. */

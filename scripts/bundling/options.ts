@@ -1,13 +1,10 @@
 // How TypeScript becomes JavaScript, for the product, for tests and for scripts.
 
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { gzipSync } from 'node:zlib';
-import type { BuildOptions, Plugin } from 'esbuild';
-
-/** The repository. A script runs from `out/scripts`. */
-export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
+import type { BuildOptions } from 'esbuild';
+import { root } from '../root';
+import { agentSources, decoders, gzippedWasm, parserAsCommonjs, rulePages, withoutBuffer, withoutForms, withoutZod3 } from './plugins';
 
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
@@ -17,89 +14,6 @@ const define = { NETSPLIT_VERSION: JSON.stringify(version) };
 /** Files that become part of the bundle, so that nothing has to be found at run time. */
 const loader: NonNullable<BuildOptions['loader']> = { '.tsv': 'text', '.css': 'text', '.ex': 'text', '.exs': 'text' };
 
-/** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
-const decoders = {
-  node: `import { gunzipSync } from 'node:zlib';
-const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
-  anywhere: `import { gunzipSync } from 'fflate/browser';
-function decode(base64) {
-  const text = atob(base64);
-  const bytes = new Uint8Array(text.length);
-  for (let i = 0; i < bytes.length; i++) bytes[i] = text.charCodeAt(i);
-  return gunzipSync(bytes);
-}`,
-};
-
-/** WebAssembly is embedded as gzip: its text form in a bundle would hardly compress. */
-const gzippedWasm = (decoder: string): Plugin => ({
-  name: 'gzipped-wasm',
-  setup(build) {
-    build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => ({
-      contents: `${decoder}\nexport default () => decode("${gzipSync(readFileSync(file), { level: 9 }).toString('base64')}");`,
-      resolveDir: root,
-    }));
-  },
-});
-
-/** Elixir without its docs and comments. Lines keep their numbers, and other heredocs their text. */
-function withoutProse(source: string): string {
-  const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
-  return source.replace(pieces, (piece, heredoc?: string) => heredoc ?? piece.replace(/.+/g, ''));
-}
-
-/** `netsplit:agent` is the source of the lab's agent, which is compiled by the user's Elixir. */
-const agentSources: Plugin = {
-  name: 'agent-sources',
-  setup(build) {
-    build.onResolve({ filter: /^netsplit:agent$/ }, () => ({ path: 'agent', namespace: 'netsplit' }));
-    build.onLoad({ filter: /^agent$/, namespace: 'netsplit' }, () => {
-      const folder = path.join(root, 'lab/agent/lib');
-      const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
-      const sources = Object.fromEntries(files.sort().map((file) => [file, withoutProse(readFileSync(path.join(folder, file), 'utf8'))]));
-      return { contents: `export default ${JSON.stringify(sources)};` };
-    });
-  },
-};
-
-/** The SDK of the Model Context Protocol has a validator of JSON schemas, for servers that ask the user to fill in a form. Netsplit's does not. */
-const withoutForms: Plugin = {
-  name: 'without-forms',
-  setup(build) {
-    build.onLoad({ filter: /\bmodelcontextprotocol\b.+\bajv-provider\.js$/ }, () => ({
-      contents: 'export class AjvJsonSchemaValidator {}',
-    }));
-  },
-};
-
-/** That SDK also takes schemas of Zod 3. Netsplit's are all of Zod 4. */
-const withoutZod3: Plugin = {
-  name: 'without-zod-3',
-  setup(build) {
-    build.onResolve({ filter: /^(?:zod\/v3|zod-to-json-schema)$/ }, () => ({ path: 'zod-3', namespace: 'absent' }));
-    build.onLoad({ filter: /^zod-3$/, namespace: 'absent' }, () => ({
-      contents: 'function absent() { throw new Error("Zod 3 is not bundled."); }\nexport { absent as object, absent as zodToJsonSchema };',
-    }));
-  },
-};
-
-/** The Dockerfile parser uses `Buffer`, which browsers lack, only to recognise a byte order mark. */
-const withoutBuffer: Plugin = {
-  name: 'without-buffer',
-  setup(build) {
-    build.onLoad({ filter: /\bdockerfile-ast\b.+\butil\.js$/ }, ({ path: file }) => ({
-      contents: readFileSync(file, 'utf8').replace('Buffer.from(char, "UTF-8")', 'new TextEncoder().encode(char)'),
-    }));
-  },
-};
-
-/** The other build of the parser's library calls `import()`. */
-const parserAsCommonjs: Plugin = {
-  name: 'parser-as-commonjs',
-  setup(build) {
-    build.onResolve({ filter: /^web-tree-sitter$/ }, () => ({ path: path.join(root, 'node_modules/web-tree-sitter/web-tree-sitter.cjs') }));
-  },
-};
-
 /** `module` first: some `main`s cannot be bundled. */
 const shared = {
   absWorkingDir: root,
@@ -108,7 +22,7 @@ const shared = {
   mainFields: ['module', 'main'],
   define,
   loader,
-  plugins: [gzippedWasm(decoders.node), agentSources],
+  plugins: [gzippedWasm(decoders.node), agentSources, rulePages],
   logLevel: 'warning',
   legalComments: 'none',
 } satisfies BuildOptions;
@@ -133,7 +47,7 @@ export const script = {
 export const browser = {
   ...shared,
   platform: 'browser',
-  plugins: [gzippedWasm(decoders.anywhere), agentSources],
+  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 } satisfies BuildOptions;

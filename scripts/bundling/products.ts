@@ -4,8 +4,9 @@ import { chmod } from 'node:fs/promises';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
 import { writeBytecode } from '../../cli/src/process/bytecode';
+import { root } from '../root';
 import { bundle } from './bundle';
-import { browser, commonjs, everywhere, root, script } from './options';
+import { browser, commonjs, everywhere, script } from './options';
 
 interface Product {
   readonly entry: string;

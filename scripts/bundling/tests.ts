@@ -1,8 +1,9 @@
 // The bundles of the tests, in out/test.
 import { chmod } from 'node:fs/promises';
 import path from 'node:path';
+import { root } from '../root';
 import { bundle } from './bundle';
-import { browser, commonjs, modules, root } from './options';
+import { browser, commonjs, modules } from './options';
 
 /** Bundles test files, given relative to the repository, into `out/test` and returns the files to run. */
 export async function buildTests(files: string[]): Promise<string[]> {

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { inEditor } from '../../client/webview/wording';
-import { root } from './options';
+import { root } from '../root';
 
 /** Files and folders of the repository that are shipped. */
 const shipped = [

@@ -1,7 +1,7 @@
 // The model-labelled tables in test/corpus.
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '../bundling/options';
+import { root } from '../root';
 
 export type Row = Readonly<Record<string, string | undefined>>;
 

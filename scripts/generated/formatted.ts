@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import path from 'node:path';
-import { root } from '../bundling/options';
+import { root } from '../root';
 
 /** A file as the formatter of the repository writes it. */
 export function formatted(file: string, text: string): string {

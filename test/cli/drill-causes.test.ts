@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
+import { possibleCauseRules } from '../../cli/src/drill/cause-rules';
 import { findCandidates, possibleCausesOf } from '../../cli/src/drill/possible-causes';
-import { drillRules, possibleCauseRules } from '../../core/lint/drill-rules';
+import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
 import { directory, fixture, netsplit, read } from './netsplit';
 
@@ -15,7 +16,7 @@ async function candidatesIn(root: string) {
 test('the table of possible causes has each rule of a drill, and only rules that exist', () => {
   assert.deepEqual(
     Object.keys(possibleCauseRules),
-    drillRules.map(({ id }) => id),
+    labRules.map(({ id }) => id).filter((id) => id.startsWith('drill-')),
   );
   const known = new Set(rules.map(({ id }) => id));
   const named = Object.values(possibleCauseRules).flat();

@@ -2,13 +2,15 @@ import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
+import type { Example } from '../../core/lint/pages/page';
 import { createPrefilter } from '../../core/lint/prefilter';
-import type { Example, Rule } from '../../core/lint/rule';
+import type { Rule } from '../../core/lint/rule';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
-import { applyEdits, dedent } from '../../core/text/positions';
+import { applyEdits } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
 import { parsedProject } from '../support/project';
+import { casesOf, isElixir, nameOf } from '../support/rule-cases';
 import { resultsOfSuggestions } from '../support/suggestions';
 import { newCompilerErrors } from './compiler-errors';
 import { startOracle } from './oracle';
@@ -19,33 +21,31 @@ after(() => oracle.stop());
 
 for (const rule of rules) {
   test(`The examples of ${rule.id} are Elixir, and stay formatted and compile when they are fixed`, async () => {
-    for (const example of rule.examples) {
+    for (const example of casesOf(rule)) {
       for (const [name, text] of textsOf(example)) {
         const fault = await oracle.parse(text);
-        assert.equal(fault, undefined, `“${example.title}”, ${name}: ${fault?.message} at ${fault?.line}:${fault?.column}\n${text}`);
+        assert.equal(fault, undefined, `${nameOf(example)}, ${name}: ${fault?.message} at ${fault?.line}:${fault?.column}\n${text}`);
       }
       if (example.bad === undefined || !isElixir(example)) continue;
 
-      const bad = withoutCarets(dedent(example.bad));
+      const bad = withoutCarets(example.bad);
       const formatted = await isFormatted(bad);
       for (const { title, fixed } of editedTexts(rule, example, bad)) {
         const fault = await oracle.parse(fixed);
-        assert.equal(fault, undefined, `“${example.title}” after “${title}”: ${fault?.message}\n${fixed}`);
-        if (formatted) assert.equal(fixed.trimEnd(), (await oracle.format(fixed)).trimEnd(), `“${example.title}” after “${title}”`);
+        assert.equal(fault, undefined, `${nameOf(example)} after “${title}”: ${fault?.message}\n${fixed}`);
+        if (formatted) assert.equal(fixed.trimEnd(), (await oracle.format(fixed)).trimEnd(), `${nameOf(example)} after “${title}”`);
         const brought = await newCompilerErrors(oracle, bad, fixed);
-        assert.deepEqual(brought, [], `“${example.title}” after “${title}”:\n${fixed}`);
+        assert.deepEqual(brought, [], `${nameOf(example)} after “${title}”:\n${fixed}`);
       }
     }
   });
 }
 
-const isElixir = ({ path = 'lib/example.ex' }: Example): boolean => /\.exs?$/.test(path);
-
 function textsOf(example: Example): readonly (readonly [string, string])[] {
   const others = Object.entries(example.project ?? {}).filter(([path]) => /\.exs?$/.test(path));
   const own = isElixir(example) ? [['bad', example.bad] as const, ['good', example.good] as const] : [];
   const named = [...own, ...others];
-  return named.flatMap(([name, text]) => (text === undefined ? [] : [[name, dedent(text)] as const]));
+  return named.flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]));
 }
 
 async function isFormatted(text: string): Promise<boolean> {
@@ -54,7 +54,7 @@ async function isFormatted(text: string): Promise<boolean> {
 
 /** The text in the place of the example after each fix and each suggestion that the rule offers for it. */
 function editedTexts(rule: Rule, example: Example, text: string): readonly { readonly title: string; readonly fixed: string }[] {
-  const path = example.path ?? 'lib/example.ex';
+  const path = example.path;
   const file = extract(path, text);
   const project = example.project && projectWith({ ...example.project, [path]: text });
   const candidates = createPrefilter([rule])(text);
@@ -67,7 +67,7 @@ function editedTexts(rule: Rule, example: Example, text: string): readonly { rea
 }
 
 function projectWith(files: Readonly<Record<string, string>>) {
-  const texts = Object.entries(files).map(([path, text]) => [path, dedent(text)] as const);
+  const texts = Object.entries(files);
   const facts = texts.filter(([path]) => /\.exs?$/.test(path)).map(([path, text]) => extract(path, text));
   return parsedProject({ texts: new Map(texts.filter(([path]) => isProjectFile(path))), facts });
 }

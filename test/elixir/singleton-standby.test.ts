@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test from 'node:test';
-import type { Example } from '../../core/lint/rule';
 import rule from '../../core/rules/registry/global-name-already-started';
-import { dedent } from '../../core/text/positions';
+import { casesOf } from '../support/rule-cases';
 
 /** Two supervisors of one node compete for a name of `:global` as those of two nodes do. */
 const scenario = `
@@ -21,10 +20,9 @@ const scenario = `
   IO.puts("taken over")`;
 
 test('with the suggested standby a second supervisor starts, and takes over when the first one stops', () => {
-  const examples: readonly Example[] = rule.examples;
-  const suggested = examples.find(({ title }) => title === 'A singleton started on every node')?.suggested?.[0];
+  const suggested = casesOf(rule).find(({ title }) => title === 'A singleton started on every node')?.suggested?.[0]?.['lib/example.ex'];
   assert.equal(typeof suggested, 'string');
-  const module = dedent(String(suggested)).replace(/end$/, 'def init(_), do: {:ok, send(:test, {:started, self()})}\nend');
+  const module = String(suggested).replace(/end$/, 'def init(_), do: {:ok, send(:test, {:started, self()})}\nend');
   const { stdout, stderr } = spawnSync('elixir', ['-e', `${module}\n${scenario}`], { encoding: 'utf8', timeout: 120_000 });
   assert.equal(stdout, 'taken over\n', stderr);
 });

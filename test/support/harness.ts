@@ -4,34 +4,43 @@ import { noSources, type Sources } from '../../core/analysis/sources/project-sou
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
+import type { Case, Example, Page } from '../../core/lint/pages/page';
 import { createManifestPrefilter, createPrefilter, type Prefilter, speakingIn } from '../../core/lint/prefilter';
-import type { Example, Rule } from '../../core/lint/rule';
+import type { Rule } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
-import {
-  applyEdits,
-  conflict,
-  contains,
-  dedent,
-  lineAt,
-  lineStarts,
-  positionAt,
-  type Range,
-  type TextEdit,
-} from '../../core/text/positions';
+import { applyEdits, conflict, contains, lineAt, lineStarts, positionAt, type Range, type TextEdit } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
 import { copying } from './derived-data';
+import { isElixir, nameOf } from './rule-cases';
 import { resultsOfSuggestions } from './suggestions';
 
+/** What the fixes and the suggestions of a rule make of an example today, for the parts that it states. */
+export function editsOf(rule: Rule, example: Example, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
+  if (example.bad === undefined) return {};
+  const bad = withoutCarets(example.bad);
+  const { own } = linter(example, ruleSetOf(rule.last ? rules : [rule]), rule, extract)(bad);
+  const [first] = own;
+  if (!first) return {};
+  const edits = own.flatMap(({ fix }) => fix?.edits ?? []);
+  const results = resultsOfSuggestions(first, example, bad).map(({ files }) => files);
+  return {
+    ...(example.good !== undefined && own.every(({ fix }) => fix) && !overlap(edits) && { good: applyEdits(bad, edits) }),
+    ...(example.suggested && results.every((files) => files !== undefined) && { suggested: results }),
+  };
+}
+
+const overlap = (edits: readonly TextEdit[]): boolean => edits.some((edit, i) => edits.slice(i + 1).some((other) => conflict(edit, other)));
+
 /** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
-export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract): readonly string[] {
+export function defectsOf(rule: Rule, page: Page, cases: readonly Case[], rules: readonly Rule[], extract: Extract): readonly string[] {
   const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
   // A rule that runs last speaks about what the others did.
   const alone = rule.last ? all : ruleSetOf([rule]);
   return [
-    ...defectsOfWords(rule),
-    ...rule.examples.flatMap((example) => {
+    ...defectsOfWords(rule, page, cases),
+    ...cases.flatMap((example) => {
       const lintOnce = linter(example, alone, rule, extract);
       const subject: Subject = {
         rule,
@@ -45,7 +54,7 @@ export function defectsOf(rule: Rule, rules: readonly Rule[], extract: Extract):
       };
       const checks = [defectsOfShape, defectsWhereReported, defectsWhereSilent, defectsOfFixes, defectsOfSuggestions, defectsOfPrefixes];
       const defects = new Set(checks.flatMap((check) => [...check(subject)]));
-      return [...defects].map((defect) => `Example “${example.title}”: ${defect}`);
+      return [...defects].map((defect) => `${nameOf(example)}: ${defect}`);
     }),
   ];
 }
@@ -95,14 +104,11 @@ function remembering(lint: Lint): Lint {
   };
 }
 
-const pathOf = ({ path = 'lib/example.ex' }: Example): string => path;
-const isElixir = (example: Example): boolean => /\.exs?$/.test(pathOf(example));
-
 /** Lints a text in the place of the example's: with its path, and within its project. */
 function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleSet, subject: Rule, extract: Extract): Lint {
-  const path = pathOf(example);
+  const { path } = example;
   const levelOf = (rule: Rule) => (rule.strict && rule !== subject ? 'off' : rule.severity);
-  const texts = new Map(Object.entries(example.project ?? {}).map(([name, text]) => [name, dedent(text)]));
+  const texts = new Map(Object.entries(example.project ?? {}));
   const others = noSources(extract, copying).with(new Map([...texts].filter(([name]) => /\.exs?$/.test(name))));
   const ownOf = (result: LintResult) => result.findings.filter((finding) => finding.rule === subject);
   if (!isElixir(example)) {
@@ -133,19 +139,21 @@ function projectOf(texts: ReadonlyMap<string, string>, sources: Sources): Projec
   return buildProject({ root: '', texts: new Map([...texts].filter(([path]) => isProjectFile(path))), sources });
 }
 
-function* defectsOfWords(rule: Rule): Iterable<string> {
+function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterable<string> {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(rule.id)) yield `The id \`${rule.id}\` is not words in lower case with dashes between.`;
   if (!/^[A-Z`:].*\.$/.test(rule.summary)) yield 'The summary is not a sentence with a full stop.';
-  if (rule.rationale.trim() === '') yield 'There is no rationale.';
-  for (const url of rule.references) if (!/^https:\/\/\S+$/.test(url)) yield `The reference \`${url}\` is not an https address.`;
-  if (!rule.examples.some((example) => example.bad !== undefined)) yield 'No example is reported.';
-  if (!rule.examples.some((example) => example.good !== undefined)) yield 'No example is not reported.';
-  if (new Set(rule.examples.map((example) => example.title)).size < rule.examples.length) yield 'Two examples have the same title.';
-  if (rule.fixable && !rule.examples.some(({ bad, good }) => bad !== undefined && good !== undefined)) yield 'No example shows the fix.';
-  if ((rule.hasSuggestions ?? false) !== rule.examples.some(({ suggested }) => suggested?.length)) {
-    yield '`hasSuggestions` and an example with `suggested` go together.';
+  if (page.rationale === '') yield 'There is no rationale.';
+  for (const url of page.references) if (!/^https:\/\/\S+$/.test(url)) yield `The reference \`${url}\` is not an https address.`;
+  if (!page.examples.some((example) => example.bad !== undefined)) yield 'No example on the page is reported.';
+  if (!page.examples.some((example) => example.good !== undefined)) yield 'No example on the page is “Not reported” or “Fixed”.';
+  if (page.examples.length > 3) yield `A page has at most three examples. Move the others to test/rules/${rule.id}.md.`;
+  if (new Set(cases.map((example) => example.title)).size < cases.length) yield 'Two examples have the same title.';
+  if (rule.fixable && !cases.some(({ bad, good }) => bad !== undefined && good !== undefined)) yield 'No example shows the fix.';
+  if ((rule.hasSuggestions ?? false) !== cases.some(({ suggested }) => suggested?.length)) {
+    yield '`hasSuggestions` and an example with “Suggested” go together.';
   }
-  if (rule.whyNoEdit !== undefined && (rule.fixable || rule.hasSuggestions)) yield 'It has edits, but says why it has none.';
+  if (page.introduction.includes('## Why there is no quick fix') && (rule.fixable || rule.hasSuggestions))
+    yield 'It has edits, but says why it has none.';
 
   const { calls = [], words = [], parts = [], manifestWords = [] } = rule.triggers;
   if ((rule.checkProject !== undefined) !== manifestWords.length > 0) yield '`checkProject` and `manifestWords` go together.';
@@ -157,13 +165,13 @@ function* defectsOfWords(rule: Rule): Iterable<string> {
 }
 
 function* defectsOfShape({ example, isElixir, lint }: Subject): Iterable<string> {
-  const { title, bad, good, path = '' } = example;
+  const { title, bad, good, path } = example;
   if (!isElixir && !isManifest(path)) yield `a project is not read from a file \`${path}\`.`;
   if (title.trim() === '') yield 'it has no title.';
-  if (bad === undefined && good === undefined) yield 'it has neither `bad` nor `good`.';
-  if (good !== undefined && withoutCarets(dedent(good)) !== dedent(good)) yield '`good` has carets, though it is not to be reported.';
-  for (const [name, text] of Object.entries({ bad, good })) {
-    if (text !== undefined && lint(dedent(text)).file.broken) yield `\`${name}\` is not Elixir that can be parsed in full.`;
+  if (bad === undefined && good === undefined) yield 'it has neither “Reported” nor “Not reported”.';
+  if (good !== undefined && withoutCarets(good) !== good) yield 'the right code has carets, though it is not to be reported.';
+  for (const [name, text] of Object.entries({ wrong: bad, right: good })) {
+    if (text !== undefined && lint(text).file.broken) yield `the ${name} code is not Elixir that can be parsed in full.`;
   }
 }
 
@@ -172,15 +180,15 @@ const crlf = (text: string) => text.replaceAll('\n', '\r\n');
 /** Reported exactly at the carets, wherever the text stands and however its lines end; what is said is worded as it should be. */
 function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
-  const bad = dedent(example.bad);
-  if (marksIn(bad).length === 0) yield '`bad` has no carets under what is reported.';
+  const { bad } = example;
+  if (marksIn(bad).length === 0) yield 'the wrong code has no carets under what is reported.';
   const variants = { '': bad, ' with CRLF': crlf(bad), ' after a line of emoji': `# 🦄 👩‍👩‍👧‍👦 é\n${bad}` };
   for (const [variant, text] of Object.entries(variants)) {
     const { own } = lint(text);
     const expected = marksIn(text).map((mark) => placeOf(text, mark.range));
     const actual = own.map((finding) => placeOf(text, onFirstLine(text, finding.range)));
     if (expected.join('\n') !== actual.join('\n')) {
-      yield `\`bad\`${variant} is not reported exactly at the carets.${listed('Carets', expected)}${listed('Reported', actual)}`;
+      yield `the wrong code${variant} is not reported exactly at the carets.${listed('Carets', expected)}${listed('Reported', actual)}`;
       break;
     }
   }
@@ -204,16 +212,16 @@ function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<strin
 /** Silent in what is not code, and where a comment says so. */
 function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterable<string> {
   if (example.good !== undefined) {
-    for (const text of [dedent(example.good), crlf(dedent(example.good))]) {
+    for (const text of [example.good, crlf(example.good)]) {
       const { own, failures } = lint(text);
       // A rule that throws is silent, too.
-      for (const { rule: broken, error } of failures) yield `\`${broken.id}\` throws ${error} on \`good\`.`;
+      for (const { rule: broken, error } of failures) yield `\`${broken.id}\` throws ${error} on the right code.`;
       const reported = own.map((finding) => placeOf(text, finding.range));
-      if (reported.length > 0) yield `\`good\` is reported.${listed('Reported', reported)}`;
+      if (reported.length > 0) yield `the right code is reported.${listed('Reported', reported)}`;
     }
   }
   if (example.bad === undefined) return;
-  const bad = dedent(example.bad);
+  const { bad } = example;
   const quotes = bad.includes('"""') ? "'''" : '"""';
   const silent = {
     ...(isElixir && { 'inside a heredoc': `_ = ~S${quotes}\n${bad}\n${quotes}\n` }),
@@ -221,7 +229,7 @@ function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterab
   };
   for (const [where, text] of Object.entries(silent)) {
     const reported = lint(text, [rule]).own.map((finding) => placeOf(text, finding.range));
-    if (reported.length > 0) yield `\`bad\` ${where} is reported.${listed('Reported', reported)}`;
+    if (reported.length > 0) yield `the wrong code ${where} is reported.${listed('Reported', reported)}`;
   }
 
   const before = lint(bad).own;
@@ -233,7 +241,7 @@ function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterab
     const { own, suppressed } = lint(text);
     const turnedOff = suppressed.filter((finding) => finding.rule === rule).length;
     if (own.length > 0 || turnedOff !== before.length) {
-      yield `\`bad\` is reported in spite of \`${directive}\`, or differently with it: ${own.length} reported, ${turnedOff} of ${before.length} turned off.`;
+      yield `the wrong code is reported in spite of \`${directive}\`, or differently with it: ${own.length} reported, ${turnedOff} of ${before.length} turned off.`;
     }
   }
 }
@@ -252,7 +260,7 @@ function disabledLineByLine(text: string, findings: readonly LintFinding[], rule
 function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
   for (const lineBreaks of [(text: string) => text, crlf]) {
-    const bad = lineBreaks(withoutCarets(dedent(example.bad)));
+    const bad = lineBreaks(withoutCarets(example.bad));
     const before = lint(bad).own;
     const fixes = before.flatMap((finding) => finding.fix ?? []);
     if (fixes.length > 0 && !rule.fixable) yield 'there is a fix, but the rule does not say `fixable`.';
@@ -267,24 +275,25 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
     }
 
     if (example.good === undefined || !rule.fixable) continue;
-    if (fixes.length < before.length) yield 'a finding in `bad` has no fix: give `bad` and `good` as two examples.';
+    if (fixes.length < before.length) yield 'a finding has no fix: give the wrong and the right code a heading each.';
     const edits = fixes.flatMap((fix) => fix.edits);
-    if (edits.some((edit, i) => edits.slice(i + 1).some((other) => conflict(edit, other)))) {
-      yield 'the fixes of `bad` overlap: give each an example.';
+    if (overlap(edits)) {
+      yield 'the fixes overlap: give each an example.';
       continue;
     }
     const fixed = applyEdits(bad, edits);
-    const good = lineBreaks(dedent(example.good));
-    if (fixed !== good) yield `the fix does not turn \`bad\` into \`good\`.\nFixed:\n${fixed}\nExpected:\n${good}`;
+    const good = lineBreaks(example.good);
+    if (fixed !== good)
+      yield `the fix does not give “Fixed”. If it is right: npm run cases -- ${rule.id} --update\nFixed:\n${fixed}\nExpected:\n${good}`;
   }
 }
 
 /** Each suggestion can be offered, clears its finding and brings no other, and those of the first finding give `suggested`. */
 function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
-  const path = pathOf(example);
+  const { path } = example;
   for (const lineBreaks of [(text: string) => text, crlf]) {
-    const bad = lineBreaks(withoutCarets(dedent(example.bad)));
+    const bad = lineBreaks(withoutCarets(example.bad));
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
       const results = resultsOfSuggestions(finding, example, bad);
@@ -311,13 +320,12 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
               .join('\n'),
           )
           .join('\n\n');
-      const expected = example.suggested.map((result) => {
-        const files = Object.entries(typeof result === 'string' ? { [path]: result } : result);
-        return Object.fromEntries(files.map(([name, text]) => [name, name === path ? lineBreaks(dedent(text)) : dedent(text)]));
-      });
+      const expected = example.suggested.map((files) =>
+        Object.fromEntries(Object.entries(files).map(([name, text]) => [name, name === path ? lineBreaks(text) : text])),
+      );
       const [got, wanted] = [shown(results.map(({ files }) => files ?? {})), shown(expected)];
       if (got !== wanted) {
-        yield `the suggestions do not give \`suggested\`.\nSuggested:\n${got}\nExpected:\n${wanted}`;
+        yield `the suggestions do not give “Suggested”. If they are right: npm run cases -- ${rule.id} --update\nSuggested:\n${got}\nExpected:\n${wanted}`;
         return;
       }
     }
@@ -336,7 +344,7 @@ function more(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, nu
 
 /** Half-typed code: nothing throws, and nothing points out of the text. */
 function* defectsOfPrefixes({ example, isCandidate, lintOnce }: Subject): Iterable<string> {
-  const bad = dedent(example.bad ?? '');
+  const { bad = '' } = example;
   for (let length = 0; length < bad.length; length += length < 400 ? 1 : 7) {
     // Of a name its first letter and the whole are enough: between them it is another name.
     if (/\w\w\w/.test(bad.slice(length - 2, length + 1))) continue;

@@ -1,7 +1,8 @@
 /** Applies the suggestions of a finding in an example, as an editor without snippet edits does. */
 
 import { defaultWidth, loadLayout } from '../../core/elixir/layout/layout';
-import type { Example, Finding } from '../../core/lint/rule';
+import type { Example } from '../../core/lint/pages/page';
+import type { Finding } from '../../core/lint/rule';
 import { offerOf } from '../../core/lint/suggestion';
 import { applyEdits, dedent } from '../../core/text/positions';
 
@@ -10,7 +11,7 @@ const layout = await loadLayout();
 /** For each suggestion the files that it changes, by path; no `files` if it cannot be offered. */
 export function resultsOfSuggestions(
   { suggestions }: Finding,
-  { path: own = 'lib/example.ex', project = {} }: Pick<Example, 'path' | 'project'>,
+  { path: own = 'lib/example.ex', project = {} }: Partial<Pick<Example, 'path' | 'project'>>,
   text: string,
 ): readonly { readonly title: string; readonly files?: Readonly<Record<string, string>> }[] {
   const textOf = (path = own) => (path === own ? text : project[path] && dedent(project[path]));

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { explain, reasonOf } from '../../core/lint/explain';
+import { labRules } from '../../core/lint/lab-rules';
+import { pageMarker, readCases, readPage } from '../../core/lint/pages/read';
+import { rules } from '../../core/rules';
 import { dedent } from '../../core/text/positions';
 import { rule } from '../support/rules';
 
@@ -8,27 +11,9 @@ const sample = rule('sample-rule', {
   summary: 'Remote call without a timeout.',
   category: 'availability',
   fixable: 'unsafe',
-  rationale: `
-    It waits.
-
-    Then it waits
-    some more.`,
-  references: ['https://www.erlang.org/doc/'],
-  examples: [
-    {
-      title: 'Bound the wait',
-      bad: `
-        f()
-        #^^`,
-      good: `
-        f(1)`,
-    },
-    { title: 'In the configuration', path: 'config/config.exs', project: { 'mix.lock': '%{}' }, good: 'config :a, b: "```"' },
-  ],
 });
 
-test('a page has title, summary, table, rationale, examples, how to turn the rule off, and references', () => {
-  const page = dedent(`
+const written = dedent(`
     # sample-rule
 
     Remote call without a timeout.
@@ -37,14 +22,22 @@ test('a page has title, summary, table, rationale, examples, how to turn the rul
     | --- | --- | --- | --- |
     | availability | warning | unsafe: review the result | yes |
 
+    ${pageMarker}
+
     It waits.
 
     Then it waits
     some more.
 
+    ## Limits
+
+    Few.
+
     ## Examples
 
     ### Bound the wait
+
+    A remark.
 
     Reported:
 
@@ -91,29 +84,62 @@ test('a page has title, summary, table, rationale, examples, how to turn the rul
 
     - <https://www.erlang.org/doc/>
   `);
-  assert.equal(explain(sample), `${page}\n`);
+const { page, cases } = readPage('sample.md', written);
+
+test('a page has title, summary, table, rationale, examples, how to turn the rule off, and references', () => {
+  assert.equal(explain(sample, page, pageMarker), `${written}\n`);
+  assert.equal(explain(sample, page), `${written.replace(`${pageMarker}\n\n`, '')}\n`);
+  assert.equal(page.rationale, 'It waits.\n\nThen it waits\nsome more.');
+  assert.deepEqual(page.references, ['https://www.erlang.org/doc/']);
+  assert.deepEqual(
+    cases.map(({ ranges, ...rest }) => rest),
+    [
+      { title: 'Bound the wait', file: 'sample.md', line: 22, path: 'lib/example.ex', bad: 'f()\n#^^', good: 'f(1)' },
+      {
+        title: 'In the configuration',
+        file: 'sample.md',
+        line: 39,
+        path: 'config/config.exs',
+        project: { 'mix.lock': '%{}' },
+        good: 'config :a, b: "```"',
+      },
+    ],
+  );
+});
+
+test('a page reads the same with a byte order mark and CRLF', () => {
+  assert.deepEqual(readPage('sample.md', `\uFEFF${written.replaceAll('\n', '\r\n')}`), { page, cases });
+});
+
+test('what cannot be read is refused with its line, so that no case is silently left out', () => {
+  const code = '\n\n```\nf()\n```\n\n';
+  for (const [text, error] of [
+    [`# r\n\n## A\n\nReportd:${code}`, /a\.md:7: Put a label above this code/],
+    [`# r\n\nReported:${code}## A`, /a\.md:5: Begin the case with a heading/],
+    [`## A\n\nReported:${code}Reported:${code}`, /a\.md:11: A case has one block “Reported”/],
+    [`## A\n\nSuggested:${code}`, /a\.md:5: “Suggested” follows the code that is reported/],
+    [`## A\n\nReported:${code}And:${code}`, /a\.md:11: “And” follows/],
+  ] as const)
+    assert.throws(() => readCases('a.md', text), error);
+  assert.throws(() => readPage('a.md', written.replace(pageMarker, '')), /a\.md:1: Put this line above the rationale/);
+  assert.throws(() => readPage('a.md', written.replace('## Examples', '## Samples')), /Add a section `## Examples`/);
+  assert.throws(() => readPage('a.md', `${written}\n\n## Notes`), /Move the section “Notes” above/);
 });
 
 test('a rule that is off by default says how to turn it on', () => {
-  const page = explain({ ...sample, strict: true });
-  assert.match(page, /\| unsafe: review the result \| in the strict profile \|/);
+  const text = explain({ ...sample, strict: true }, page);
+  assert.match(text, /\| unsafe: review the result \| in the strict profile \|/);
   assert.match(
-    page,
+    text,
     /## Turn it on\n\nSet `"profile": "strict"` in `\.netsplit\.json` .*:\n\n```json\n\{ "rules": \{ "sample-rule": "warning" \} \}/,
   );
 });
 
 test('where there is no fix, the good code is not called fixed', () => {
-  const { fixable: _, ...unfixable } = sample;
-  assert.doesNotMatch(explain(unfixable), /Fixed/);
+  for (const one of [...rules, ...labRules]) if (!one.fixable) assert.doesNotMatch(explain(one), /^Fixed:$/m, one.id);
 });
 
 test('the reason of a rule is the first sentence of its rationale, over the ends of lines', () => {
-  const rationale = `
-    \`Node.list/0\` names other nodes,
-    not \`alive?\` ones. A second one.
-
-    More.
-  `;
-  assert.equal(reasonOf({ ...sample, rationale }), '`Node.list/0` names other nodes, not `alive?` ones.');
+  const rationale = '`Node.list/0` names other nodes,\nnot `alive?` ones. A second one.\n\nMore.';
+  assert.equal(reasonOf({ rationale }), '`Node.list/0` names other nodes, not `alive?` ones.');
 });

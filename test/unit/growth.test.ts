@@ -8,21 +8,22 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { withBudget } from '../../core/elixir/step-budget';
 import { ruleBudget } from '../../core/lint/linter';
-import type { Example, Rule } from '../../core/lint/rule';
+import type { Example } from '../../core/lint/pages/page';
+import type { Rule } from '../../core/lint/rule';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
-import { dedent } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
 import { parsedProject } from '../support/project';
 import { inManyFunctions, inOneFunction } from '../support/repeat';
+import { casesOf, isElixir, nameOf } from '../support/rule-cases';
 
 const extract = await createExtractor();
 
 /** The steps that the rule takes for the example, repeated so many times. */
 function stepsFor(rule: Rule, example: Example, text: string): number {
-  const { path = 'lib/example.ex', project: others } = example;
+  const { path, project: others } = example;
   const file = extract(path, text);
-  const texts = new Map(Object.entries(others ?? {}).map(([name, other]) => [name, dedent(other)]));
+  const texts = new Map(Object.entries(others ?? {}));
   const facts = [...texts].flatMap(([name, other]) => (/\.exs?$/.test(name) && name !== path ? [extract(name, other)] : []));
   const files = new Map([...texts, [path, text] as const].filter(([name]) => isProjectFile(name)));
   const project = others && parsedProject({ texts: files, facts: [...facts, file] });
@@ -43,16 +44,16 @@ function foretold(stepsAt: (times: number) => number, apart: number): number {
 
 for (const rule of rules) {
   test(`${rule.id} gets through 1,000 of its examples`, () => {
-    for (const example of rule.examples) {
+    for (const example of casesOf(rule)) {
       const source = example.bad ?? example.good;
-      if (source === undefined || !/\.exs?$/.test(example.path ?? 'lib/example.ex')) continue;
-      const text = withoutCarets(dedent(source));
+      if (source === undefined || !isElixir(example)) continue;
+      const text = withoutCarets(source);
       for (const repeat of [inOneFunction, inManyFunctions]) {
         const stepsAt = (times: number) => stepsFor(rule, example, repeat(text, times, extract));
         // What a rule looks at only so often bends the first counts, not later ones.
         if ([2, 30].some((apart) => foretold(stepsAt, apart) <= ruleBudget)) continue;
         const steps = stepsAt(1000);
-        assert.ok(steps <= ruleBudget, `${repeat.name} of “${example.title}”: ${steps} steps`);
+        assert.ok(steps <= ruleBudget, `${nameOf(example)}, ${repeat.name}: ${steps} steps`);
       }
     }
   });

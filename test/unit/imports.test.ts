@@ -40,7 +40,7 @@ const borders: readonly Border[] = [
     name: 'core imports itself and a few libraries that need no host',
     files: /^core\//,
     allows: only(
-      /^core\/|\.wasm$|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|ignore|jsonc-parser|toml-eslint-parser|web-tree-sitter|yaml)$/,
+      /^core\/|\.wasm$|^(?:brace-expansion|diff|dockerfile-ast|fastest-levenshtein|ignore|jsonc-parser|marked|netsplit:rule-pages|toml-eslint-parser|web-tree-sitter|yaml)$/,
     ),
     refuses: [
       ['core/text/data', 'node:fs'],
@@ -88,7 +88,7 @@ const borders: readonly Border[] = [
   },
   {
     name: 'rules see facts, the project, libraries, edits and the folders of their family, and no other rule',
-    files: /^core\/rules\/(?!index$)/,
+    files: /^core\/rules\/(?!(?:index|list)$)/,
     allows: ({ from }, file) => forRules.test(from) || new RegExp(`^core/rules/${file.split('/')[2]}/(?:analysis|edits)/`).test(from),
     refuses: [['core/rules/rpc/one', 'core/rules/clock/analysis/time-flow']],
   },
@@ -231,8 +231,8 @@ test('no files import each other in a circle, not even for types', () => {
 
 test('the product uses every value that it exports', () => {
   assert.deepEqual(unusedExportsIn(twoFiles), ['x/a: a']);
-  // VS Code calls `activate`, and scripts/run.mjs reads `forScripts`.
-  const isEntry = (unused: string) => /: (?:(?:de)?activate|forScripts)$/.test(unused);
+  // VS Code calls `activate`, scripts/run.mjs reads `forScripts`, and `readCases` is the half of the pages' reader that the harness uses.
+  const isEntry = (unused: string) => /: (?:(?:de)?activate|forScripts|readCases)$/.test(unused);
   assert.deepEqual(
     unusedExportsIn(files).filter((unused) => !isEntry(unused)),
     [],

@@ -12,6 +12,7 @@ import { draftDrillFile, drafters } from '../../server/src/lab-files/drill-draft
 import { draftRaceFile, shapes } from '../../server/src/lab-files/race-draft';
 import { drillsIn, racesIn } from '../../server/src/lab-files/test-items';
 import { marksIn } from '../support/carets';
+import { casesOf } from '../support/rule-cases';
 
 const extract = await createExtractor();
 const read = (text: string) => racesIn(extract('test/netsplit/a.race.exs', text));
@@ -68,7 +69,7 @@ test('there is no draft for other rules, or outside a function', () => {
 
 test('the examples of each rule give a race file that parses and has one race', () => {
   for (const rule of Object.keys(shapes).map(ruleOf)) {
-    const drafts = rule.examples.flatMap(({ bad = '' }) => {
+    const drafts = casesOf(rule).flatMap(({ bad = '' }) => {
       const text = bad.includes('defmodule') ? bad : `defmodule A do\n${bad}\nend`;
       return marksIn(text).flatMap(({ range }) => draftRaceFile(extract('lib/a.ex', text), { rule, range }) ?? []);
     });
@@ -182,7 +183,7 @@ test('a drill of a name conflict allows two holders during the cut, so that it p
 
 test('the examples of each rule give a drill file that parses and has one drill, and other rules give none', () => {
   for (const rule of Object.keys(drafters).map(ruleOf)) {
-    const drafts = rule.examples.flatMap(({ bad = '' }) => {
+    const drafts = casesOf(rule).flatMap(({ bad = '' }) => {
       const whole = /^\s*def /.test(bad) ? `defmodule A do\n${bad}\nend` : bad;
       const text = whole.replace(/defmodule .* do\n/, '$&def leader?, do: ask()\n');
       return marksIn(text).flatMap(({ range }) => draftDrillFile(extract('lib/a.ex', text), { rule, range }) ?? []);

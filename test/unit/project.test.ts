@@ -1,12 +1,14 @@
 /** The rules and the generated files agree with their lists, and what is known of a library stays in its file. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import test from 'node:test';
 import { splitName } from '../../core/libraries/functions';
 import { libraries } from '../../core/libraries/index';
+import { labRules } from '../../core/lint/lab-rules';
+import { retiredRules } from '../../core/lint/retired';
 import { rules } from '../../core/rules';
 import { sources } from '../support/imports';
 
@@ -23,7 +25,7 @@ const language = new Set(
   ),
 );
 
-/** By how the name of a rule or of a shared file begins: the libraries that it is about. */
+/** By how the name of a rule or of a file of its family begins: the libraries that it is about. */
 const about: Readonly<Record<string, string>> = {
   'horde-': 'Horde',
   'oban|job-': 'Oban',
@@ -33,25 +35,25 @@ const about: Readonly<Record<string, string>> = {
   'amqp-': 'Connection',
   'partisan-': ':partisan',
   'libcluster-|cluster-looks-': 'Cluster',
-  'scheduler-': 'Quantum Highlander',
-  'session-suggestion': 'Plug Phoenix Pow Samly :mnesia',
+  scheduler: 'Quantum Highlander',
+  'edits/session': 'Plug Phoenix Pow Samly :mnesia',
   'known-mistakes': ':ra DeltaCrdt',
   redis: 'Redix',
   // A word for a lease here, not the library.
   'clock-wall-lease': 'Mutex',
   mnesia: ':mnesia Memento',
-  'lost-update-': 'Cachex ConCache CubDB Nebulex :ra',
-  'ecto-|row-increment-': 'Ecto Decimal',
+  'lost-update': 'Cachex ConCache CubDB Nebulex :ra',
+  'ecto-|row-increment': 'Ecto Decimal',
   'crdt-|neighbours': 'DeltaCrdt',
-  'repo|row-|migration-|commits|schemas': 'Ecto',
+  'repo|row-|migration|commits|schemas': 'Ecto',
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',
 };
 
-/** Without comments, and of a rule without its documentation, Elixir code and sentences. */
+/** Without comments, and of a rule without its summary, Elixir code and sentences. */
 function logicOf(file: string): string {
   const { code } = transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true });
-  if (!/^core\/(?:rules\/|lint\/(?:race|drill)-rules)/.test(file)) return code;
-  const text = readFileSync(file, 'utf8').replace(/^ {2}(?:summary|rationale|references|examples):.*\n(?:(?: {3}.*| {2}\].*)?\n)*/gm, '');
+  if (!/^core\/(?:rules\/|lint\/lab-rules)/.test(file)) return code;
+  const text = readFileSync(file, 'utf8').replace(/^ {2}summary:.*\n(?: {3}.*\n)*/gm, '');
   return text.replace(/\/\*\*[\s\S]*?\*\/|(?<=\s)\/\/ .*|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g, (part) =>
     /^\/|\n|\S \S+ \S/.test(part) ? '' : part,
   );
@@ -92,8 +94,14 @@ test('each rule is the file of its name, and in the list', () => {
   );
 });
 
-test('each rule has a page', () => {
-  for (const rule of rules) assert.ok(existsSync(`docs/rules/${rule.id}.md`), `docs/rules/${rule.id}.md is missing: npm run generate`);
+test('each rule has a page, and each page and each file of cases a rule', () => {
+  const idsIn = (folder: string) => readdirSync(folder).map((name) => path.basename(name, '.md'));
+  const paged = [...[...rules, ...labRules, ...retiredRules].map(({ id }) => id), 'README', 'quality'];
+  assert.deepEqual(idsIn('docs/rules').sort(), paged.sort());
+  assert.deepEqual(
+    idsIn('test/rules').filter((id) => !rules.some((rule) => rule.id === id)),
+    [],
+  );
 });
 
 test('generated files are up to date', () => {
@@ -103,7 +111,7 @@ test('generated files are up to date', () => {
 
 test('the architecture names every folder, and only files that exist', () => {
   const named = [...readFileSync('docs/architecture.md', 'utf8').matchAll(/`([\w./-]+)`/g)].map(([, name = '']) => name);
-  const all = ['core', 'design', 'lab', 'server', 'cli', 'client', 'test'].flatMap(sources);
+  const all = ['core', 'design', 'host', 'lab', 'server', 'cli', 'client', 'test'].flatMap(sources);
   // The tree has one row for all families of rules, and one for the code of all options.
   const folders = new Set(all.filter((file) => !/^(?:test|core\/rules|design\/code)\//.test(file)).map(path.posix.dirname));
   assert.deepEqual(

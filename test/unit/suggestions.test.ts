@@ -9,6 +9,7 @@ import { codeOf, elixir, replaceCode } from '../../core/lint/edits/code';
 import { addFunction } from '../../core/lint/edits/definitions';
 import { freshName } from '../../core/lint/edits/names';
 import { insertBefore, removeStatement } from '../../core/lint/edits/statements';
+import { pageOf } from '../../core/lint/pages/index';
 import { offerOf, tabStop } from '../../core/lint/suggestion';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent, type TextEdit } from '../../core/text/positions';
@@ -38,7 +39,9 @@ const inCase: Build = (file, call) =>
   );
 
 test('every default rule has an edit, or says why none can exist', () => {
-  const without = rules.filter((rule) => !rule.strict && !rule.fixable && !rule.hasSuggestions && rule.whyNoEdit === undefined);
+  const without = rules.filter(
+    (rule) => !rule.strict && !rule.fixable && !rule.hasSuggestions && !pageOf(rule).introduction.includes('## Why there is no quick fix'),
+  );
   assert.deepEqual(
     without.map(({ id }) => id),
     [],

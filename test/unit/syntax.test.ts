@@ -4,6 +4,7 @@ import type { Node } from 'web-tree-sitter';
 import { nodeKinds, type SyntaxNode } from '../../core/elixir/node';
 import { loadParser } from '../../core/elixir/parser';
 import { rules } from '../../core/rules/index';
+import { casesOf } from '../support/rule-cases';
 
 const { parse, read } = await loadParser();
 const known: ReadonlySet<string> = new Set(nodeKinds);
@@ -26,7 +27,7 @@ function compare(root: SyntaxNode, libraryRoot: Node): Node[] {
   return comments.sort((a, b) => a.startIndex - b.startIndex);
 }
 
-const examples = rules.flatMap((rule) => rule.examples.flatMap(({ bad, good }) => [bad, good].filter((text) => text !== undefined)));
+const examples = rules.flatMap((rule) => casesOf(rule).flatMap(({ bad, good }) => [bad, good].filter((text) => text !== undefined)));
 
 test('the nodes are those of the library, in examples and in what is left of them half way', () => {
   let compared = 0;

@@ -1,6 +1,7 @@
 /** `netsplit learn`: what was learned from a bug, for the knowledge base of the project. */
 
 import path from 'node:path';
+import { factsOfRule } from '../../../core/lint/evidence';
 import { factsOfRetired, retiredRule } from '../../../core/lint/retired';
 import { ownNamesOf } from '../../../core/project/own-names';
 import { rules } from '../../../core/rules/index';
@@ -83,7 +84,7 @@ async function gotcha(id: string, paths: readonly string[], host: Host): Promise
   if (retired) return gotchaOfRule(factsOfRetired(retired));
   const rule = rules.find((candidate) => candidate.id === id);
   if (!rule) throw new Failure(unknownRule(`--gotcha ${id}`, id, rules));
-  if (paths.length === 0) return gotchaOfRule(rule);
+  if (paths.length === 0) return gotchaOfRule(factsOfRule(rule));
   const [finding] = await findingFacts(paths, [rule], host);
   if (!finding) throw new Failure(`\`${id}\` has no findings in ${paths.map((given) => `\`${given}\``).join(', ')}.`);
   return gotchaOfFinding(finding);

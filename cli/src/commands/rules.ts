@@ -1,6 +1,7 @@
 /** `netsplit rules`: what there is. */
 
 import { editsOf } from '../../../core/lint/explain';
+import { pageOf } from '../../../core/lint/pages/index';
 import { rules as all } from '../../../core/rules/index';
 import { Failure } from '../failure';
 import { severityColour } from '../format/severity-colour';
@@ -42,7 +43,7 @@ function asJson(tool: Tool): string {
     ...(rule.onlyInCluster && { onlyInCluster: true }),
     ...(rule.fixable && { fix: rule.fixable }),
     ...(rule.hasSuggestions && { suggestions: true }),
-    references: rule.references,
+    references: pageOf(rule).references,
     help: tool.pageOf(rule),
   }));
   return `${JSON.stringify({ version: 1, rules: entries }, null, 2)}\n`;

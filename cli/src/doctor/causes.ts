@@ -11,12 +11,9 @@ export function causeRules(): readonly ReportedRule[] {
       summary: `${cause.title}.`,
       category: 'availability',
       severity: 'warning',
-      rationale: cause.why,
-      references: [],
-      examples: [],
       triggers: {},
       check: () => [],
-      page: { text: pageOf(cause), file: 'doctor.md' },
+      page: { text: pageOf(cause), rationale: cause.why, file: 'doctor.md' },
     };
   });
 }

@@ -1,7 +1,6 @@
 /** The findings of `netsplit check` that can explain a failure of a drill. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { possibleCauseRules } from '../../../core/lint/drill-rules';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { DrillFailure, PossibleCause } from '../../../lab/drill/result';
@@ -11,6 +10,7 @@ import { lintTargets } from '../lint/lint-targets';
 import { openWorkspace } from '../lint/open-workspace';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
+import { possibleCauseRules } from './cause-rules';
 
 /** A finding, with the first and last line of its module, or of its file if it is in none. */
 export interface Candidate extends PossibleCause {

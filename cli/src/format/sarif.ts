@@ -4,8 +4,9 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { explain } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
+import { pageOf } from '../../../core/lint/pages/index';
 import type { Severity } from '../../../core/lint/rule';
-import { dedent, type Range } from '../../../core/text/positions';
+import type { Range } from '../../../core/text/positions';
 import {
   describeNote,
   type FileResult,
@@ -63,7 +64,7 @@ function descriptorOf(rule: ReportedRule, tool: Tool): object {
   return {
     id: rule.id,
     shortDescription: { text: rule.summary },
-    fullDescription: { text: shortened(dedent(rule.rationale)) },
+    fullDescription: { text: shortened((rule.page ?? pageOf(rule)).rationale) },
     help: { text: page, markdown: page },
     ...(tool.homepage !== undefined && {
       helpUri: new URL(pagePathOf(rule), `${tool.homepage.replace(/#.*/, '').replace(/\/$/, '')}/`).href,

@@ -15,7 +15,7 @@ export interface ReportedFinding extends LintFinding {
 
 export interface ReportedRule extends Rule {
   /** Where it has no page in `docs/rules`: its explanation as Markdown, and the file in `docs` that is its manual. */
-  readonly page?: { readonly text: string; readonly file: string };
+  readonly page?: { readonly text: string; readonly rationale: string; readonly file: string };
 }
 
 /** From the root of the package. */

@@ -20,66 +20,6 @@ export default {
   severity: 'error',
   hasSuggestions: true,
   fixable: 'unsafe',
-  rationale: `
-    Monotonic time counts from an arbitrary origin that differs between nodes and changes when the VM restarts. It is usually a large negative number.
-    As a date it falls in another century, and dashboards and exporters that read \`system_time\` from an event show nothing or wrong values.
-
-    Reported where it is converted to a date, or passed as the \`system_time\` of a telemetry event. Passing it as \`monotonic_time\` or \`duration\` is
-    what telemetry expects. A field that is merely named \`created_at\` is not reported.
-
-    Where the reading is also used to measure a duration, the suggestion converts it by adding \`System.time_offset/1\`.`,
-  references: ['https://hexdocs.pm/elixir/System.html#monotonic_time/0', 'https://hexdocs.pm/telemetry/telemetry.html#span/3'],
-  examples: [
-    {
-      title: 'Monotonic time as the `system_time` of a telemetry event',
-      bad: `
-        :telemetry.execute([:app, :start], %{system_time: System.monotonic_time()}, meta)
-        #                                                 ^^^^^^^^^^^^^^^^^^^^^^^`,
-      good: `
-        :telemetry.execute([:app, :start], %{system_time: System.system_time()}, meta)`,
-    },
-    {
-      title: 'Converted to a date',
-      bad: `
-        def stamp do
-          now = System.monotonic_time(:second)
-          DateTime.from_unix!(now)
-          #                   ^^^
-        end`,
-      suggested: [
-        `
-        def stamp do
-          now = System.system_time(:second)
-          DateTime.from_unix!(now)
-        end`,
-      ],
-    },
-    {
-      title: 'A start time that is named like a date',
-      good: `
-        def open(socket), do: %{socket: socket, created_at: System.monotonic_time(:millisecond)}`,
-    },
-    { title: 'Passed as `monotonic_time`', good: `:telemetry.execute([:app, :stop], %{monotonic_time: System.monotonic_time()}, %{})` },
-    { title: 'A duration', good: `:telemetry.execute([:app, :stop], %{duration: System.monotonic_time() - start}, %{})` },
-    {
-      title: 'The start of a measurement',
-      bad: `
-        def span(fun) do
-          start = System.monotonic_time()
-          :telemetry.execute([:app, :start], %{system_time: start}, %{})
-          #                                                 ^^^^^
-          {fun.(), System.monotonic_time() - start}
-        end`,
-      suggested: [
-        `
-        def span(fun) do
-          start = System.monotonic_time()
-          :telemetry.execute([:app, :start], %{system_time: start + System.time_offset()}, %{})
-          {fun.(), System.monotonic_time() - start}
-        end`,
-      ],
-    },
-  ],
   triggers: { calls: clockReads.monotonic },
 
   *check(file) {

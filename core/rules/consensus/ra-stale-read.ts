@@ -14,68 +14,6 @@ export default {
   category: 'consistency',
   severity: 'info',
   strict: true,
-  rationale: `
-    \`:ra.local_query\` reads from the local member, however far behind it is; a partitioned member can be hours behind.
-    \`:ra.leader_query\` reads from the member that believes it is the leader, which a leader in the minority partition does for a while. If
-    a command is sent because of such a read, or computed from it, two clients that read the same value both act on it.
-
-    Make the decision where commands are serialized: send the request and let \`apply/3\` accept or reject it. \`:ra.consistent_query\`
-    checks with a majority and is never stale, but the value may change before the command arrives.
-
-    Off by default, because a stale read is fine for a hint, such as which button to show. Not reported for a query with a \`condition:\` to
-    wait for.`,
-  references: ['https://hexdocs.pm/ra/ra.html#local_query-2', 'https://hexdocs.pm/ra/ra.html#consistent_query-2'],
-  examples: [
-    {
-      title: 'Read, then act',
-      bad: `
-        def lock(server, owner) do
-          case :ra.local_query(server, {Locks, :holder, []}) do
-            #  ^^^^^^^^^^^^^^^
-            {:ok, {_index, nil}, _leader} -> :ra.process_command(server, {:lock, owner})
-            {:ok, {_index, holder}, _leader} -> {:error, {:held, holder}}
-          end
-        end`,
-    },
-    {
-      title: 'A command computed from the result',
-      bad: `
-        def add(server, amount) do
-          {:ok, {_index, balance}, _leader} = :ra.leader_query(server, {Account, :balance, []})
-          #                                   ^^^^^^^^^^^^^^^^
-          :ra.process_command(server, {:set_balance, balance + amount})
-        end`,
-    },
-    {
-      title: 'The machine decides',
-      good: `
-        def lock(server, owner) do
-          case :ra.process_command(server, {:lock_if_free, owner}) do
-            {:ok, :granted, _leader} -> :ok
-            {:ok, {:held, holder}, _leader} -> {:error, {:held, holder}}
-            {:timeout, _server} -> {:error, :unknown}
-            {:error, reason} -> {:error, reason}
-          end
-        end`,
-    },
-    {
-      title: 'Only displayed',
-      good: `
-        def show(server, id) do
-          {:ok, {_index, count}, _leader} = :ra.local_query(server, {Stock, :count, [id]})
-          count
-        end`,
-    },
-    {
-      title: 'Waits for the member to catch up',
-      good: `
-        def add(server, index, amount) do
-          query = {Account, :balance, []}
-          {:ok, {_index, sum}, _leader} = :ra.local_query(server, query, %{condition: {:applied, index}})
-          :ra.process_command(server, {:set_balance, sum + amount})
-        end`,
-    },
-  ],
   triggers: { calls: [...reads] },
 
   *check(file, context) {

@@ -11,66 +11,6 @@ export default {
   category: 'consistency',
   severity: 'info',
   strict: true,
-  rationale: `
-    Between the commit and \`Oban.insert\`, a deployment can stop the node, or the node can lose its database connection. The row then
-    exists without its job, and nothing inserts the job later: an order is never shipped, or a message is never delivered. A client
-    that retries finds the row and does not insert the job either.
-
-    Oban stores its jobs in the same database, so both can be committed atomically. Use \`Oban.insert/3\` in the \`Ecto.Multi\` that
-    writes the row, or make both calls in one \`Repo.transaction/2\`.
-
-    Reported when the job's arguments refer to a row that the same function has just inserted. Not reported if the function, or one
-    of its callers, runs in a transaction.`,
-  references: ['https://hexdocs.pm/oban/Oban.html#insert/3', 'https://hexdocs.pm/oban/reliable-scheduling.html'],
-  examples: [
-    {
-      title: 'An order and its shipment',
-      bad: `
-        def place(attrs) do
-          with {:ok, order} <- Repo.insert(Order.changeset(%Order{}, attrs)) do
-            %{order_id: order.id} |> Shop.ShipOrder.new() |> Oban.insert()
-            #                                                ^^^^^^^^^^^
-            {:ok, order}
-          end
-        end`,
-      good: `
-        def place(attrs) do
-          Ecto.Multi.new()
-          |> Ecto.Multi.insert(:order, Order.changeset(%Order{}, attrs))
-          |> Oban.insert(:shipment, fn %{order: order} -> Shop.ShipOrder.new(%{order_id: order.id}) end)
-          |> Repo.transaction()
-        end`,
-    },
-    {
-      title: 'In one transaction',
-      good: `
-        def place(attrs) do
-          Repo.transaction(fn ->
-            order = Repo.insert!(Order.changeset(%Order{}, attrs))
-            Oban.insert!(Shop.ShipOrder.new(%{order_id: order.id}))
-            order
-          end)
-        end`,
-    },
-    {
-      title: 'The caller opens the transaction',
-      good: `
-        def import_all(rows), do: Repo.transaction(fn -> Enum.map(rows, &place/1) end)
-
-        def place(attrs) do
-          order = Repo.insert!(Order.changeset(%Order{}, attrs))
-          Oban.insert!(Shop.ShipOrder.new(%{order_id: order.id}))
-          order
-        end`,
-    },
-    {
-      title: 'A job for an existing row',
-      good: `
-        def remind(order) do
-          Oban.insert(Shop.Remind.new(%{order_id: order.id}))
-        end`,
-    },
-  ],
   triggers: { words: ['Oban', 'Repo', 'Worker'] },
 
   *check(file, { project }) {

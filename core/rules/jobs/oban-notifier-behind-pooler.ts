@@ -1,5 +1,4 @@
 import { enginesWithoutPostgres } from '../../libraries/oban';
-import { listeners } from '../../libraries/postgres';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
 import { addSettingAfter, suggestionOf } from '../../lint/edits/lists';
@@ -10,9 +9,6 @@ import { discoveryStartsIn } from '../../project/topologies';
 import { hasCrontab, moduleIn } from './analysis/oban';
 import { inProduction, poolerOf } from './analysis/oban-pooler';
 
-const mix =
-  'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:oban, "~> 2.17"}, {:libcluster, "~> 3.5"}]]\nend\n';
-
 const title = 'Use `Oban.Notifiers.PG` (check that every deployment connects all its Oban nodes)';
 
 export default {
@@ -22,167 +18,6 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
-  rationale: `
-    \`prepare: :unnamed\` is set for PgBouncer, Supavisor and other poolers in transaction mode. Behind them, \`LISTEN\` receives
-    nothing. Oban’s nodes communicate through it by default, except with the Lite and Dolphin engines. A job that is cancelled or a
-    queue that is paused on one node keeps running on the others.
-
-    Before Oban 2.23.1, a node that misses the loss of its leadership can also renew another node’s lease. From then on, both insert
-    every cron job. That case is a warning. Without a crontab, or with a later version, the finding is information.
-
-    Give Oban a repo that connects directly to Postgres. If the nodes form a cluster, you can instead set \`notifier:
-    Oban.Notifiers.PG\`, which uses distributed Erlang.
-
-    Not reported if the application opens its own \`Postgrex.Notifications\` connection with the settings of that repo, unless the
-    repo's address also names a pooler.
-
-    A cluster of two nodes inserted every periodic job twice for 19 days, until one of them restarted.
-
-    The suggestion is not offered without evidence that the nodes are connected, or if libcluster is started conditionally. If only
-    some deployments form a cluster, set the notifier for those in \`config/runtime.exs\`: it delivers nothing to nodes that are not
-    connected.`,
-  references: [
-    'https://github.com/oban-bg/oban/issues/1488',
-    'https://hexdocs.pm/oban/troubleshooting.html#no-notifications-with-pgbouncer',
-    'https://www.pgbouncer.org/features.html',
-  ],
-  examples: [
-    {
-      title: 'Two leaders, each with the crontab',
-      path: 'config/config.exs',
-      project: {
-        'mix.exs': mix,
-        'config/runtime.exs': 'import Config\n\nconfig :shop, Shop.Repo, url: System.fetch_env!("DATABASE_URL"), prepare: :unnamed\n',
-      },
-      bad: `
-        import Config
-
-        config :shop, Oban,
-          repo: Shop.Repo,
-          #     ^^^^^^^^^
-          queues: [default: 10],
-          plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}]`,
-      good: `
-        import Config
-
-        config :shop, Oban,
-          repo: Shop.Repo,
-          notifier: Oban.Notifiers.PG,
-          queues: [default: 10],
-          plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}]`,
-      suggested: [
-        `
-          import Config
-
-          config :shop, Oban,
-            repo: Shop.Repo,
-            notifier: Oban.Notifiers.PG,
-            queues: [default: 10],
-            plugins: [{Oban.Plugins.Cron, crontab: [{"@daily", Shop.Invoices}]}]`,
-      ],
-    },
-    {
-      title: 'Only some deployments form a cluster',
-      path: 'config/config.exs',
-      severity: 'info',
-      project: {
-        'mix.exs': mix,
-        'config/runtime.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\n',
-        'lib/shop/application.ex':
-          'defmodule Shop.Application do\n  def discovery(topologies), do: if(Shop.clustered?(), do: [{Cluster.Supervisor, [topologies]}], else: [])\nend',
-      },
-      bad: `
-        import Config
-
-        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]
-        #                         ^^^^^^^^^`,
-      suggested: [],
-    },
-    {
-      title: 'A later version, in an umbrella: a queue is paused on one node only',
-      path: 'config/prod.exs',
-      project: {
-        'mix.exs': 'defmodule Umbrella.MixProject do\n  use Mix.Project\n  def project, do: [apps_path: "apps"]\nend\n',
-        'apps/mail/mix.exs':
-          'defmodule Mail.MixProject do\n  use Mix.Project\n  def project, do: [app: :mail, deps: [{:oban, "~> 2.24"}, {:libcluster, "~> 3.5"}]]\nend\n',
-      },
-      bad: `
-        import Config
-
-        config :mail, Mail.Repo, prepare: :unnamed, pool_size: 20
-        config :mail, Mail.Oban, repo: Mail.Repo, queues: [default: 10], plugins: []
-        #                              ^^^^^^^^^`,
-      severity: 'info',
-    },
-    {
-      title: 'A separate repo that connects directly',
-      path: 'config/config.exs',
-      project: {
-        'mix.exs': mix,
-      },
-      good: `
-        import Config
-
-        config :shop, Shop.Repo, prepare: :unnamed
-        config :shop, Shop.DirectRepo, pool_size: 2
-        config :shop, Oban, repo: Shop.DirectRepo, queues: [default: 10]`,
-    },
-    {
-      title: 'A discovery strategy listens on the same database',
-      path: 'config/config.exs',
-      project: {
-        'mix.exs': mix,
-        'lib/shop/strategy.ex': `defmodule Shop.Strategy do
-  use GenServer
-  def init(_), do: {:ok, %{options: [url: url(Application.get_env(:shop, Shop.Repo))]}, {:continue, :connect}}
-  defp url(repo), do: "postgresql://#{repo[:hostname]}:#{repo[:port]}"
-  def handle_continue(:connect, state), do: {:noreply, Map.put(state, :listener, ${listeners[0]}.start_link(state.options))}
-end`,
-      },
-      good: `
-        import Config
-
-        config :shop, Shop.Repo, prepare: :unnamed
-        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]`,
-    },
-    {
-      title: 'A file that nothing imports',
-      path: 'config/config.exs',
-      project: {
-        'mix.exs': mix,
-        'config/prod.exs': 'import Config\n',
-        'config/production_checks.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\n',
-      },
-      good: `
-        import Config
-
-        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]
-        import_config "#{config_env()}.exs"`,
-    },
-    {
-      title: 'Development has no pooler',
-      path: 'config/dev.exs',
-      project: {
-        'mix.exs': mix,
-        'config/prod.exs': 'import Config\n\nconfig :shop, Shop.Repo, prepare: :unnamed\nconfig :shop, Oban, queues: [default: 10]\n',
-      },
-      good: `
-        import Config
-
-        config :shop, Oban, repo: Shop.Repo`,
-    },
-    {
-      title: 'Nodes that may not be connected',
-      path: 'config/config.exs',
-      project: { 'mix.exs': mix.replace(', {:libcluster, "~> 3.5"}', '') },
-      severity: 'info',
-      bad: `
-        config :shop, Shop.Repo, prepare: :unnamed
-        config :shop, Oban, repo: Shop.Repo, queues: [default: 10]
-        #                         ^^^^^^^^^`,
-      suggested: [],
-    },
-  ],
   triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
   *check(file, { project }) {

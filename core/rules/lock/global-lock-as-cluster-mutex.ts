@@ -13,67 +13,6 @@ export default {
   summary: 'A `:global` lock guards a side effect outside the cluster.',
   category: 'partition-tolerance',
   severity: 'info',
-  rationale: `
-    In a partition both sides acquire the same lock, because each asks only the nodes it can reach. Both then charge the card, send the email or write
-    the row for as long as the partition lasts, and the external system receives the work twice. The lock is also released when its node goes down or
-    is disconnected, while the request it protected may still be in flight.
-
-    Not reported: work whose result stays on its own side of the partition, such as a cache, a lock on \`[node()]\` only, and rows inserted with
-    \`on_conflict\`.`,
-  whyNoEdit: `
-    No change to the lock helps: the external system must reject the second writer, and how depends on its schema or API. Use a unique key or an
-    idempotency key, \`SELECT … FOR UPDATE\` or an advisory lock in the database, a fencing token, or \`:ra\`.`,
-  references: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html'],
-  examples: [
-    {
-      title: 'Both sides charge',
-      bad: `
-        defmodule Shop.Billing do
-          def charge(invoice) do
-            :global.trans({{:invoice, invoice.id}, self()}, fn ->
-          # ^^^^^^^^^^^^^
-              Req.post!("https://pay.example/charges", json: invoice)
-            end)
-          end
-        end`,
-    },
-    {
-      title: 'Through a function, among all visible nodes',
-      bad: `
-        defmodule Shop.Billing do
-          def close(month) do
-            if :global.set_lock({{:close, month}, self()}, [node() | Node.list()], 0), do: insert(month)
-            #  ^^^^^^^^^^^^^^^^
-          end
-
-          defp insert(month), do: Shop.Repo.insert!(%Shop.Report{month: month})
-        end`,
-    },
-    {
-      title: 'A lock on this node only',
-      good: `
-        defmodule Shop.Files do
-          def write(path, data) do
-            :global.trans({{:file, path}, self()}, fn -> File.write!(path, data) end, [node()])
-          end
-        end`,
-    },
-    {
-      title: 'No external side effect',
-      good: `
-        defmodule Shop.Prices do
-          def refresh(sku) do
-            :global.trans({{:price, sku}, self()}, fn -> :ets.insert(:prices, {sku, compute(sku)}) end)
-          end
-
-          def import(rows) do
-            :global.trans({:import, self()}, fn ->
-              Shop.Repo.insert_all(Shop.Price, rows, on_conflict: :replace_all, conflict_target: :sku)
-            end)
-          end
-        end`,
-    },
-  ],
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 
   *check(file, { project }) {

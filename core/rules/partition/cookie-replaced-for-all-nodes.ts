@@ -26,10 +26,6 @@ import type { ProjectFacts } from '../../project/project';
 import { connectFunctions, startsBeforeDiscovery } from '../../project/usage/discovery-order';
 import { contains } from '../../text/positions';
 
-const project = {
-  'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, deps: [{:libcluster, "~> 3.5"}]]\nend\n',
-};
-
 const setters = ['Node.set_cookie', ':erlang.set_cookie'];
 
 export default {
@@ -38,72 +34,6 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
-  rationale: `
-    \`Node.set_cookie/1\` replaces the cookie for every node that has none of its own. Existing connections stay up, so nothing fails at
-    first. From then on, a peer that restarts or reconnects is rejected with \`Invalid challenge reply\`, and so are \`bin/app rpc\` and
-    \`bin/app remote\`. \`Node.set_cookie(node, cookie)\` sets the cookie for one node only.
-
-    Reported if the project has peers of its own, and the code replaces the cookie and connects to a single node. It is information if the
-    function restores the previous cookie, because only connections made in between fail.
-
-    Not reported where a node sets its own cookie: in \`Application.start/2\` before the children start, in a child that starts before discovery, next to
-    \`Node.start/3\`, from \`RELEASE_COOKIE\`, or before it connects to a list of nodes.
-
-    The suggestion passes the node as the first argument.`,
-  references: ['https://www.erlang.org/doc/apps/erts/erlang.html#set_cookie/2', 'https://github.com/livebook-dev/livebook/pull/3114'],
-  examples: [
-    {
-      title: 'Another application with its own cookie',
-      project,
-      bad: `
-        defmodule Shop.Warehouse do
-          def connect(target, cookie) do
-            Node.set_cookie(cookie)
-          # ^^^^^^^^^^^^^^^
-            :net_kernel.hidden_connect_node(target) == true
-          end
-        end`,
-      suggested: [
-        `
-        defmodule Shop.Warehouse do
-          def connect(target, cookie) do
-            Node.set_cookie(target, cookie)
-            :net_kernel.hidden_connect_node(target) == true
-          end
-        end`,
-      ],
-    },
-    {
-      title: 'The previous cookie is restored',
-      severity: 'info',
-      project,
-      bad: `
-        defmodule Shop.Warehouse do
-          def up?(target, cookie) do
-            own = Node.get_cookie()
-            :erlang.set_cookie(node(), cookie)
-          # ^^^^^^^^^^^^^^^^^^
-            reply = Node.ping(target)
-            :erlang.set_cookie(node(), own)
-            reply == :pong
-          end
-        end`,
-    },
-    {
-      title: 'A node that sets its own cookie at boot',
-      project,
-      good: `
-        defmodule Shop.Application do
-          use Application
-
-          def start(_type, _args) do
-            Node.set_cookie(Application.fetch_env!(:shop, :cookie))
-            true = Node.connect(Application.fetch_env!(:shop, :seed))
-            Supervisor.start_link([], strategy: :one_for_one)
-          end
-        end`,
-    },
-  ],
   triggers: { calls: setters },
 
   *check(file, { project }) {

@@ -9,68 +9,6 @@ export default {
   severity: 'warning',
   fixable: 'safe',
   hasSuggestions: true,
-  rationale: `
-    An unused suppression hides the next finding at that location. The code was fixed or moved, or the rule id is misspelled. In each case,
-    the comment suggests that a risk was assessed here when none was.
-
-    Each listed rule is checked separately, and only if it ran with everything it needs: not if the rule is off, the file cannot be fully
-    parsed, or the rule needs a project and there is none. A malformed comment is also reported, because it suppresses nothing.
-
-    The fix removes the rule id, and the whole comment if no rule is left. It replaces a misspelled id with the closest one, which is unsafe
-    because that rule is then suppressed.
-
-    A malformed comment that cannot be corrected gets a suggestion that removes it.`,
-  references: [],
-  examples: [
-    {
-      title: 'The call was fixed, the comment stayed',
-      bad: `
-        def stock(node, sku) do
-          # netsplit:disable-for-next-line rpc-infinite-timeout -- only run by hand
-          #                                ^^^^^^^^^^^^^^^^^^^^
-          :rpc.call(node, Stock, :count, [sku], 5_000)
-        end`,
-      good: `
-        def stock(node, sku) do
-          :rpc.call(node, Stock, :count, [sku], 5_000)
-        end`,
-    },
-    {
-      title: 'Still needed',
-      good: `
-        def stock(node, sku) do
-          # netsplit:disable-for-next-line rpc-infinite-timeout -- only run by hand
-          :rpc.call(node, Stock, :count, [sku])
-        end`,
-    },
-    {
-      title: 'A malformed comment',
-      bad: `
-        # netsplit:disable-this-file suppression-without-reason -- written by a generator
-        #          ^^^^^^^^^^^^^^^^^
-        defmodule Stock do
-        end`,
-      good: `
-        # netsplit:disable-for-this-file suppression-without-reason -- written by a generator
-        defmodule Stock do
-        end`,
-    },
-    {
-      title: 'A comment that names no rule',
-      bad: `
-        def stock(sku) do
-          # netsplit:disable-for-next-line
-          #^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
-          Stock.count(sku)
-        end`,
-      suggested: [
-        `
-        def stock(sku) do
-          Stock.count(sku)
-        end`,
-      ],
-    },
-  ],
   triggers: { words: ['netsplit'] },
   last: true,
 

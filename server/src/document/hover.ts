@@ -1,6 +1,7 @@
 /** What a hover shows: why a finding matters and what can be done about it; elsewhere what there is to learn about a call or a quorum. Markdown. */
 
 import { reasonOf } from '../../../core/lint/explain';
+import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
 import type { Lesson } from '../../../core/teach/lesson';
 import { proseMarkdown } from '../../../core/text/markdown';
@@ -13,7 +14,7 @@ export interface Link {
 
 /** Why a finding of the rule matters. Its message is not repeated: editors show it beside the hover. */
 export function findingText(rule: Rule, links: readonly Link[]): string {
-  return `${reasonOf(rule)}\n\n${links.map(linkText).join(' · ')}`;
+  return `${reasonOf(pageOf(rule))}\n\n${links.map(linkText).join(' · ')}`;
 }
 
 /** A rule that is only named, in a comment. */
@@ -22,9 +23,9 @@ export function ruleText(rule: Rule, links: readonly Link[]): string {
 }
 
 /** A lesson with links to the pages that say more. */
-export function lessonText({ text, rules, reference }: Lesson, pageOf: (id: string) => string | undefined): string {
+export function lessonText({ text, rules, reference }: Lesson, hrefOf: (id: string) => string | undefined): string {
   const links = [
-    ...rules.map((id) => ({ text: id, href: pageOf(id) })),
+    ...rules.map((id) => ({ text: id, href: hrefOf(id) })),
     ...(reference === undefined ? [] : [{ text: 'documentation', href: reference }]),
   ];
   return links.length === 0 ? text : `${text}\n\nMore: ${links.map(linkText).join(', ')}`;

@@ -1,13 +1,12 @@
 /** What a few rules find, for documents: gotchas and investigations. */
 
 import { URI } from 'vscode-uri';
+import { factsOfRule } from '../../../core/lint/evidence';
 import { factsOfRetired, retiredRules } from '../../../core/lint/retired';
-import type { Rule } from '../../../core/lint/rule';
 import { textOf } from '../../../core/workspace/files';
 import { nameOf, pathWithin } from '../../../core/workspace/places';
 import type { Evidence, EvidenceParams } from '../../../core/workspace/protocol';
 import { factsOfFinding } from '../../../design/investigate/evidence';
-import type { RuleFacts } from '../../../design/investigate/gotcha';
 import { createLinting, type LintingOptions } from '../document/linting';
 import { placeOf } from '../protocol/uris';
 
@@ -44,12 +43,6 @@ export function createEvidence({ linting, filesBelow }: EvidenceOptions) {
       }
     }
     const asked = rules.filter(({ id }) => ids.includes(id));
-    return { rules: [...asked.map(ruleFacts), ...retired.map(factsOfRetired)], findings: found.slice(0, enough) };
+    return { rules: [...asked.map(factsOfRule), ...retired.map(factsOfRetired)], findings: found.slice(0, enough) };
   };
-}
-
-/** As plain data: a rule of the linter holds its function. */
-function ruleFacts({ id, summary, category, rationale, references, examples }: Rule): RuleFacts {
-  const plain = examples.map(({ title, bad, good }) => ({ title, ...(bad !== undefined && { bad }), ...(good !== undefined && { good }) }));
-  return { id, summary, category, rationale, references, examples: plain };
 }

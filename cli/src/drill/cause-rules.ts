@@ -1,0 +1,68 @@
+/** Which rules of `check` can explain which failure of a drill. */
+
+const splitBrain = [
+  'election-without-quorum',
+  'election-by-node-order',
+  'quorum-from-visible-nodes',
+  'quorum-half-is-not-majority',
+  'horde-quorum-with-auto-members',
+  'horde-quorum-not-enforced',
+  'swarm-static-quorum-misconfigured',
+];
+const ignoredConflict = ['horde-name-conflict-swallowed', 'global-conflict-message-unhandled', 'swarm-message-unhandled'];
+const discardedCopy = ['global-default-resolver-kills', 'syn-wall-clock-conflict', 'clock-wall-conflict-winner'];
+const unsynced = ['crdt-one-way-neighbours', 'crdt-neighbours-overwrite', 'crdt-sync-size-limited', 'horde-members-missing'];
+const missedNode = ['nodeup-without-node-list', 'node-list-before-discovery', 'monitor-nodes-message-shape', 'nodedown-handled-as-nodeup'];
+const crash = [
+  'node-event-unhandled',
+  'remote-call-exit-uncaught',
+  'remote-call-exit-unhandled',
+  'rpc-badrpc-unhandled',
+  'erpc-badrpc-clause',
+  'rescue-misses-exit',
+  'remote-process-alive',
+  'hidden-node-given-work',
+];
+
+/** For each rule of a drill, the rules of `check` whose findings can cause such a failure, the likeliest first. */
+export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
+  'drill-application-exits': [...crash, 'global-name-already-started'],
+  'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes', 'rpc-infinite-timeout'],
+  'drill-calls-fail': [...crash.slice(1), 'global-singleton-no-takeover'],
+  'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],
+  'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],
+  'drill-invariant-broken': [...splitBrain, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],
+  'drill-mnesia-split': ['mnesia-no-partition-strategy', 'mnesia-schema-from-visible-nodes'],
+  'drill-process-crashes': crash,
+  'drill-process-duplicated': [...ignoredConflict, 'register-result-ignored', 'horde-members-missing', 'syn-wall-clock-conflict'],
+  'drill-process-lost': ['global-singleton-no-takeover', ...ignoredConflict, 'quorum-forgets-self', 'quorum-over-strict'],
+  'drill-state-differs': [
+    ...unsynced,
+    ...missedNode,
+    'cache-cleared-on-one-node',
+    'hash-ring-forgets-self',
+    'ra-machine-nondeterministic',
+    'bootstrap-by-sleep',
+  ],
+  'drill-state-lost': [...discardedCopy, 'rows-wiped-at-start', 'ra-config-durability', 'hash-ring-by-modulo'],
+  'drill-stop-hangs': ['rpc-infinite-timeout'],
+  'drill-views-differ': [
+    ...missedNode,
+    'horde-members-missing',
+    'libcluster-never-reconnects',
+    'libcluster-strategy-gives-up',
+    'overlapping-partitions-disabled',
+    'bootstrap-by-sleep',
+  ],
+  'drill-write-duplicated': ['ra-timeout-as-failure'],
+  'drill-write-lost': [
+    ...discardedCopy,
+    ...unsynced,
+    'crdt-read-modify-write',
+    'mnesia-dirty-read-modify-write',
+    'mnesia-no-partition-strategy',
+    'kv-get-then-put',
+    'ra-config-durability',
+    ...splitBrain,
+  ],
+};

@@ -1,0 +1,147 @@
+/** Reads the Markdown of pages and cases. The build and the tests do; the product carries the result, and no Markdown parser. */
+import { lexer, type Token } from 'marked';
+import type { Range } from '../../text/positions';
+import type { Severity } from '../rule';
+import type { Case, Page } from './page';
+
+export const defaultPath = 'lib/example.ex';
+
+/** Ends what is generated at the top of a page. */
+export const pageMarker = '<!-- `npm run generate` writes what is above this line, and the section on turning the rule off or on. -->';
+
+/** Sentences that say something about a case without a block of code. */
+export const sentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
+
+interface Block extends Range {
+  readonly token: Token;
+  readonly line: number;
+}
+
+/** A heading, and the blocks up to the next one that is not deeper. */
+interface Section {
+  readonly title: string;
+  readonly heading: Block;
+  readonly blocks: Block[];
+}
+
+/** Throws where the page has no marker or an example cannot be read. */
+export function readPage(file: string, source: string): { readonly page: Page; readonly cases: readonly Case[] } {
+  const text = withLineFeeds(source);
+  const blocks = blocksOf(text);
+  const marker = blocks.findIndex(({ token }) => token.type === 'html' && token.raw.trim() === pageMarker);
+  if (marker < 0) throw new Error(`${file}:1: Put this line above the rationale:\n${pageMarker}`);
+  const written = blocks.slice(marker + 1);
+  const sections = sectionsOf(written, 2);
+  const named = (title: string) => sections.find((section) => section.title === title);
+  const examples = named('Examples');
+  if (!examples) throw new Error(`${file}:1: Add a section \`## Examples\`.`);
+  const stray = sections.slice(sections.indexOf(examples) + 1).find(({ title }) => !/^(?:Turn it (?:on|off)|References)$/.test(title));
+  if (stray) throw new Error(`${file}:${stray.heading.line}: Move the section “${stray.title}” above \`## Examples\`.`);
+  const upTo = ({ heading }: Section) => text.slice(blocks[marker]?.end, heading.start).trim();
+  const cases = casesIn(file, examples.blocks, 3);
+  const page: Page = {
+    rationale: upTo(sections[0] ?? examples),
+    introduction: upTo(examples),
+    examples: cases.map(({ title, bad, good, suggested, path, ranges }) => ({
+      title,
+      path,
+      ...(bad !== undefined && { bad }),
+      ...(good !== undefined && { good }),
+      markdown: text.slice(ranges.body.start, ranges.body.end),
+      showsRemedy: bad !== undefined && (good ?? suggested?.[0]) !== undefined,
+    })),
+    references: (named('References')?.blocks ?? []).flatMap(({ token, line }) => {
+      if (token.type !== 'list') throw new Error(`${file}:${line}: References are a list: \`- <https://…>\`.`);
+      return token.items.map((item: { text: string }) => item.text.replace(/^<(.*)>$/, '$1'));
+    }),
+  };
+  return { page, cases };
+}
+
+/** A file with a `##` heading for each case. Throws where one cannot be read. */
+export function readCases(file: string, source: string): readonly Case[] {
+  const blocks = blocksOf(withLineFeeds(source));
+  const first = blocks.findIndex(({ token }) => token.type === 'code' || (token.type === 'heading' && token.depth > 1));
+  return first < 0 ? [] : casesIn(file, blocks.slice(first), 2);
+}
+
+/** The text to which the ranges of a case refer. */
+export const withLineFeeds = (source: string): string => source.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
+
+function blocksOf(text: string): readonly Block[] {
+  let [start, line] = [0, 1];
+  return lexer(text).flatMap((token) => {
+    const block = { token, line, start, end: start + token.raw.trimEnd().length };
+    start += token.raw.length;
+    line += token.raw.split('\n').length - 1;
+    return token.type === 'space' ? [] : [block];
+  });
+}
+
+function sectionsOf(blocks: readonly Block[], depth: number): readonly Section[] {
+  const sections: Section[] = [];
+  for (const block of blocks) {
+    if (block.token.type === 'heading' && block.token.depth <= depth)
+      sections.push({ title: block.token.text, heading: block, blocks: [] });
+    else sections.at(-1)?.blocks.push(block);
+  }
+  return sections;
+}
+
+function casesIn(file: string, blocks: readonly Block[], depth: number): readonly Case[] {
+  const sections = sectionsOf(blocks, depth);
+  const [first] = blocks;
+  if (first && first !== sections[0]?.heading)
+    throw new Error(`${file}:${first.line}: Begin the case with a heading: \`${'#'.repeat(depth)} Title\`.`);
+  return sections.map((section) => caseOf(file, section));
+}
+
+const label =
+  /^(?:With `(?<other>[^`]+)`|(?<kind>Reported|Not reported|Fixed|Suggested|Or|And)(?: as (?<severity>error|warning|info|hint))?(?<strict> in the strict profile)?(?:, in `(?<path>[^`]+)`)?):$/;
+
+function caseOf(file: string, { title, heading, blocks }: Section): Case {
+  const found: { -readonly [Key in keyof Omit<Case, 'suggested'>]: Case[Key] } & { suggested?: Record<string, string>[] } = {
+    title,
+    file,
+    line: heading.line,
+    path: defaultPath,
+    ranges: { body: { start: blocks[0]?.start ?? heading.end, end: blocks.at(-1)?.end ?? heading.end } },
+  };
+  const extend = (part: 'suggested' | 'good', start: number, end: number): void => {
+    found.ranges = { ...found.ranges, [part]: { start: found.ranges[part]?.start ?? start, end } };
+  };
+  for (const [index, { token, line, start, end }] of blocks.entries()) {
+    const fail = (problem: string): never => {
+      throw new Error(`${file}:${line}: ${problem}`);
+    };
+    if (token.raw.trim() === sentences.emptyProject) found.project ??= {};
+    if (token.raw.trim() === sentences.noSuggestion) {
+      found.suggested = [];
+      extend('suggested', start, end);
+    }
+    if (token.type !== 'code') continue;
+    const above = blocks[index - 1];
+    const { other, kind, severity, strict, path } =
+      label.exec(above?.token.raw.trim() ?? '')?.groups ??
+      fail(
+        'Put a label above this code, as a paragraph of its own: `Reported:`, `Not reported:`, `Fixed:`, `Suggested:`, `Or:` or ``With `PATH`:``.',
+      );
+    if (other !== undefined) found.project = { ...found.project, [other]: token.text };
+    else if (kind === 'Reported' || kind === 'Not reported' || kind === 'Fixed') {
+      const part = kind === 'Reported' ? 'bad' : 'good';
+      if (found[part] !== undefined) fail(`A case has one block “${kind}”. Give this one a heading of its own.`);
+      found[part] = token.text;
+      if (path !== undefined) found.path = path;
+      if (severity !== undefined) found.severity = severity as Severity;
+      if (strict !== undefined) found.strict = true;
+      if (part === 'good') extend('good', above?.start ?? start, end);
+    } else {
+      if (found.bad === undefined) fail(`“${kind}” follows the code that is reported.`);
+      found.suggested ??= [];
+      if (kind !== 'And') found.suggested.push({});
+      Object.assign(found.suggested.at(-1) ?? fail('“And” follows “Suggested” or “Or”.'), { [path ?? found.path]: token.text });
+      extend('suggested', above?.start ?? start, end);
+    }
+  }
+  return found;
+}

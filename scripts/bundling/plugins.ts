@@ -1,0 +1,121 @@
+// What the bundles get beside their source, and what is left out of their libraries.
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Plugin } from 'esbuild';
+import { readPage } from '../../core/lint/pages/read';
+import { retiredRule } from '../../core/lint/retired';
+import { root } from '../root';
+
+/** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
+export const decoders = {
+  node: `import { gunzipSync } from 'node:zlib';
+export const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
+  anywhere: `import { gunzipSync } from 'fflate/browser';
+function decode(base64) {
+  const text = atob(base64);
+  const bytes = new Uint8Array(text.length);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = text.charCodeAt(i);
+  return gunzipSync(bytes);
+}`,
+};
+
+/** WebAssembly is embedded as gzip: its text form in a bundle would hardly compress. */
+export const gzippedWasm = (decoder: string): Plugin => ({
+  name: 'gzipped-wasm',
+  setup(build) {
+    build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => ({
+      contents: `${decoder}\nexport default () => decode("${gzipSync(readFileSync(file), { level: 9 }).toString('base64')}");`,
+      resolveDir: root,
+    }));
+  },
+});
+
+/** Elixir without its docs and comments. Lines keep their numbers, and other heredocs their text. */
+function withoutProse(source: string): string {
+  const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
+  return source.replace(pieces, (piece, heredoc?: string) => heredoc ?? piece.replace(/.+/g, ''));
+}
+
+/** `netsplit:agent` is the source of the lab's agent, which is compiled by the user's Elixir. */
+export const agentSources: Plugin = {
+  name: 'agent-sources',
+  setup(build) {
+    build.onResolve({ filter: /^netsplit:agent$/ }, () => ({ path: 'agent', namespace: 'netsplit' }));
+    build.onLoad({ filter: /^agent$/, namespace: 'netsplit' }, () => {
+      const folder = path.join(root, 'lab/agent/lib');
+      const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
+      const sources = Object.fromEntries(files.sort().map((file) => [file, withoutProse(readFileSync(path.join(folder, file), 'utf8'))]));
+      return { contents: `export default ${JSON.stringify(sources)};` };
+    });
+  },
+};
+
+/** The SDK of the Model Context Protocol has a validator of JSON schemas, for servers that ask the user to fill in a form. Netsplit's does not. */
+export const withoutForms: Plugin = {
+  name: 'without-forms',
+  setup(build) {
+    build.onLoad({ filter: /\bmodelcontextprotocol\b.+\bajv-provider\.js$/ }, () => ({
+      contents: 'export class AjvJsonSchemaValidator {}',
+    }));
+  },
+};
+
+/** That SDK also takes schemas of Zod 3. Netsplit's are all of Zod 4. */
+export const withoutZod3: Plugin = {
+  name: 'without-zod-3',
+  setup(build) {
+    build.onResolve({ filter: /^(?:zod\/v3|zod-to-json-schema)$/ }, () => ({ path: 'zod-3', namespace: 'absent' }));
+    build.onLoad({ filter: /^zod-3$/, namespace: 'absent' }, () => ({
+      contents: 'function absent() { throw new Error("Zod 3 is not bundled."); }\nexport { absent as object, absent as zodToJsonSchema };',
+    }));
+  },
+};
+
+/** The Dockerfile parser uses `Buffer`, which browsers lack, only to recognise a byte order mark. */
+export const withoutBuffer: Plugin = {
+  name: 'without-buffer',
+  setup(build) {
+    build.onLoad({ filter: /\bdockerfile-ast\b.+\butil\.js$/ }, ({ path: file }) => ({
+      contents: readFileSync(file, 'utf8').replace('Buffer.from(char, "UTF-8")', 'new TextEncoder().encode(char)'),
+    }));
+  },
+};
+
+/** The other build of the parser's library calls `import()`. */
+export const parserAsCommonjs: Plugin = {
+  name: 'parser-as-commonjs',
+  setup(build) {
+    build.onResolve({ filter: /^web-tree-sitter$/ }, () => ({ path: path.join(root, 'node_modules/web-tree-sitter/web-tree-sitter.cjs') }));
+  },
+};
+
+/** `netsplit:rule-pages` has the pages of the rules. Each stays a text until it is asked for, because most runs show none. */
+export const rulePages: Plugin = {
+  name: 'rule-pages',
+  setup(build) {
+    build.onResolve({ filter: /^netsplit:rule-pages$/ }, () => ({ path: 'rule-pages', namespace: 'netsplit' }));
+    build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () => {
+      try {
+        pagesModule ??= `export default ${JSON.stringify(readRulePages())};`;
+        return { contents: pagesModule };
+      } catch (error) {
+        return { errors: [{ text: error instanceof Error ? error.message : String(error) }] };
+      }
+    });
+  },
+};
+
+let pagesModule: string | undefined;
+
+function readRulePages(): Record<string, string> {
+  const ids = readdirSync(path.join(root, 'docs/rules')).flatMap((name) => /^(\w+-.+)\.md$/.exec(name)?.[1] ?? []);
+  return Object.fromEntries(
+    ids
+      .filter((id) => !retiredRule(id))
+      .map((id) => {
+        const file = `docs/rules/${id}.md`;
+        return [id, JSON.stringify(readPage(file, readFileSync(path.join(root, file), 'utf8')).page)];
+      }),
+  );
+}

@@ -1,0 +1,64 @@
+// All generated files: writes those that differ, or with --check names them. scripts/generate.ts starts it.
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { explain } from '../../core/lint/explain';
+import { labRules } from '../../core/lint/lab-rules';
+import { pageOf } from '../../core/lint/pages/index';
+import { pageMarker } from '../../core/lint/pages/read';
+import { explainRetired, retiredRules } from '../../core/lint/retired';
+import type { Rule } from '../../core/lint/rule';
+import { rules } from '../../core/rules/index';
+import { root } from '../root';
+import { cliPage } from './cli-page';
+import { formatted } from './formatted';
+import { namesSource } from './known-names';
+import { lists } from './lists';
+import { qualityPage } from './quality-page';
+import { recipesPage } from './recipes-page';
+import { rulesPage } from './rule-table';
+import { schema, withSetting } from './settings';
+import { readSnippets, snippetsPage } from './snippets/index';
+
+const isChecking = process.argv.includes('--check');
+const snippets = readSnippets(root);
+
+/** Content by path. */
+const files = new Map<string, string>([
+  ...lists(),
+  ...[...rules, ...labRules].map((rule) => [`docs/rules/${rule.id}.md`, pageText(rule)] as const),
+  ...retiredRules.map((rule) => [`docs/rules/${rule.id}.md`, explainRetired(rule)] as const),
+  ['docs/rules/quality.md', qualityPage()],
+  ['docs/rules/README.md', rulesPage()],
+  ['docs/cli.md', cliPage()],
+  ['cli/src/options/known-names.ts', formatted('names.ts', namesSource())],
+  ['docs/recipes.md', recipesPage()],
+  ['docs/snippets.md', snippetsPage(snippets)],
+  ['snippets/elixir.code-snippets', formatted('snippets.json', JSON.stringify(snippets))],
+  ['package.json', withSetting(read('package.json') ?? '')],
+  ['client/netsplit.schema.json', formatted('client/netsplit.schema.json', schema())],
+]);
+
+const stale = [...files].filter(([file, content]) => read(file) !== content).map(([file]) => file);
+if (isChecking) {
+  if (stale.length > 0) {
+    console.error(`Out of date: ${stale.join(', ')}.\nRun npm run generate and commit what it writes.`);
+    process.exitCode = 1;
+  }
+} else {
+  for (const file of stale) {
+    writeFileSync(path.join(root, file), files.get(file) ?? '');
+    console.log(`wrote ${file}`);
+  }
+}
+
+function read(file: string): string | undefined {
+  const absolute = path.join(root, file);
+  return existsSync(absolute) ? readFileSync(absolute, 'utf8') : undefined;
+}
+
+/** The page with its generated parts made again. */
+function pageText(rule: Rule): string {
+  if (read(`docs/rules/${rule.id}.md`) !== undefined) return explain(rule, pageOf(rule), pageMarker);
+  console.error(`Write docs/rules/${rule.id}.md: see docs/contributing.md.`);
+  process.exit(1);
+}

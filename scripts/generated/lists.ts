@@ -1,0 +1,48 @@
+// The files that list the files of a folder. They load nothing of what they list, so they can be written while that does not build.
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from '../root';
+import { formatted } from './formatted';
+
+const variable = (name: string): string => name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+
+/** Content by path. */
+export const lists = (): ReadonlyMap<string, string> =>
+  new Map([
+    ['core/libraries/index.ts', libraryIndex()],
+    ['core/rules/list.ts', ruleList()],
+  ]);
+
+/** Each file that stands directly in the folder of a family is a rule. */
+function ruleList(): string {
+  const files = readdirSync(path.join(root, 'core/rules'), { recursive: true, encoding: 'utf8' });
+  const lines = files.flatMap((file) => {
+    const [, family, id] = /^([\w-]+)[\\/]([\w-]+)\.ts$/.exec(file) ?? [];
+    return id === undefined ? [] : [[`${family}/${id}`, `export { default as ${variable(id)} } from './${family}/${id}';\n`]];
+  });
+  return `/** Written by \`npm run generate\`. */\n${lines
+    .sort()
+    .map(([, line]) => line)
+    .join('')}`;
+}
+
+/** Imports each file of core/libraries that exports a part of `LibraryFile`. */
+function libraryIndex(): string {
+  const names = readdirSync(path.join(root, 'core/libraries'))
+    .filter((file) =>
+      /^export const (?:functions|hovers|parts|packages|usualNames|behaviours|pureModules|sessions|inputs)\b/m.test(
+        readFileSync(path.join(root, 'core/libraries', file), 'utf8'),
+      ),
+    )
+    .map((file) => path.basename(file, '.ts'))
+    .sort();
+  const imported = (name: string) => (name === 'library-file' ? 'type { LibraryFile }' : `* as ${variable(name)}`);
+  const imports = [...names, 'library-file']
+    .sort()
+    .map((name) => `import ${imported(name)} from './${name}';\n`)
+    .join('');
+  return formatted(
+    'index.ts',
+    `/** Written by \`npm run generate\`. */\n${imports}\nexport const libraries: readonly LibraryFile[] = [${names.map(variable)}];\n`,
+  );
+}

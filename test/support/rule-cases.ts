@@ -1,0 +1,52 @@
+/** The cases of a rule: the examples on its page, and those in test/rules. */
+import { existsSync, readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import type { Case, Example } from '../../core/lint/pages/page';
+import { defaultPath, readCases, readPage, sentences, withLineFeeds } from '../../core/lint/pages/read';
+import { fenced } from '../../core/text/markdown';
+import { applyEdits } from '../../core/text/positions';
+
+export function casesOf({ id }: { readonly id: string }): readonly Case[] {
+  const [page, more] = [`docs/rules/${id}.md`, `test/rules/${id}.md`];
+  return [...readPage(page, readFileSync(page, 'utf8')).cases, ...(existsSync(more) ? readCases(more, readFileSync(more, 'utf8')) : [])];
+}
+
+/** How a failure names a case. */
+export const nameOf = ({ file, line, title }: Case): string => `${file}:${line}: ${title}`;
+
+export const isElixir = ({ path }: Pick<Example, 'path'>): boolean => /\.exs?$/.test(path);
+
+/** The text of a file of cases, with the expected edits that `editsOf` gives. What is already so stays as it is written. */
+export function withEdits(source: string, cases: readonly Case[], editsOf: (one: Case) => Pick<Example, 'good' | 'suggested'>): string {
+  const edits = cases.flatMap((one) => {
+    const { good = one.good, suggested = one.suggested } = editsOf(one);
+    const { ranges, path } = one;
+    return [
+      ...(ranges.good && good !== undefined && good !== one.good ? [{ range: ranges.good, newText: block('Fixed', good, path) }] : []),
+      ...(ranges.suggested && suggested && !isDeepStrictEqual(suggested, one.suggested)
+        ? [{ range: ranges.suggested, newText: suggestedBlocks(suggested, path) }]
+        : []),
+    ];
+  });
+  return edits.length === 0 ? source : applyEdits(withLineFeeds(source), edits);
+}
+
+/** A labelled block of code, as a case has it. */
+function block(label: string, text: string, path = defaultPath): string {
+  const extension = /\.(\w+)$/.exec(path)?.[1] ?? '';
+  const language = /^(?:exs?|lock)$/.test(extension) ? 'elixir' : (/^(?:yaml|toml|sh)$/.exec(extension.replace('yml', 'yaml'))?.[0] ?? '');
+  return `${label}:\n\n${fenced(language, text).join('\n').trimEnd()}`;
+}
+
+/** The blocks that state these results of suggestions. */
+function suggestedBlocks(suggested: NonNullable<Example['suggested']>, own: string): string {
+  if (suggested.length === 0) return sentences.noSuggestion;
+  return suggested
+    .flatMap((files, index) =>
+      Object.entries(files).map(([path, text], at, all) => {
+        const label = at > 0 ? 'And' : index > 0 ? 'Or' : 'Suggested';
+        return block(path === own && all.length === 1 ? label : `${label}, in \`${path}\``, text, path);
+      }),
+    )
+    .join('\n\n');
+}
