@@ -30,7 +30,7 @@ const files = new Map<string, string>([
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', rulesPage()],
   ['docs/cli.md', cliPage()],
-  ['cli/src/options/known-names.ts', formatted('names.ts', namesSource())],
+  ['cli/src/options/known-names.json', formatted('names.json', namesSource())],
   ['docs/recipes.md', recipesPage()],
   ['docs/snippets.md', snippetsPage(snippets)],
   ['snippets/elixir.code-snippets', formatted('snippets.json', JSON.stringify(snippets))],

@@ -3,8 +3,13 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Recipe } from '../../../design/code/recipe';
 import { recipes } from '../../../design/code/recipes';
+import { root as repository } from '../../root';
 import type { Draft } from './draft';
-import { titles } from './titles';
+
+/** What the completion list shows beside the prefix of each template. */
+const titles: Readonly<Record<string, string>> = JSON.parse(
+  readFileSync(path.join(repository, 'snippets/source/template-titles.json'), 'utf8'),
+);
 
 const peerClusterImport = /^Code\.require_file\(.*peer_cluster\.exs.*\n\n/;
 
