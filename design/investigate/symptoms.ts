@@ -1,27 +1,31 @@
-/** The catalogue of symptoms. Each has a file in `symptoms`. */
+/** The catalogue of symptoms. Each is a Markdown file in `symptoms`; its log lines are beside it, or in `log/known`. */
+
+import { lostConnectionLines } from './log/known/lost-connection';
+import { nodeDownLines } from './log/known/node-down';
 import type { Symptom } from './symptom';
-import { appliedTwice } from './symptoms/applied-twice';
+import { symptomOf } from './symptom-page';
+import appliedTwice from './symptoms/applied-twice.md';
 import { callsHang } from './symptoms/calls-hang';
-import { clusterDropsNodes } from './symptoms/cluster-drops-nodes';
-import { clusterIsIncomplete } from './symptoms/cluster-is-incomplete';
+import clusterDropsNodes from './symptoms/cluster-drops-nodes.md';
+import clusterIsIncomplete from './symptoms/cluster-is-incomplete.md';
 import { consensusGroupStops } from './symptoms/consensus-group-stops';
-import { counterLosesIncrements } from './symptoms/counter-loses-increments';
+import counterLosesIncrements from './symptoms/counter-loses-increments.md';
 import { discoveryFails } from './symptoms/discovery-fails';
 import { distributionDoesNotStart } from './symptoms/distribution-does-not-start';
-import { duplicateLeaders } from './symptoms/duplicate-leaders';
-import { eventsOutOfOrder } from './symptoms/events-out-of-order';
-import { expiresAtWrongTime } from './symptoms/expires-at-wrong-time';
+import duplicateLeaders from './symptoms/duplicate-leaders.md';
+import eventsOutOfOrder from './symptoms/events-out-of-order.md';
+import expiresAtWrongTime from './symptoms/expires-at-wrong-time.md';
 import { functionIsInvalid } from './symptoms/function-is-invalid';
-import { ghostPresences } from './symptoms/ghost-presences';
+import ghostPresences from './symptoms/ghost-presences.md';
 import { globalNameConflict } from './symptoms/global-name-conflict';
-import { jobsOnEveryNode } from './symptoms/jobs-on-every-node';
-import { lockHeldTwice } from './symptoms/lock-held-twice';
+import jobsOnEveryNode from './symptoms/jobs-on-every-node.md';
+import lockHeldTwice from './symptoms/lock-held-twice.md';
 import { memoryGrows } from './symptoms/memory-grows';
-import { messagesVanish } from './symptoms/messages-vanish';
+import messagesVanish from './symptoms/messages-vanish.md';
 import { mnesiaDoesNotStart } from './symptoms/mnesia-does-not-start';
-import { nodeGoesDown } from './symptoms/node-goes-down';
-import { nodeNeverRejoins } from './symptoms/node-never-rejoins';
-import { nodesAreNotAlike } from './symptoms/nodes-are-not-alike';
+import nodeGoesDown from './symptoms/node-goes-down.md';
+import nodeNeverRejoins from './symptoms/node-never-rejoins.md';
+import nodesAreNotAlike from './symptoms/nodes-are-not-alike.md';
 import { nodesDisagree } from './symptoms/nodes-disagree';
 import { nodesDoNotConnect } from './symptoms/nodes-do-not-connect';
 import { obanNotifierDegraded } from './symptoms/oban-notifier-degraded';
@@ -31,22 +35,22 @@ import { shellCannotAttach } from './symptoms/shell-cannot-attach';
 /** The symptoms, those that people report most first. */
 export const symptoms: readonly Symptom[] = [
   nodesDoNotConnect,
-  duplicateLeaders,
+  symptomOf(duplicateLeaders),
   nodesDisagree,
-  counterLosesIncrements,
-  messagesVanish,
-  lockHeldTwice,
-  jobsOnEveryNode,
-  nodeNeverRejoins,
-  clusterDropsNodes,
+  symptomOf(counterLosesIncrements),
+  symptomOf(messagesVanish),
+  symptomOf(lockHeldTwice),
+  symptomOf(jobsOnEveryNode),
+  symptomOf(nodeNeverRejoins),
+  symptomOf(clusterDropsNodes, lostConnectionLines),
   memoryGrows,
-  ghostPresences,
+  symptomOf(ghostPresences),
   callsHang,
   secondNodeFailsToBoot,
   consensusGroupStops,
-  appliedTwice,
-  expiresAtWrongTime,
-  eventsOutOfOrder,
+  symptomOf(appliedTwice),
+  symptomOf(expiresAtWrongTime),
+  symptomOf(eventsOutOfOrder),
   discoveryFails,
   distributionDoesNotStart,
   shellCannotAttach,
@@ -54,9 +58,9 @@ export const symptoms: readonly Symptom[] = [
   mnesiaDoesNotStart,
   functionIsInvalid,
   obanNotifierDegraded,
-  clusterIsIncomplete,
-  nodesAreNotAlike,
-  nodeGoesDown,
+  symptomOf(clusterIsIncomplete),
+  symptomOf(nodesAreNotAlike),
+  symptomOf(nodeGoesDown, nodeDownLines),
 ];
 
 /** The symptoms that a rule's pattern causes, in order. */

@@ -4,7 +4,17 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
 import { root } from '../root';
-import { agentSources, decoders, gzippedWasm, parserAsCommonjs, rulePages, withoutBuffer, withoutForms, withoutZod3 } from './plugins';
+import {
+  agentSources,
+  decoders,
+  gzippedWasm,
+  parserAsCommonjs,
+  prose,
+  rulePages,
+  withoutBuffer,
+  withoutForms,
+  withoutZod3,
+} from './plugins';
 
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
@@ -22,7 +32,7 @@ const shared = {
   mainFields: ['module', 'main'],
   define,
   loader,
-  plugins: [gzippedWasm(decoders.node), agentSources, rulePages],
+  plugins: [gzippedWasm(decoders.node), agentSources, rulePages, prose],
   logLevel: 'warning',
   legalComments: 'none',
 } satisfies BuildOptions;
@@ -47,7 +57,7 @@ export const script = {
 export const browser = {
   ...shared,
   platform: 'browser',
-  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages],
+  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages, prose],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 } satisfies BuildOptions;

@@ -6,6 +6,7 @@ import type { Plugin } from 'esbuild';
 import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
 import { root } from '../root';
+import { readDocument } from './prose';
 
 /** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
 export const decoders = {
@@ -119,3 +120,18 @@ function readRulePages(): Record<string, string> {
       }),
   );
 }
+
+/** An imported Markdown file is its fields and sections, as plain data. */
+export const prose: Plugin = {
+  name: 'prose',
+  setup(build) {
+    build.onLoad({ filter: /\.md$/ }, ({ path: file }) => {
+      try {
+        const document = readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readFileSync(file, 'utf8'));
+        return { contents: `export default ${JSON.stringify(document)};` };
+      } catch (error) {
+        return { errors: [{ text: error instanceof Error ? error.message : String(error) }] };
+      }
+    });
+  },
+};

@@ -2,8 +2,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import type { Case, Example } from '../../core/lint/pages/page';
-import { defaultPath, readCases, readPage, sentences, withLineFeeds } from '../../core/lint/pages/read';
+import { defaultPath, readCases, readPage, sentences } from '../../core/lint/pages/read';
 import { fenced } from '../../core/text/markdown';
+import { withLineFeeds } from '../../core/text/markdown-blocks';
 import { applyEdits } from '../../core/text/positions';
 
 export function casesOf({ id }: { readonly id: string }): readonly Case[] {

@@ -1,6 +1,5 @@
 /** Reads the Markdown of pages and cases. The build and the tests do; the product carries the result, and no Markdown parser. */
-import { lexer, type Token } from 'marked';
-import type { Range } from '../../text/positions';
+import { type Block, blocksOf, type Section, sectionsOf, withLineFeeds } from '../../text/markdown-blocks';
 import type { Severity } from '../rule';
 import type { Case, Page } from './page';
 
@@ -11,18 +10,6 @@ export const pageMarker = '<!-- `npm run generate` writes what is above this lin
 
 /** Sentences that say something about a case without a block of code. */
 export const sentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
-
-interface Block extends Range {
-  readonly token: Token;
-  readonly line: number;
-}
-
-/** A heading, and the blocks up to the next one that is not deeper. */
-interface Section {
-  readonly title: string;
-  readonly heading: Block;
-  readonly blocks: Block[];
-}
 
 /** Throws where the page has no marker or an example cannot be read. */
 export function readPage(file: string, source: string): { readonly page: Page; readonly cases: readonly Case[] } {
@@ -63,29 +50,6 @@ export function readCases(file: string, source: string): readonly Case[] {
   const blocks = blocksOf(withLineFeeds(source));
   const first = blocks.findIndex(({ token }) => token.type === 'code' || (token.type === 'heading' && token.depth > 1));
   return first < 0 ? [] : casesIn(file, blocks.slice(first), 2);
-}
-
-/** The text to which the ranges of a case refer. */
-export const withLineFeeds = (source: string): string => source.replace(/^\uFEFF/, '').replace(/\r\n?/g, '\n');
-
-function blocksOf(text: string): readonly Block[] {
-  let [start, line] = [0, 1];
-  return lexer(text).flatMap((token) => {
-    const block = { token, line, start, end: start + token.raw.trimEnd().length };
-    start += token.raw.length;
-    line += token.raw.split('\n').length - 1;
-    return token.type === 'space' ? [] : [block];
-  });
-}
-
-function sectionsOf(blocks: readonly Block[], depth: number): readonly Section[] {
-  const sections: Section[] = [];
-  for (const block of blocks) {
-    if (block.token.type === 'heading' && block.token.depth <= depth)
-      sections.push({ title: block.token.text, heading: block, blocks: [] });
-    else sections.at(-1)?.blocks.push(block);
-  }
-  return sections;
 }
 
 function casesIn(file: string, blocks: readonly Block[], depth: number): readonly Case[] {

@@ -1,0 +1,52 @@
+/** Reads a symptom from its Markdown file in `symptoms`. */
+import { type Document, Prose, type Section } from '../shared/prose';
+import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../shared/tools';
+import shared from './checks.md';
+import type { LogLine } from './log/log-line';
+import type { Hypothesis, Symptom } from './symptom';
+
+export const facts = {
+  clockSkew,
+  iptablesPartition,
+  traceCorrelation,
+  remoteObserver: remoteObserver('my_app'),
+  postgresPartition: toxiproxyPartition('Postgres'),
+  redisPartition: toxiproxyPartition('Redis'),
+};
+
+const optionalSteps = ['Quorum', 'Timing', 'Trace', 'Observe', 'Partition'] as const;
+export const symptomLabels = ['Looks like', 'Reproduce', 'Logs', ...optionalSteps, 'Verify', 'Prevent'] as const;
+export const causeLabels = ['Id', 'Why', 'Rules', 'Look', 'Look on the peer', 'Shows', 'Fix'] as const;
+
+/** Its id is the name of the file, and each section is a cause. */
+export function symptomOf(page: Document, lines?: readonly LogLine[]): Symptom {
+  const prose = new Prose<(typeof symptomLabels)[number]>(page, shared, facts);
+  const steps = optionalSteps.flatMap((label) => (prose.has(label) ? [[label.toLowerCase(), prose.text(label)]] : []));
+  return {
+    id: page.file.replace(/^.*\/|\.md$/g, ''),
+    title: page.title,
+    looksLike: prose.text('Looks like'),
+    hypotheses: page.sections.map((section) => hypothesisOf(page, section)),
+    ...(lines && { lines }),
+    steps: { reproduce: prose.text('Reproduce'), logs: prose.text('Logs'), ...Object.fromEntries(steps) },
+    verify: prose.text('Verify'),
+    prevent: prose.text('Prevent'),
+  };
+}
+
+function hypothesisOf(page: Document, section: Section): Hypothesis {
+  const prose = new Prose<(typeof causeLabels)[number]>(page, shared, facts, section);
+  const onPeer = prose.has('Look on the peer');
+  const look = onPeer ? 'Look on the peer' : 'Look';
+  return {
+    id: prose.text('Id'),
+    cause: section.title,
+    why: prose.text('Why'),
+    rules: prose.has('Rules') ? prose.text('Rules').split(', ') : [],
+    look: prose.text(look),
+    ...(prose.language(look) === 'sh' && { shell: true }),
+    ...(onPeer && { onPeer }),
+    shows: prose.text('Shows'),
+    fix: prose.text('Fix'),
+  };
+}

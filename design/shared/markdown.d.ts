@@ -1,0 +1,5 @@
+/** `scripts/bundling/prose.ts` generates these modules. */
+declare module '*.md' {
+  const document: import('./prose').Document;
+  export default document;
+}
