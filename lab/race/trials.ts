@@ -1,0 +1,144 @@
+/** The runs of one scenario and their history. Runs are quick until a suspicion has to be confirmed, which takes careful ones. */
+import type { History, NodeCount, Run } from '../history/race';
+import { nodesAgree } from '../oracles/race/nodes-agree';
+import { outcomesOf, sides } from '../oracles/race/outcome';
+import { serializable } from '../oracles/race/serializable';
+import type { Failed, Verdict } from '../oracles/race/verdict';
+import { type RunRequest, ScenarioError, type Stage } from './runner';
+import type { Limits, Scenario } from './scenario';
+
+export const orders = ['ab', 'ba'] as const;
+
+const replays = 3;
+/** A replay waits this long for timers, so that state which converges by itself is no failure. */
+const lingerMs = 200;
+
+export class Trials {
+  /** Why an outcome could be neither confirmed nor dismissed. */
+  doubt: string | undefined;
+  touchesMemory = false;
+  localPauses = true;
+  keepsMemory = false;
+  readonly notes = new Set<string>();
+  #history: History;
+  #lingers = false;
+  #restarts: boolean;
+
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly stage: Stage,
+    private readonly limits: Limits,
+    private readonly beforeRun: () => void,
+  ) {
+    this.#history = stage.history;
+    this.#restarts = scenario.restart ?? !stage.hasDatabase;
+  }
+
+  /** The runs that others are compared with. */
+  get history(): History {
+    return this.#history;
+  }
+
+  add(runs: readonly Run[]): void {
+    this.#history = { ...this.#history, runs: [...this.#history.runs, ...runs] };
+  }
+
+  forget(): void {
+    this.#history = { ...this.#history, runs: [] };
+  }
+
+  ignore(column: string): void {
+    this.#history = { ...this.#history, ignore: [...this.#history.ignore, column] };
+  }
+
+  async run(request: Omit<RunRequest, 'restart' | 'keepsMemory' | 'localPauses' | 'lingerMs'>, careful = false): Promise<Run> {
+    this.beforeRun();
+    const { optional, observe } = this.scenario;
+    // The state of a dependency is out of sight, so a written scenario is replayed after a restart.
+    const restart = this.#restarts || (careful && !optional);
+    const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
+    const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
+    const run = await this.stage.run({ ...request, ...memory, restart, lingerMs: lingers ? lingerMs : 0 });
+    const stuck = request.order !== undefined && sides.find((side) => 'timeout' in (run.answers[side] ?? {}));
+    if (stuck)
+      throw new ScenarioError(
+        `${this.stage.names[stuck]} did not return within ${this.limits.callMs / 1000} s, without any interleaving. Race a call that returns, or raise --call-timeout.`,
+      );
+    return run;
+  }
+
+  async inOrders(nodes: NodeCount, wanted: readonly NonNullable<Run['order']>[], careful = false): Promise<Run[]> {
+    const runs: Run[] = [];
+    for (const order of wanted) runs.push(await this.run({ nodes, order }, careful));
+    return runs;
+  }
+
+  async judge(run: Run, careful = false): Promise<Verdict> {
+    const verdict = serializable(this.#history, run);
+    if (verdict.status !== 'unknown' || !verdict.needs) return verdict;
+    this.add(await this.inOrders(run.nodes, verdict.needs, careful));
+    return this.judge(run, careful);
+  }
+
+  /**
+   * Replays a schedule between two more runs of the serial orders. Those show which values differ anyway, also if a clock has passed some boundary
+   * in the meantime. A suspect that does no more harm than `knownHarm` is not replayed.
+   */
+  async confirm(suspect: Run, knownHarm: number): Promise<Failed | undefined> {
+    const { nodes } = suspect;
+    const earlier = await this.inOrders(nodes, orders, true);
+    this.add(earlier);
+    const suspicion = await this.judge(suspect);
+    if (suspicion.status === 'pass' || (suspicion.status === 'fail' && suspicion.harm <= knownHarm)) return undefined;
+
+    const prefix = suspect.steps.map(({ actor }) => actor);
+    const isHang = sides.some((side) => 'timeout' in (suspect.answers[side] ?? {}));
+    const again: Run[] = [];
+    while (again.length < (isHang ? 1 : replays)) again.push(await this.run({ nodes, prefix }, true));
+    const kept = this.#history.runs.filter((run) => run.nodes !== nodes);
+    const later = await this.inOrders(nodes, orders, true);
+    this.forget();
+    this.add([...kept, ...earlier, ...later]);
+    // What each call does alone shows whether an update is lost.
+    if (suspicion.status === 'fail' && suspicion.kind === 'state') this.add(await this.inOrders(nodes, ['', 'a', 'b'], true));
+    const verdicts: Verdict[] = [];
+    for (const run of again) verdicts.push(await this.judge(run, true));
+
+    const failed = verdicts.filter((verdict) => verdict.status === 'fail');
+    const [first] = failed;
+    if (first && failed.length === verdicts.length) return first;
+    const unknown = verdicts.find((verdict) => verdict.status === 'unknown');
+    const wasCareful = this.#lingers || (this.scenario.optional && !this.touchesMemory);
+    if (unknown) this.doubt = unknown.reason;
+    else if (first || wasCareful || !again.every(({ followed }) => followed))
+      this.doubt = `an outcome that no serial order has came back in ${failed.length} of ${verdicts.length} replays`;
+    else this.#beCareful();
+    return undefined;
+  }
+
+  /** Repeats the serial orders with care, on one node and on two, and compares those. */
+  async confirmNodes(): Promise<Verdict> {
+    const keptMemory = this.keepsMemory;
+    this.keepsMemory = false;
+    const rounds: Run[][] = [[], []];
+    for (const nodes of [1, 2] as const) for (const round of rounds) round.push(...(await this.inOrders(nodes, orders, true)));
+    this.keepsMemory = keptMemory;
+    const quick = this.#history.runs;
+    this.forget();
+    this.add(rounds.flat());
+    const verdict = nodesAgree(this.#history);
+    if (verdict.status === 'unknown') this.doubt = verdict.reason;
+    const outcomes = outcomesOf(this.#history);
+    const careful = new Set(this.#history.runs.map((run) => outcomes.of(run).state));
+    if (verdict.status === 'pass' && quick.some((run) => run.order?.length === 2 && !careful.has(outcomes.of(run).state)))
+      this.#beCareful();
+    return verdict;
+  }
+
+  /** The careful runs passed where a quick one did not: state outlived a run, or converges by a timer. */
+  #beCareful(): void {
+    this.#restarts ||= !this.scenario.optional;
+    this.#lingers = this.touchesMemory || this.scenario.observe !== undefined;
+    if (this.#lingers) this.notes.add(`The state was read ${lingerMs} ms after the last step; at once, it differed.`);
+  }
+}
