@@ -122,6 +122,8 @@ defmodule Netsplit.Files do
       path = Path.expand(absolute)
       copy = inside(path, tree) || inside(path, mirror)
       if copy, do: if(not code?(copy), do: copy), else: entered(absolute)
+    else
+      _ -> nil
     end
   end
 
