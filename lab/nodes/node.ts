@@ -17,6 +17,7 @@ interface Sources {
   readonly applications: readonly string[];
   readonly root: string;
   readonly config: string;
+  readonly projectFile: Project['projectFile'];
   readonly cache: string;
 }
 
@@ -99,6 +100,7 @@ export async function prepareVm(
     applications: project.applications.map(({ name }) => name),
     root: project.compiledIn,
     config: inCopy(project.config),
+    projectFile: project.projectFile,
     cache: project.cache,
   };
   /** Loads the code and the configuration, and starts no application. */

@@ -33,6 +33,8 @@ interface Description {
   readonly consolidated: string;
   readonly config: string;
   readonly aliases: Aliases;
+  /** The module of `mix.exs`, if `Netsplit.ProjectFile` can compile it once for all nodes. */
+  readonly projectFile: string | null;
 }
 
 interface Location {

@@ -180,6 +180,13 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
     );
   });
 
+  await t.test('an empty path names no file', async () => {
+    assert.equal(
+      await b.eval('{File.stat(""), File.ls(""), :file.read_file([])}'),
+      '{{:error, :enoent}, {:error, :enoent}, {:error, :enoent}}',
+    );
+  });
+
   await t.test('they run the same code, so a closure can cross', async () => {
     assert.equal(await a.eval(':erpc.call(hd(Node.list()), Shop.closure())'), JSON.stringify(path.join(root, 'data')));
   });
@@ -187,6 +194,7 @@ async function runRepository(t: TestContext, PATH: string | undefined): Promise<
   await t.test('mix.exs and the configuration read files above the project, git and the home directory', async () => {
     const read = '{Application.spec(:shop, :vsn) |> to_string(), Application.get_env(:shop, :shared), Application.get_env(:shop, :key)}';
     assert.equal(await b.eval(read), '{"1.2.3", true, "key"}');
+    assert.equal(lab.project.projectFile, null, 'a mix.exs that runs code is evaluated on each node');
   });
 
   await t.test("a dependency is compiled again only if its code names the user's directory", () => {

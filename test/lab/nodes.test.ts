@@ -1,10 +1,12 @@
 /** Real nodes of an umbrella, on the oldest supported Elixir and on a recent one. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { findElixir } from '../../lab/nodes/elixir';
 import { event, request } from '../../lab/nodes/protocol';
+import { Run } from '../../lab/nodes/run';
 import { labEnv, mixExs, openTestLab, stateOf, temporaryDirectory, writeProject } from '../support/lab';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
@@ -67,6 +69,12 @@ async function runUmbrella(t: TestContext, PATH: string | undefined): Promise<vo
     assert.equal(await a.eval(state), '{[:"b@127.0.0.1"], :compiled, :test, :"a@127.0.0.1"}');
     assert.equal(await b.eval('Application.get_env(:web, Web.Endpoint)[:server]'), 'false');
     assert.equal(await b.eval('Protocol.consolidated?(Enumerable)'), 'true');
+  });
+
+  await t.test('they share one compiled mix.exs, and Mix has it as the project', async () => {
+    assert.notEqual(lab.project.projectFile, null);
+    const project = '{Mix.Project.get(), Application.get_env(:shop, :apps), Mix.Project.project_file() == Path.expand("mix.exs")}';
+    assert.equal(await b.eval(project), '{Umbrella, "apps", true}');
   });
 
   await t.test('requests, replies, events and errors', async () => {
@@ -169,4 +177,27 @@ test("the lab's build starts again when the user deletes or rebuilds theirs, and
   rmSync(path.join(root, '_build'), { recursive: true });
   assert.equal(await built('cocoa'), '"cocoa"');
   assert.equal(await built('tea'), '"cocoa"');
+});
+
+test('the version of Elixir is kept, unless a shim selects it or the options of the VM have changed', async () => {
+  const [cache, root] = [temporaryDirectory(), temporaryDirectory()];
+  const find = (env = {}) => {
+    const run = new Run({ ...labEnv, ...env }, cache, () => {});
+    return findElixir(run, root).finally(() => run.removeDirectory());
+  };
+  const found = await find();
+  const [elixir, erl] = [path.resolve(found.libraries, '../bin'), path.dirname(found.erl)];
+  const PATH = [elixir, erl, labEnv.PATH].join(path.delimiter);
+  assert.deepEqual(await find({ PATH }), found);
+  const kept = stateOf(cache);
+  assert.notDeepEqual(kept, []);
+  assert.deepEqual([await find({ PATH }), stateOf(cache)], [found, kept]);
+  await assert.rejects(find({ PATH, ERL_FLAGS: '+P none' }), /`elixir` does not start/);
+
+  const shims = writeProject({ elixir: `#!/bin/sh\n[ -e .tool-versions ] || exec "${elixir}/elixir" "$@"` });
+  chmodSync(path.join(shims, 'elixir'), 0o755);
+  const shimmed = { PATH: shims + path.delimiter + PATH };
+  assert.deepEqual(await find(shimmed), found);
+  writeProject({ '.tool-versions': 'elixir 0.1' }, root);
+  await assert.rejects(find(shimmed), /`elixir` does not start/);
 });

@@ -40,11 +40,11 @@ export function stateOf(root: string): readonly string[] {
   });
 }
 
-/** The `mix.exs` of an application. `project` and `application` are more keywords. */
+/** The `mix.exs` of an application. `project` and `application` are more keywords. Consolidating protocols would double a first build. */
 export function mixExs(name: string, { project = '', application = '' } = {}): string {
   return `defmodule Mix_${name}.MixProject do
   use Mix.Project
-  def project, do: [app: :${name}, version: "0.1.0", ${project}]
+  def project, do: [app: :${name}, version: "0.1.0", consolidate_protocols: false, ${project}]
   def application, do: [extra_applications: [:logger], ${application}]
 end
 `;

@@ -23,6 +23,7 @@ defmodule Netsplit.Control do
     files = Enum.filter(File.ls!(directory), &String.ends_with?(&1, ".beam"))
     :ok = :code.ensure_modules_loaded(Enum.map(files, &String.to_atom(Path.rootname(&1))))
     start()
+    Netsplit.Compiler.load()
     Mix.start()
     Mix.CLI.main()
   end

@@ -19,14 +19,16 @@ defmodule Mix.Tasks.Netsplit.Build do
       %{name: name, directory: Path.expand(path), ebin: ebin.(name)}
     end
 
-    Netsplit.Control.emit(:built, %{
+    built = %{
       applications: Enum.map(own, describe),
       paths: Enum.map(Map.drop(paths, Map.keys(own)), describe),
       dependencies: Enum.map(Mix.Project.deps_apps() -- Map.keys(own), ebin),
       consolidated: Mix.Project.consolidation_path(),
       config: Path.expand(config[:config_path]),
       aliases: Netsplit.Database.Aliases.read()
-    })
+    }
+
+    Netsplit.Control.emit(:built, Map.put(built, :projectFile, Netsplit.ProjectFile.compile()))
   end
 end
 

@@ -22,8 +22,7 @@ defmodule Netsplit.Node do
   def load(%{paths: paths, config: config} = project) do
     paths |> Enum.reverse() |> Enum.each(&Code.prepend_path/1)
     Mix.start()
-    # Configuration and code may call the project's module, or Mix.Project.
-    Code.compile_file("mix.exs")
+    Netsplit.ProjectFile.load(project.projectFile)
     configure(config)
     {:ok, _} = Application.ensure_all_started(:logger)
     isolate(project)

@@ -3,8 +3,10 @@ defmodule Netsplit.Patch do
 
   alias Netsplit.{Cache, Rewrite}
 
+  @doc "`:code.which/1` would list every directory of the code path."
   @spec exists?(module) :: boolean
-  def exists?(module), do: :code.which(module) != :non_existing
+  def exists?(module),
+    do: :erlang.module_loaded(module) or :code.get_object_code(module) != :error
 
   @doc """
   Makes each of `functions` that the module has call `hook.(name, arguments, original)`. Raises if

@@ -84,6 +84,8 @@ defmodule Netsplit.Source do
   @spec compile(Macro.t(), Path.t()) ::
           {:ok, [{module, binary}]} | %{error: String.t(), line: term}
   def compile(code, file) do
+    Netsplit.Compiler.load()
+
     attempt = fn ->
       try do
         {:ok, Code.compile_quoted(code, file)}

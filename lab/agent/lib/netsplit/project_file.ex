@@ -1,0 +1,56 @@
+defmodule Netsplit.ProjectFile do
+  @moduledoc """
+  Gives a node the module of `mix.exs`, which configuration and code may call.
+
+  Loading the compiler is almost half of a node's boot. So the build compiles a `mix.exs` once for
+  all nodes if it only defines functions and constants. Each node evaluates any other by itself.
+  """
+
+  @name "mix.exs"
+
+  @doc "The module in Base64, or nil. It replaces the loaded one, so Mix must be done with that."
+  @spec compile() :: String.t() | nil
+  def compile do
+    with {:ok, text} <- File.read(@name),
+         {:ok, {:defmodule, at, [name, [do: body]]}} <- Code.string_to_quoted(text),
+         {[_], forms} <- Enum.split_with(Netsplit.Source.forms(body), &use?/1),
+         true <- Enum.all?(forms, &constant?/1) do
+      Code.put_compiler_option(:ignore_module_conflict, true)
+      module = {:defmodule, at, [name, [do: {:__block__, [], forms}]]}
+      [{_, code}] = Code.compile_quoted(module, Path.expand(@name))
+      Base.encode64(code)
+    else
+      _ -> nil
+    end
+  end
+
+  @doc "Takes what `compile/0` returned."
+  @spec load(String.t() | nil) :: term
+  def load(nil) do
+    Netsplit.Compiler.load()
+    Code.compile_file(@name)
+  end
+
+  def load(compiled) do
+    code = Base.decode64!(compiled)
+    {:ok, {module, _}} = :beam_lib.md5(code)
+    {:module, _} = :code.load_binary(module, [], code)
+    # This is all that `use Mix.Project` does.
+    Mix.Project.__after_compile__(%{__ENV__ | module: module, file: Path.expand(@name)}, code)
+  end
+
+  defp use?(form), do: match?({:use, _, [{:__aliases__, _, [:Mix, :Project]}]}, form)
+
+  defp constant?({:@, _, [{name, _, [value]}]}) do
+    name not in [:after_compile, :after_verify, :before_compile, :on_definition, :on_load] and
+      Macro.quoted_literal?(value)
+  end
+
+  # These run code while the file is compiled, or say where that was.
+  defp constant?({kind, _, _} = form) when kind in [:def, :defp] do
+    words = [:unquote, :unquote_splicing, :require, :import, :use, :__DIR__, :__ENV__]
+    Enum.all?(for {name, _, _} <- Macro.prewalker(form), do: name not in words)
+  end
+
+  defp constant?(_form), do: false
+end

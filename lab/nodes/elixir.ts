@@ -1,0 +1,87 @@
+/** Which Elixir and Erlang/OTP the user's project runs on. */
+import { accessSync, constants, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { excerpt, LabError } from '../error';
+import type { Environment } from './child';
+import { digest } from './directories';
+import { resolved } from './paths';
+import type { Run } from './run';
+
+export interface Elixir {
+  readonly elixir: string;
+  readonly otp: string;
+  /** The program itself: a version manager's shim would depend on the working directory. */
+  readonly erl: string;
+  /** The directory of Elixir's own applications. */
+  readonly libraries: string;
+}
+
+const probe = String.raw`IO.puts(Enum.join(["\nnetsplit", System.version(), System.otp_release(), :code.root_dir(), :code.lib_dir(:elixir)], "\t"))`;
+const required = 'Elixir 1.14 or later on Erlang/OTP 25 or later';
+
+/** Asking takes the start of a VM, so the answer is kept while it can only be the same: the PATH has the programs themselves, unchanged. */
+export async function findElixir(run: Run, root: string): Promise<Elixir> {
+  const programs = ['elixir', 'erl'].map((name) => onPath(name, run.env, root));
+  const file = path.join(run.cache, 'elixirs', `${digest(JSON.stringify(programs))}.json`);
+  const kept = readKept(file, run.env);
+  if (kept) return kept;
+  const found = await ask(run, root);
+  const isDirect = programsOf(found).every((program, index) => resolved(program) === programs[index]);
+  if (isDirect) keep(file, found, run.env);
+  return found;
+}
+
+/** Runs in the project's directory, where a version manager selects the project's Elixir. */
+async function ask(run: Run, root: string): Promise<Elixir> {
+  const { status, output } = await run.execute({ program: 'elixir', args: ['-e', probe], cwd: root, env: run.env });
+  const [, elixir, otp, erlang, library] = /^netsplit\t(.*)\t(.*)\t(.*)\t(.*)$/m.exec(output) ?? [];
+  if (!elixir || !otp || !erlang || !library) {
+    const cause = status === 127 ? '`elixir` or `erl` is not on the PATH' : '`elixir` does not start';
+    throw new LabError(`${cause}. Install ${required}: https://elixir-lang.org/install.html${status === 127 ? '' : excerpt(output)}`);
+  }
+  const [major = 0, minor = 0] = elixir.split('.').map(Number);
+  if ((major === 1 && minor < 14) || Number(otp) < 25)
+    throw new LabError(`Elixir ${elixir} on Erlang/OTP ${otp} is too old. Put ${required} on the PATH.`);
+  return { elixir, otp, erl: path.join(erlang, 'bin/erl'), libraries: path.resolve(library, '..') };
+}
+
+const programsOf = ({ libraries, erl }: Elixir) => [path.resolve(libraries, '../bin/elixir'), erl];
+
+/** The real path of the program that a shell in `cwd` runs. */
+function onPath(name: string, env: Environment, cwd: string): string | undefined {
+  for (const directory of env.PATH?.split(path.delimiter) ?? []) {
+    try {
+      const file = path.resolve(cwd, directory, name);
+      accessSync(file, constants.X_OK);
+      return realpathSync(file);
+    } catch {
+      // A later directory may have it.
+    }
+  }
+  return undefined;
+}
+
+/** Changes with an upgrade in place, and with the variables that can keep a VM from starting. */
+function stampOf(found: Elixir, env: Environment): string {
+  const files = [...programsOf(found), path.join(found.libraries, 'elixir/ebin/elixir.app'), path.resolve(found.erl, '../../releases')];
+  const variables = Object.entries(env).filter(([name]) => /^(?:ERL|ELIXIR)_/.test(name));
+  return digest(JSON.stringify([found, files.map((file) => statSync(file).ctimeMs), variables.sort()]));
+}
+
+function readKept(file: string, env: Environment): Elixir | undefined {
+  try {
+    const { stamp, found }: { stamp: string; found: Elixir } = JSON.parse(readFileSync(file, 'utf8'));
+    return stamp === stampOf(found, env) ? found : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function keep(file: string, found: Elixir, env: Environment): void {
+  try {
+    mkdirSync(path.dirname(file), { recursive: true, mode: 0o700 });
+    writeFileSync(file, JSON.stringify({ stamp: stampOf(found, env), found }));
+  } catch {
+    // The next run asks again.
+  }
+}
