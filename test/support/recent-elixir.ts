@@ -1,7 +1,7 @@
 /** A recent Elixir and Erlang/OTP from conda-forge, beside the oldest supported pair, which is Debian's. */
-import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { install } from './machine/install';
 
 const versions = { elixir: '1.19', erlang: '28' };
 const prefix = path.resolve(`node_modules/.cache/netsplit/elixir-${versions.elixir}-otp-${versions.erlang}`);
@@ -14,11 +14,11 @@ export function recentElixirMissing(): string | undefined {
   return `Elixir ${versions.elixir} on OTP ${versions.erlang} is not installed; \`npm run test:all\` installs it if micromamba is on the PATH`;
 }
 
-/** Returns whether that worked. */
-export function installRecentElixir(): boolean {
+/** Rejects with what went wrong. */
+export function installRecentElixir(): Promise<void> {
   const packages = Object.entries(versions).map(([name, version]) => `${name}=${version}`);
   const args = ['create', '--yes', '--quiet', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge', ...packages];
-  return spawnSync('micromamba', args, { stdio: ['ignore', 'inherit', 'inherit'] }).status === 0;
+  return install('micromamba', ...args);
 }
 
 /** The `skip` option of a test. With CI=true nothing is skipped. */

@@ -1,24 +1,23 @@
 // What the tests against a real PostgreSQL need, and where it comes from.
-import { spawnSync } from 'node:child_process';
 import { findPostgres } from '../postgres';
-import { elixirMissing } from './elixir';
+import { elixirMissing, erlangHas } from './elixir';
+import { isOnPath } from './path';
 
 /** Debian's packages: the server, an Erlang driver, and JSON for it; for the lab, Dialyzer and ps. */
 export const debianPackages = ['postgresql', 'erlang-p1-pgsql', 'erlang-jiffy', 'erlang-dialyzer', 'procps'];
 
 const noServer = 'there is no PostgreSQL server on the PATH or in /usr/lib/postgresql';
-const probe = 'Enum.each([:pgsql, :jiffy], &Code.ensure_loaded!/1)';
 
 /** Why generated SQL cannot be run here; undefined when it can. */
 export function postgresMissing(): string | undefined {
   if (!findPostgres()) return noServer;
-  if (spawnSync('elixir', ['-e', probe]).status === 0) return undefined;
+  if (isOnPath('elixir') && erlangHas('pgsql', 'jiffy')) return undefined;
   return elixirMissing() ?? 'this Erlang/OTP lacks p1_pgsql or jiffy';
 }
 
 /** Why the lab cannot be tested here; undefined when it can. */
 export function labMissing(): string | undefined {
-  const absent = ['dialyzer', 'ps'].find((program) => spawnSync(program, ['--version']).error);
+  const absent = ['dialyzer', 'ps'].find((program) => !isOnPath(program));
   return postgresMissing() ?? (absent && `there is no \`${absent}\` on the PATH`);
 }
 

@@ -1,0 +1,9 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
+/** Runs a package manager, which asks nothing and shows its progress. Rejects when it fails. */
+export async function install(command: string, ...args: readonly string[]): Promise<void> {
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
+  const [status, signal] = await once(spawn(command, args, { env, stdio: ['ignore', 'inherit', 'inherit'] }), 'exit');
+  if (status !== 0) throw new Error(`${command} exited with ${status ?? signal}.`);
+}
