@@ -1,21 +1,47 @@
 /** `npm install git+file://…` outside the checkout. npm builds the package in a clone of its own, with packages from its registry. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, lstatSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { type TestContext } from 'node:test';
+import test, { after, before, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { directory, elapsed, git, type Outcome } from '../cli/netsplit';
 import { run } from '../cli/npm';
 
-/** A new repository with the files of the working tree, so that changes count before they are committed. */
-function snapshot(t: TestContext): string {
-  const root = directory(t, {});
-  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { encoding: 'utf8' });
-  for (const file of listed.split('\0')) if (existsSync(file) && lstatSync(file).isFile()) cpSync(file, path.join(root, file));
-  git(root, 'init', '-q', '-b', 'main');
-  git(root, 'add', '.');
-  git(root, 'commit', '-q', '-m', 'Snapshot');
+/** Large tools that the build does not load, and of which `npm ci` shows that they install. */
+const unusedTools = /^(?:@biomejs|@microsoft|@types|@vscode)\/|^(?:axe-core|mocha|playwright-core|tm-grammars|typescript)$/;
+
+const snapshot = mkdtempSync(path.join(tmpdir(), 'netsplit-snapshot-'));
+after(() => rmSync(snapshot, { recursive: true, force: true }));
+
+/** Commits the files of the working tree, so that changes count before they are committed. Tests are no part of the package. */
+before(async () => {
+  const listed = execFileSync('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard', ':!test'], { encoding: 'utf8' });
+  for (const file of listed.split('\0')) if (existsSync(file) && lstatSync(file).isFile()) cpSync(file, path.join(snapshot, file));
+
+  const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
+  for (const name of Object.keys(manifest.devDependencies)) if (unusedTools.test(name)) delete manifest.devDependencies[name];
+  writeFileSync(path.join(snapshot, 'package.json'), JSON.stringify(manifest));
+
+  // With its address, npm takes a package from its cache. Without, it first reads the list of all its versions.
+  const registry = (await run('npm', ['config', 'get', 'registry'], snapshot)).stdout.trim().replace(/\/$/, '');
+  const lock = JSON.parse(readFileSync('package-lock.json', 'utf8'));
+  for (const [folder, entry] of Object.entries<{ name?: string; version: string; resolved?: string }>(lock.packages)) {
+    const name = entry.name ?? folder.replace(/^.*node_modules\//, '');
+    if (folder !== '') entry.resolved ??= `${registry}/${name}/-/${path.posix.basename(name)}-${entry.version}.tgz`;
+  }
+  writeFileSync(path.join(snapshot, 'package-lock.json'), JSON.stringify(lock));
+
+  git(snapshot, 'init', '-q', '-b', 'main');
+  git(snapshot, 'add', '.');
+  git(snapshot, 'commit', '-q', '-m', 'Snapshot');
+});
+
+/** A repository that the test may remove. */
+function repository(t: TestContext): string {
+  const root = path.join(directory(t, {}), 'netsplit');
+  git(snapshot, 'clone', '-q', '--bare', '.', root);
   return root;
 }
 
@@ -34,7 +60,7 @@ function assertFinding({ status, stdout, stderr }: Outcome): void {
 }
 
 test('installed from git into a project, netsplit lints with npx', async (t) => {
-  const source = snapshot(t);
+  const source = repository(t);
   const project = directory(t, { 'package.json': '{}', 'lib/elapsed.ex': elapsed });
   await npm(project, 'install', '--save-dev', `git+${pathToFileURL(source)}`);
   rmSync(source, { recursive: true });
@@ -42,7 +68,7 @@ test('installed from git into a project, netsplit lints with npx', async (t) => 
 });
 
 test('installed from git globally, netsplit lints when the source is gone, and can be uninstalled', async (t) => {
-  const source = snapshot(t);
+  const source = repository(t);
   const project = directory(t, { 'lib/elapsed.ex': elapsed });
   const prefix = directory(t, {});
   const command = path.join(prefix, process.platform === 'win32' ? 'netsplit.cmd' : 'bin/netsplit');
