@@ -10,6 +10,7 @@ import { hypotheses } from '../../design/investigate/causes';
 import type { Cause } from '../../design/investigate/diagnosis';
 import { netsplit } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
+import { beamEnv } from './beam';
 
 const cookie = 'QZQZ-first';
 const scratch = mkdtempSync(path.join(tmpdir(), 'netsplit-doctor-'));
@@ -62,7 +63,7 @@ function node(t: TestContext, name: string, options: NodeOptions = {}): Running 
   const named = [short ? '--sname' : '--name', name, '--cookie', options.cookie ?? cookie];
   const child = spawn('elixir', [...named, '--erl', flags, '-e', `${code}\nLogger.flush()`], {
     cwd: scratch,
-    env: { ...process.env, ERL_EPMD_PORT: String(options.epmdPort ?? epmdPort), ERL_CRASH_DUMP_SECONDS: '0' },
+    env: { ...beamEnv, ERL_EPMD_PORT: String(options.epmdPort ?? epmdPort), ERL_CRASH_DUMP_SECONDS: '0' },
     timeout: 120_000,
     killSignal: 'SIGKILL',
   });

@@ -3,24 +3,23 @@
  * instance of the release connects to the name that the model says they dial, with the loopback address as the answer of DNS.
  */
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, type TestContext } from 'node:test';
-import { promisify } from 'node:util';
 import { type Files, formationIn, suggestedFor } from '../support/formation';
 import { freePort } from '../support/free-port';
+import { beamEnv, run } from './beam';
 
-const run = promisify(execFile);
 const root = mkdtempSync(path.join(tmpdir(), 'netsplit-formation-'));
 after(() => rmSync(root, { recursive: true, force: true }));
 
 const project: Files = {
   'mix.exs': `defmodule Shop.MixProject do
   use Mix.Project
-  def project, do: [app: :shop, version: "1.0.0", releases: [shop: [include_erts: false]]]
+  def project, do: [app: :shop, version: "1.0.0", consolidate_protocols: false, releases: [shop: [include_erts: false, strip_beams: false]]]
   def application, do: [mod: {Shop.Application, []}]
 end`,
   'lib/shop/application.ex': `defmodule Shop.Application do
@@ -71,24 +70,40 @@ function outputOf(t: TestContext, command: string, args: readonly string[], env:
   });
 }
 
-/** What the release prints when it does not boot, else what a second node prints that connects to it. */
-async function meeting(t: TestContext, files: Files, address: string): Promise<string> {
+const releases = new Map<string, string>();
+
+/** Builds the project, and returns the folder of its release. Several suggestions lead to the same project. */
+function releaseOf(files: Files): string {
+  const key = JSON.stringify(files);
+  const built = releases.get(key);
+  if (built) return built;
   const source = path.join(root, 'source');
   rmSync(path.join(source, 'rel'), { recursive: true, force: true });
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(path.dirname(path.join(source, name)), { recursive: true });
-    writeFileSync(path.join(source, name), text);
+    const file = path.join(source, name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    // Mix compiles again what is written again.
+    if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   }
   const release = mkdtempSync(path.join(root, 'release-'));
-  await run('mix', ['release', '--quiet', '--path', release], { cwd: source, env: { ...process.env, MIX_ENV: 'prod' } });
+  run('mix', ['release', '--quiet', '--path', release], source, { MIX_ENV: 'prod' });
+  releases.set(key, release);
+  return release;
+}
+
+/** What the release prints when it does not boot, else what a second node prints that connects to it. */
+async function meeting(t: TestContext, files: Files, address: string): Promise<string> {
+  const release = releaseOf(files);
   const [deployment] = formationIn(files).deployments;
   const dials = deployment?.discovery[0]?.dials;
   assert.ok(dials?.kind === 'known' && deployment?.addressFamily.kind !== 'unknown');
   const loopback = deployment?.addressFamily.value === 'ipv6' ? '{0,0,0,0,0,0,0,1}' : '{127,0,0,1}';
   writeFileSync(path.join(root, 'inetrc'), '{lookup, [file]}.\n');
   const env = (name: string) => ({
-    ...process.env,
+    ...beamEnv,
     RELEASE_NAME: name,
+    // Loads only the modules that run.
+    RELEASE_MODE: 'interactive',
     // Each container has a home of its own, where the VM may keep a cookie.
     HOME: mkdtempSync(path.join(root, 'home-')),
     XDG_CONFIG_HOME: '',
@@ -152,7 +167,7 @@ test('a long name without a dot boots and no node can connect to it; a short nam
   const inetrc = path.join(root, 'hosts.inetrc');
   writeFileSync(inetrc, '{lookup, [file]}.\n{host, {127,0,0,1}, ["hub1", "hub2"]}.\n');
   await outputOf(t, 'epmd', ['-d', '-port', port, '-address', '127.0.0.1'], process.env, /epmd running/);
-  const env = { ...process.env, ERL_EPMD_PORT: port, ERL_INETRC: inetrc };
+  const env = { ...beamEnv, ERL_EPMD_PORT: port, ERL_INETRC: inetrc };
   const flags = '-noshell -setcookie test -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}'.split(' ');
   for (const [mode, expected] of [
     ['name', /Hostname hub1 is illegal/],

@@ -1,13 +1,22 @@
 /** The four classic bugs on real nodes: each shows before its quick fix, and not after it. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { type TestContext } from 'node:test';
+import test, { after, before, type TestContext } from 'node:test';
 import { applyEdits, lineStarts } from '../../core/text/positions';
 import { directory, netsplit } from '../cli/netsplit';
+import { run } from './beam';
 
 const here = (file: string) => path.resolve('test/elixir/four-bugs', file);
+
+const support = mkdtempSync(path.join(tmpdir(), 'netsplit-four-bugs-'));
+after(() => rmSync(support, { recursive: true, force: true }));
+before(() => {
+  const files = [here('support.ex'), here('scenarios.ex'), path.resolve('design/code/partition/cluster.exs')];
+  run('elixirc', ['--warnings-as-errors', ...files], support);
+});
 
 /** A copy of the application, in which a file is fixed by the edits that `check --format json` gives. */
 function application(t: TestContext, name: string) {
@@ -15,14 +24,12 @@ function application(t: TestContext, name: string) {
   cpSync('test/fixtures/four-bugs', cwd, { recursive: true });
   const file = `lib/depot/${name}.ex`;
   const original = readFileSync(path.join(cwd, file), 'utf8');
-  const run = (command: string, ...args: string[]) => execFileSync(command, args, { cwd, encoding: 'utf8' }).trim();
-  const compile = (...files: string[]) =>
-    run('elixirc', '--warnings-as-errors', '--ignore-module-conflict', '-pa', 'ebin', '-o', 'ebin', ...files);
   const findings = async () => JSON.parse((await netsplit(['check', '--format', 'json', file], { cwd })).stdout).findings;
-  compile(here('support.ex'), path.resolve('design/code/partition/cluster.exs'), file);
 
   return {
-    scenario: (...args: string[]) => run('elixir', '-pa', 'ebin', here('scenarios.exs'), name, ...args),
+    /** The file must be formatted, and compile without a warning. */
+    scenario: (...args: string[]) =>
+      run('elixir', ['-pa', support, '-pa', 'ebin', '-e', 'Scenarios.main(System.argv())', '--', file, name, ...args], cwd).trim(),
     /** Applies an entry of the light bulb to the original text. */
     async fix(entry = 0) {
       writeFileSync(path.join(cwd, file), original);
@@ -36,8 +43,6 @@ function application(t: TestContext, name: string) {
       }
       writeFileSync(path.join(cwd, file), applyEdits(original, edits));
       assert.deepEqual(await findings(), []);
-      run('mix', 'format', '--check-formatted', file);
-      compile(file);
     },
   };
 }

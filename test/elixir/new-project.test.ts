@@ -1,6 +1,5 @@
 /** Generated code in projects from `mix new`: with its edits they compile without a warning, are formatted, boot and pass their tests. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { mixProjectAt } from '../../cli/src/design/mix-project';
@@ -9,12 +8,9 @@ import { recipes } from '../../design/code/recipes';
 import type { OptionId } from '../../design/decide/ids';
 import { directory, netsplit, write } from '../cli/netsplit';
 import { fetchRa, withRa } from '../support/ra';
+import { run } from './beam';
 
-function mix(cwd: string, ...args: readonly string[]): string {
-  const { status, stdout, stderr } = spawnSync('mix', args, { cwd, encoding: 'utf8', env: { ...process.env, TMPDIR: path.dirname(cwd) } });
-  assert.equal(status, 0, `mix ${args.join(' ')}\n${stdout}${stderr}`);
-  return stdout;
-}
+const mix = (cwd: string, ...args: readonly string[]): string => run('mix', args, cwd, { TMPDIR: path.dirname(cwd) });
 
 function newProject(t: TestContext, ...flags: readonly string[]): string {
   const parent = directory(t, {});

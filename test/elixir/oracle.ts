@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { beamEnv } from './beam';
 
 /** Where Elixir stopped understanding; line and column count from 1. */
 export interface SyntaxFault {
@@ -35,7 +36,7 @@ export interface Oracle {
 
 /** Starts Elixir and waits until it answers; rejects when it cannot be started. The working directory is the repository. */
 export async function startOracle(): Promise<Oracle> {
-  const child = spawn('elixir', [path.resolve('test/elixir/oracle.exs')], { stdio: ['pipe', 'pipe', 'pipe'] });
+  const child = spawn('elixir', [path.resolve('test/elixir/oracle.exs')], { env: beamEnv });
   let complaints = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     complaints = (complaints + text).slice(-4000);

@@ -1,13 +1,14 @@
 /** `bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -` on three nodes of a real release. Each test leaves them to the next. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Diagnosis } from '../../design/investigate/diagnosis';
 import { freePort } from '../support/free-port';
-import { buildRelease, cookie, nodeName, printed, ra } from './probe/release';
+import { withRa } from '../support/ra';
+import { run } from './beam';
+import { buildRelease, cookie, nodeName, printed } from './probe/release';
 
 const cli = path.resolve('dist/cli.js');
 const netsplit = (args: readonly string[], input = '') =>
@@ -28,13 +29,10 @@ function diagnose(output: string): Diagnosis & { readonly ids: readonly string[]
 }
 
 test('the script is formatted', () => {
-  const { status, stderr } = spawnSync('mix', ['format', '--check-formatted', 'design/investigate/probe/probe.exs'], { encoding: 'utf8' });
-  assert.equal(status, 0, stderr);
+  run('mix', ['format', '--check-formatted', 'design/investigate/probe/probe.exs'], '.');
 });
 
-const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: npm run pretest:all fetches it on Debian`;
-
-describe('a release with Mnesia and :ra', { skip }, () => {
+describe('a release with Mnesia and :ra', withRa, () => {
   let release: Awaited<ReturnType<typeof buildRelease>>;
   let nodes: readonly ChildProcess[];
   const probe = (name: string) => release.rpc(name, script);

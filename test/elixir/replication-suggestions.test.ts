@@ -1,7 +1,6 @@
 /** The edits for Mnesia, `:ra` and `:pg`, applied to faulty modules that then run on real nodes. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
@@ -10,11 +9,12 @@ import { lint } from '../../core/lint/linter';
 import { rules } from '../../core/rules';
 import { applyEdits } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
+import { raFolder, withRa } from '../support/ra';
 import { resultsOfSuggestions } from '../support/suggestions';
+import { assertPasses, run } from './beam';
 
 const extract = await createExtractor();
 const inputs = path.resolve('test/elixir/replication');
-const ra = path.resolve('node_modules/.cache/netsplit/ra');
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-replication-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -32,25 +32,16 @@ function fixed(text: string, rounds = 20): string {
   return fixed(next, rounds - 1);
 }
 
-function run(name: string, tests: number): void {
+function passes(name: string, tests: number): void {
   const ebin = mkdtempSync(path.join(folder, name));
   const source = path.join(ebin, `${name}.ex`);
   writeFileSync(source, fixed(readFileSync(path.join(inputs, `${name}.ex`), 'utf8')));
-  const cluster = path.resolve('design/code/partition/cluster.exs');
-  const commands = [
-    ['elixirc', '--warnings-as-errors', '-o', ebin, source],
-    ['elixir', '-pa', ebin, path.resolve('test/elixir/generated/run.exs'), cluster, path.join(inputs, `${name}_test.exs`)],
-  ];
-  const outputs = commands.map(([command = '', ...args]) => {
-    const { status, stdout, stderr } = spawnSync(command, args, { cwd: ebin, env: { ...process.env, ERL_LIBS: ra }, encoding: 'utf8' });
-    assert.equal(status, 0, `${stdout}${stderr}\n${readFileSync(source, 'utf8')}`);
-    return stdout;
+  run('elixirc', ['--warnings-as-errors', '-o', ebin, source, path.resolve('design/code/partition/cluster.exs')], ebin, {
+    ERL_LIBS: raFolder,
   });
-  assert.match(outputs.join(''), new RegExp(`\\b${tests} (?:tests?,|passed)`));
+  assertPasses(tests, [path.join(inputs, `${name}_test.exs`)], { cwd: ebin, ebin });
 }
 
-test('after their edits, Mnesia loses no update and refuses a minority, and :pg reaches other nodes', () => run('mnesia', 2));
+test('after their edits, Mnesia loses no update and refuses a minority, and :pg reaches other nodes', () => passes('mnesia', 2));
 
-const skip = !existsSync(ra) && process.env.CI !== 'true' && `:ra is not in ${ra}: npm run pretest:all fetches it on Debian`;
-
-test('after its edits, a :ra cluster forms, its replicas agree, and an effect runs once', { skip }, () => run('ra', 1));
+test('after its edits, a :ra cluster forms, its replicas agree, and an effect runs once', withRa, () => passes('ra', 1));

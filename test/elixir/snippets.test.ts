@@ -1,16 +1,11 @@
 /** Expanded snippets in a real Elixir: each one alone, and together as a `:ra` cluster on real nodes. */
-import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after } from 'node:test';
+import { raMissing, withRa } from '../support/ra';
 import { expand, filesOf, indent, snippet, snippets } from '../support/snippets';
-
-/** Filled by `npm run pretest:all`. */
-const ra = path.resolve('node_modules/.cache/netsplit/ra');
-const hasRa = existsSync(ra);
-const needsRa = hasRa || process.env.CI === 'true' ? {} : { skip: `:ra is not in ${ra}: npm run pretest:all fetches it` };
+import { assertPasses, elixir } from './beam';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-snippets-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
@@ -24,17 +19,10 @@ function write(file: string, text: string): string {
   return absolute;
 }
 
-function elixir(...args: readonly string[]): string {
-  const env = { ...process.env, ...(hasRa && { ERL_LIBS: ra }) };
-  const { status, stdout, stderr } = spawnSync('elixir', args, { cwd: folder, env, encoding: 'utf8' });
-  assert.equal(status, 0, `${stdout}${stderr}`);
-  return stdout;
-}
-
 /** Returns the folder of the compiled modules. */
 function compile(stubs: readonly string[], files: readonly string[]): string {
   const ebin = mkdtempSync(path.join(folder, 'ebin-'));
-  elixir(here('snippets/compile.exs'), ebin, ...[...stubs, ...(hasRa ? [] : ['stubs/ra.ex'])].map(here), '--', ...files);
+  elixir(folder, here('snippets/compile.exs'), ebin, ...[...stubs, ...(raMissing() ? ['stubs/ra.ex'] : [])].map(here), '--', ...files);
   return ebin;
 }
 
@@ -100,19 +88,17 @@ function shop(): string {
   return application;
 }
 
-function assertPasses(count: number, ...files: readonly string[]): void {
-  assert.match(elixir('-pa', shop(), here('generated/run.exs'), ...files), new RegExp(`\\b${count} (?:tests?,|passed)`));
-}
+const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, { cwd: folder, ebin: shop() });
 
-test('the snippets alone run a :ra cluster on three real nodes', needsRa, () => assertPasses(3, here('snippets/ra_test.exs')));
+test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, here('snippets/ra_test.exs')));
 
-test('leases, request ids and transactions behave as described', () => assertPasses(4, here('snippets/local_test.exs')));
+test('leases, request ids and transactions behave as described', () => passes(4, here('snippets/local_test.exs')));
 
 test('CRDTs, causal delivery, read repair and trace correlation behave as described', () =>
-  assertPasses(7, here('snippets/replication_test.exs')));
+  passes(7, here('snippets/replication_test.exs')));
 
-test('partition-test passes as it is inserted', () => assertPasses(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
+test('partition-test passes as it is inserted', () => passes(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
 
-test('ra-stock needs no other snippet to pass ra-stock-test', needsRa, () =>
-  assertPasses(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
+test('ra-stock needs no other snippet to pass ra-stock-test', withRa, () =>
+  passes(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
 );

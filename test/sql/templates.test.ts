@@ -7,6 +7,7 @@ import path from 'node:path';
 import test, { after } from 'node:test';
 import { named } from '../../design/code/names';
 import { recipes } from '../../design/code/recipes';
+import { beamEnv } from '../elixir/beam';
 import { elixirFiles, readSource } from '../elixir/sources';
 import { startPostgres } from '../support/postgres';
 
@@ -86,14 +87,8 @@ test('generated SQL on PostgreSQL', async (t) => {
     client_min_messages: 'error',
   });
   const { error, output } = await new Promise<{ error: Error | null; output: string }>((resolve) => {
-    const options = { cwd: folder, env: { ...process.env, ...postgres.env }, timeout: 5 * 60_000, maxBuffer: 2 ** 26 };
-    // Schedulers that spin take the cores that PostgreSQL needs.
-    execFile(
-      'elixir',
-      ['--erl', '+sbwt none +sbwtdcpu none +sbwtdio none', path.resolve('test/sql/run.exs')],
-      options,
-      (error, stdout, stderr) => resolve({ error, output: stdout + stderr }),
-    );
+    const options = { cwd: folder, env: { ...beamEnv, ...postgres.env }, timeout: 5 * 60_000, maxBuffer: 2 ** 26 };
+    execFile('elixir', [path.resolve('test/sql/run.exs')], options, (error, stdout, stderr) => resolve({ error, output: stdout + stderr }));
   });
   const log = oneLine(await postgres.stop());
 

@@ -1,5 +1,4 @@
 /** Builds `shop` with `mix release`, and runs its nodes on 127.0.0.1 with an epmd of their own. */
-import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -7,8 +6,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { freePort } from '../../support/free-port';
+import { raFolder } from '../../support/ra';
+import * as beam from '../beam';
 
-export const ra = path.resolve('node_modules/.cache/netsplit/ra');
 export const cookie = 'cookie-that-must-not-be-printed';
 export const nodeName = (name: string) => `${name}@127.0.0.1`;
 
@@ -24,8 +24,7 @@ export function printed(child: ChildProcess, text: string): Promise<string> {
 export async function buildRelease() {
   const folder = mkdtempSync(path.join(tmpdir(), 'netsplit-probe-'));
   cpSync('test/elixir/probe/shop', folder, { recursive: true });
-  const built = spawnSync('mix', ['release'], { cwd: folder, env: { ...process.env, MIX_ENV: 'prod', ERL_LIBS: ra }, encoding: 'utf8' });
-  assert.equal(built.status, 0, built.stdout + built.stderr);
+  beam.run('mix', ['release'], folder, { MIX_ENV: 'prod', ERL_LIBS: raFolder });
 
   const bin = path.join(folder, '_build/prod/rel/shop/bin/shop');
   const port = String(await freePort());
@@ -40,7 +39,7 @@ export async function buildRelease() {
     RELEASE_COOKIE: cookie,
     RELEASE_MODE: 'interactive',
     ERL_EPMD_PORT: port,
-    ERL_AFLAGS: `+S 2 +sbwt none +sbwtdcpu none +sbwtdio none -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} ${flags}`,
+    ERL_AFLAGS: `+S 2 ${beam.noSpinning} -start_epmd false -kernel inet_dist_use_interface {127,0,0,1} ${flags}`,
   });
 
   async function run(name: string, command: string, args: readonly string[]): Promise<string> {

@@ -1,9 +1,19 @@
-# Runs one scenario on real nodes, against whatever version of Depot is on the code path, and prints what happened.
 defmodule Scenarios do
+  @moduledoc "What the modules of test/fixtures/four-bugs do on real nodes."
   alias MyApp.PeerCluster, as: Cluster
 
+  @doc "Checks and compiles one file of Depot, runs a scenario on it, and prints what happened."
+  @spec main([String.t()]) :: term()
+  def main([file | scenario]) do
+    Mix.start()
+    Mix.Tasks.Format.run(["--check-formatted", file])
+    Code.compiler_options(ignore_module_conflict: true)
+    {:ok, _modules, []} = Kernel.ParallelCompiler.compile_to_path([file], "ebin")
+    scenario |> run() |> IO.inspect()
+  end
+
   # No node leads. All five run the election in a 3 | 2 split.
-  def run(["election"]) do
+  defp run(["election"]) do
     on_cluster(5, fn cluster ->
       split(cluster, 3)
 
@@ -15,7 +25,7 @@ defmodule Scenarios do
   end
 
   # The last node leads, and is on the smaller side of a 3 | 2 split.
-  def run(["standby"]) do
+  defp run(["standby"]) do
     on_cluster(5, fn cluster ->
       child = {Depot.Standby, List.last(cluster.nodes)}
       for node <- cluster.nodes, do: Cluster.start_child(cluster, node, child)
@@ -24,7 +34,7 @@ defmodule Scenarios do
     end)
   end
 
-  def run(["quorum"]) do
+  defp run(["quorum"]) do
     on_cluster(4, fn cluster ->
       writers = fn ->
         names(cluster, &Cluster.call(cluster, &1, Depot.Quorum, :may_write?, [4]))
@@ -38,7 +48,7 @@ defmodule Scenarios do
 
   # The operating system's clock is stepped by an hour. The runtime follows it when it next looks, which in
   # multi_time_warp mode (the default since OTP 26) takes up to a minute, and here happens on request.
-  def run(["lease", faketime]) do
+  defp run(["lease", faketime]) do
     clock = Path.absname("clock")
     File.write!(clock, "+0")
 
@@ -75,7 +85,7 @@ defmodule Scenarios do
   end
 
   # Three nodes take ten each from 30 at the same time; the first `readers` read the same value.
-  def run(["counter", readers]) do
+  defp run(["counter", readers]) do
     on_cluster(3, fn %{nodes: [first | _]} = cluster ->
       Cluster.start_child(
         cluster,
@@ -115,5 +125,3 @@ defmodule Scenarios do
     for node <- cluster.nodes, holds?.(node), do: node |> to_string() |> String.split("@") |> hd()
   end
 end
-
-System.argv() |> Scenarios.run() |> IO.inspect()

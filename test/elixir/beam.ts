@@ -1,0 +1,35 @@
+/** Elixir, started so that it costs little. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import path from 'node:path';
+import { raFolder } from '../support/ra';
+
+/** Idle schedulers sleep. By default they spin, on the cores that other nodes and tests need. */
+export const noSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
+
+/** Nodes that a test starts inherit it. The compiler leaves out optimisations, which come after all of its errors and warnings. */
+export const beamEnv: NodeJS.ProcessEnv = {
+  ...process.env,
+  ERL_AFLAGS: noSpinning,
+  ERL_COMPILER_OPTIONS: '[no_ssa_opt,no_recv_opt,no_bool_opt,no_share_opt,no_bsm_opt,no_throw_opt,no_postopt]',
+};
+
+/** Runs `elixir`, `elixirc` or `mix`, which must succeed, and returns what it prints. */
+export function run(command: string, args: readonly string[], cwd: string, env: NodeJS.ProcessEnv = {}): string {
+  const { status, stdout, stderr } = spawnSync(command, args, { cwd, env: { ...beamEnv, ...env }, encoding: 'utf8' });
+  assert.equal(status, 0, `${command} ${args.join(' ').slice(0, 200)}\n${stdout}${stderr}`);
+  return stdout;
+}
+
+/** Runs `elixir` with `:ra` on its code path, if that is installed. */
+export const elixir = (cwd: string, ...args: readonly string[]): string => run('elixir', args, cwd, { ERL_LIBS: raFolder });
+
+/** Runs ExUnit files on the modules in `ebin`. They must have this many tests, and all must pass. */
+export function assertPasses(
+  count: number,
+  files: readonly string[],
+  { cwd, ebin }: { readonly cwd: string; readonly ebin: string },
+): void {
+  const output = elixir(cwd, '-pa', ebin, ...['test/elixir/generated/run.exs', ...files].map((file) => path.resolve(file)));
+  assert.match(output, new RegExp(`\\b${count} (?:tests?,|passed)`));
+}
