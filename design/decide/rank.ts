@@ -38,9 +38,12 @@ const poorFit = 6;
 /** An option as it is for a kind, without what the answers rule out. */
 export function optionFor({ fits }: Kind, id: OptionId, answers: Answers): Option {
   const difference = fits[id]?.[2];
-  const option: Option = { ...options[id], ...(typeof difference === 'function' ? difference(answers) : difference) };
-  return Object.assign({}, option, ...absentFor(option, answers).map((absent) => option.without?.[absent]));
+  const option = changed(options[id], typeof difference === 'function' ? difference(answers) : difference);
+  return absentFor(option, answers).reduce((result, absent) => changed(result, option.without?.[absent]), option);
 }
+
+/** A decision ranks hundreds of options, most of them unchanged, and a copy costs more than the score. */
+const changed = (option: Option, change: Partial<Option> | false | undefined): Option => (change ? { ...option, ...change } : option);
 
 /** All options for a kind, the best first, those that are ruled out last. */
 export function rank(kind: Kind, answers: Answers): readonly [Ranked, ...Ranked[]] {
