@@ -15,6 +15,7 @@ import { buildProducts } from './bundling/products';
 import { buildEditorTests, buildTests } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
 import { root } from './root';
+import { shareProcesses } from './testing/shared-processes';
 
 const all = process.argv.includes('--all');
 const rest = process.argv.includes('--rest');
@@ -112,7 +113,10 @@ async function run(some: readonly Chosen[], concurrency: number): Promise<Map<st
   const built = await buildTests(some.flatMap((suite) => suite.files));
   // What waits for an event that never comes is named, not waited for.
   const minutes = Math.max(...some.map((suite) => suite.minutes ?? 10));
-  const limits = [`--test-timeout=${minutes * 60_000}`, `--test-concurrency=${concurrency}`];
+  // A name pattern would also match the names of the files, which are suites in a shared process.
+  const isShared = some.every((suite) => !suite.missing) && options.length === 0 && built.length > concurrency;
+  const shared = isShared ? await shareProcesses(built, concurrency, minutes * 60_000) : undefined;
+  const limits = [`--test-timeout=${(shared ? 3 : 1) * minutes * 60_000}`, `--test-concurrency=${concurrency}`];
   // V8's helper threads can keep a process from ending that has passed all its tests: https://github.com/nodejs/node/issues/54918.
   const flags = ['--single-threaded'];
   // As in cli/src/process/v8-flags.ts, but more so: most of these processes end before optimised code is worth its price.
@@ -123,13 +127,15 @@ async function run(some: readonly Chosen[], concurrency: number): Promise<Map<st
   const reporters = ['spec', 'stdout', './out/test/totals-reporter.mjs', totals].map(
     (value, index) => `--test-reporter${index % 2 === 0 ? '' : '-destination'}=${value}`,
   );
-  const args = ['--enable-source-maps', ...flags, '--test', ...reporters, ...limits, ...options, ...built];
-  const env: NodeJS.ProcessEnv = { ...process.env, ...(usesBytecode && { NETSPLIT_TEST_BYTECODE: 'true' }) };
+  const args = ['--enable-source-maps', ...flags, '--test', ...reporters, ...limits, ...options, ...(shared?.files ?? built)];
+  const env: NodeJS.ProcessEnv = { ...process.env, ...shared?.env, ...(usesBytecode && { NETSPLIT_TEST_BYTECODE: 'true' }) };
   // With this variable, which proxies need, each process of Node parses all certificates at its start: twice the time of the start itself.
   if (!some.some((suite) => suite.downloads)) delete env.NODE_EXTRA_CA_CERTS;
   const { status, error } = spawnSync(process.execPath, args, { cwd: root, env, stdio: 'inherit' });
   if (error) throw error;
-  if (status !== 0) process.exitCode = 1;
+  const unfinished = shared?.finish() ?? [];
+  if (unfinished.length > 0) console.error(`These files did not run to their end: ${unfinished.join(', ')}.`);
+  if (status !== 0 || unfinished.length > 0) process.exitCode = 1;
   const lines = readFileSync(path.join(root, totals), 'utf8').trim().split('\n');
   return new Map(lines.map((line) => line.split(' ')).map(([name = '', count]) => [name, Number(count)]));
 }

@@ -7,7 +7,8 @@ import { browser, commonjs, modules } from './options';
 
 /** Bundles test files, given relative to the repository, into `out/test` and returns the files to run. */
 export async function buildTests(files: string[]): Promise<string[]> {
-  await bundle({ ...modules, entryPoints: files, outdir: 'out/test', outbase: 'test', splitting: true, chunkNames: 'shared/[hash]' });
+  const shared = { splitting: true, chunkNames: 'shared/[hash]', sourcesContent: false };
+  await bundle({ ...modules, ...shared, entryPoints: files, outdir: 'out/test', outbase: 'test' });
   await bundle({ ...commonjs, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' });
   await bundle({ ...modules, entryPoints: ['test/support/totals-reporter.ts'], outfile: 'out/test/totals-reporter.mjs' });
   return files.map((file) => path.join('out', file.replace(/\.ts$/, '.mjs')));

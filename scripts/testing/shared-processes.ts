@@ -1,0 +1,31 @@
+// Many test files in a few processes. What runs in them is test/support/shared-process.ts.
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { bundle } from '../bundling/bundle';
+import { modules } from '../bundling/options';
+
+export interface SharedProcesses {
+  /** What `node --test` runs in place of the test files: one file for each process. */
+  readonly files: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Cleans up, and returns the test files that did not run to their end, for example because their process exited. */
+  finish(): readonly string[];
+}
+
+/** `files` are bundled tests, which start in this order. `timeout` is for each of them, in milliseconds. */
+export async function shareProcesses(files: readonly string[], count: number, timeout: number): Promise<SharedProcesses> {
+  const names = Array.from({ length: count }, (_, index) => `process-${index + 1}`);
+  await bundle({ ...modules, entryPoints: names.map((out) => ({ in: 'test/support/shared-process.ts', out })), outdir: 'out/test' });
+  const queue = mkdtempSync(path.join(tmpdir(), 'netsplit-tests-'));
+  writeFileSync(path.join(queue, 'files.json'), JSON.stringify({ files, timeout }));
+  return {
+    files: names.map((name) => `out/test/${name}.mjs`),
+    env: { NETSPLIT_TEST_QUEUE: queue },
+    finish() {
+      const unfinished = files.filter((_, index) => !existsSync(path.join(queue, String(index), 'done')));
+      rmSync(queue, { recursive: true });
+      return unfinished;
+    },
+  };
+}
