@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
 import { rangeOf, startEditor, uriOf } from '../lsp/editor';
-import { stdio } from '../lsp/transports';
+import { inMemory } from '../lsp/in-memory';
 import { assertMentions, harbour, line, run, section, shared, simulate } from './product';
 
 const cleanups: (() => unknown)[] = [];
@@ -14,7 +14,7 @@ after(async () => {
 
 const server = shared(async () => {
   const lifetime = { after: (cleanup: unknown) => void cleanups.push(cleanup as () => unknown) };
-  const editor = await startEditor(lifetime, stdio, { folders: [uriOf(harbour)] });
+  const editor = await startEditor(lifetime, inMemory, { folders: [uriOf(harbour)] });
   // Returns once the whole project has been read.
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   return editor;

@@ -4,18 +4,18 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { writeBytecode } from '../../cli/src/process/bytecode';
-import { directory, netsplit } from './netsplit';
+import { asProcess, directory } from './netsplit';
 
 // A run would hide it if V8 refused it: it would only be slower.
 test('V8 accepts the bytecode of the build', async () => {
-  const { stderr } = await netsplit(['check', '--help'], { cwd: '.', env: { NODE_DEBUG: 'netsplit' } });
+  const { stderr } = await asProcess(['check', '--help'], { cwd: '.', env: { NODE_DEBUG: 'netsplit' } });
   assert.match(stderr, /loaded as bytecode: .+check\.js$/m);
 });
 
 test('the source runs where the bytecode is missing, cut off, or that of another source of the same length', async (t) => {
   const printing = (word: string): string => `console.log('${word}')`;
   const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'check.js': printing('old') });
-  const printed = async (): Promise<string> => (await netsplit(['check'], { cwd, bundle: path.join(cwd, 'cli.js') })).stdout;
+  const printed = async (): Promise<string> => (await asProcess(['check'], { cwd, bundle: path.join(cwd, 'cli.js') })).stdout;
   assert.equal(await printed(), 'old\n');
   const bytecode = writeBytecode(path.join(cwd, 'check.js'));
   writeFileSync(path.join(cwd, 'check.js'), printing('new'));

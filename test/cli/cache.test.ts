@@ -5,7 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import fc from 'fast-check';
 import { bare, clearing, clustered, endless, files, inTransaction } from '../support/cross-file';
-import { bundle, clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
+import { asProcess, bundle, clean, directory, elapsed, late, mix, netsplit, type Outcome, write } from './netsplit';
 
 /** A cache of its own: runs that use it, and the files in it. */
 function cache(t: TestContext) {
@@ -13,7 +13,7 @@ function cache(t: TestContext) {
   const folder = path.join(home, 'netsplit/check');
   return {
     folder,
-    run: (cwd: string, ...args: readonly string[]) => netsplit(['check', ...args], { cwd, env: { XDG_CACHE_HOME: home } }),
+    run: (cwd: string, ...args: readonly string[]) => asProcess(['check', ...args], { cwd, env: { XDG_CACHE_HOME: home } }),
     /** Changes with every run that computed something. */
     state: () => readdirSync(folder).map((name) => [name, statSync(path.join(folder, name), { bigint: true }).mtimeNs]),
   };
@@ -46,7 +46,7 @@ test('whatever changes between two runs, the report is that of a run without the
       if (text === undefined) rmSync(path.join(cwd, file), { force: true });
       else write(cwd, { [file]: text });
     }
-    const [remembered, linted] = await Promise.all([run(cwd, ...args), run(cwd, ...args, '--no-cache')]);
+    const [remembered, linted] = await Promise.all([run(cwd, ...args), netsplit(['check', ...args, '--no-cache'], { cwd })]);
     const done = JSON.stringify(order.slice(0, at + 3).map((edit) => edit.file));
     assert.deepEqual(timeless(remembered), timeless(linted), done);
     if (linted.status === 2) continue;
@@ -94,8 +94,8 @@ test('what another build wrote is not used, and what earlier versions left is re
   const program = path.join(other, 'dist/check.js');
   writeFileSync(program, readFileSync(program, 'utf8').replaceAll('across midnight', 'across noon'));
   const run = { cwd: directory(t, { 'a.ex': elapsed }), env: { XDG_CACHE_HOME: home } };
-  assert.match((await netsplit(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
-  assert.match((await netsplit(['check'], run)).stdout, /across midnight/);
+  assert.match((await asProcess(['check'], { ...run, bundle: path.join(other, 'dist/cli.js') })).stdout, /across noon/);
+  assert.match((await asProcess(['check'], run)).stdout, /across midnight/);
   assert.deepEqual(readdirSync(path.join(home, 'netsplit')), ['check']);
 });
 
@@ -104,11 +104,11 @@ test('runs at the same time, with other flags and texts, leave a cache that hold
   const cwd = directory(t, { 'mix.exs': mix, 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
   const env = { XDG_CACHE_HOME: path.join(folder, '../..') };
   const [right, ...others] = await Promise.all([
-    run(cwd, '--strict', '--no-cache'),
+    netsplit(['check', '--strict', '--no-cache'], { cwd }),
     run(cwd, '--strict'),
     run(cwd, '--strict'),
     run(cwd),
-    netsplit(['check', '--strict', '--stdin-filename', 'lib/prices.ex', '-'], { cwd, env, input: clearing.replace('del', 'get') }),
+    asProcess(['check', '--strict', '--stdin-filename', 'lib/prices.ex', '-'], { cwd, env, input: clearing.replace('del', 'get') }),
   ]);
   assert.match(right.stdout, /told-before-commit/);
   assert.deepEqual([others[0], others[1], await run(cwd, '--strict')], [right, right, right]);
@@ -141,7 +141,7 @@ test('--no-cache and fixes leave the cache alone, and nothing lands in the proje
 test('a cache that cannot be written is no reason to fail', async (t) => {
   const cwd = directory(t, { 'a.ex': elapsed, file: '' });
   const env = { XDG_CACHE_HOME: path.join(cwd, 'file') };
-  const first = await netsplit(['check'], { cwd, env });
+  const first = await asProcess(['check'], { cwd, env });
   assert.deepEqual([first.status, first.stderr], [1, 'netsplit: 1 warning in 1 file.\n']);
-  assert.deepEqual(await netsplit(['check'], { cwd, env }), first);
+  assert.deepEqual(await asProcess(['check'], { cwd, env }), first);
 });

@@ -4,17 +4,17 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { clean, directory, elapsed, late, mix, netsplit, start, write } from './netsplit';
+import { asProcess, clean, directory, elapsed, late, mix, netsplit, start, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 const place = 'a.ex:5:5: warning[clock-wall-elapsed]';
 
 test('the exit status is 0 without findings, 1 with findings', async (t) => {
   const cwd = directory(t, { 'a.ex': clean });
-  const without = await netsplit(['check'], { cwd });
+  const without = await asProcess(['check'], { cwd });
   assert.deepEqual(without, { status: 0, stdout: '', stderr: 'netsplit: No findings in 1 file.\n' });
   write(cwd, { 'a.ex': elapsed });
-  const found = await netsplit(['check'], { cwd });
+  const found = await asProcess(['check'], { cwd });
   assert.equal(found.status, 1);
   assert.ok(found.stdout.startsWith(place), found.stdout);
   assert.equal(found.stderr, 'netsplit: 1 warning in 1 file.\n');
@@ -209,14 +209,14 @@ test('standard input takes the place of a file, with its configuration and proje
     'app/lib/a.ex': clean,
     'quiet/.netsplit.json': '{ "rules": { "clock-wall-elapsed": "off" } }',
   });
-  const inProject = await netsplit(['check', '--stdin-filename', 'app/lib/a.ex', '-'], { cwd, input: late });
+  const inProject = await asProcess(['check', '--stdin-filename', 'app/lib/a.ex', '-'], { cwd, input: late });
   assert.equal(inProject.status, 1);
   // From Erlang/OTP 26 the clock may be warped at any time.
   assert.match(inProject.stdout, /^app\/lib\/a\.ex:5:5: warning\[clock-wall-elapsed\]/);
-  const alone = await netsplit(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: `\uFEFF${late}` });
+  const alone = await asProcess(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: `\uFEFF${late}` });
   assert.match(alone.stdout, /^new\.ex:5:5: info\[/);
-  assert.equal((await netsplit(['check', '--stdin-filename', 'quiet/new.ex', '-'], { cwd, input: elapsed })).status, 0);
-  const binary = await netsplit(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: Buffer.from([0, 1]) });
+  assert.equal((await asProcess(['check', '--stdin-filename', 'quiet/new.ex', '-'], { cwd, input: elapsed })).status, 0);
+  const binary = await asProcess(['check', '--stdin-filename', 'new.ex', '-'], { cwd, input: Buffer.from([0, 1]) });
   assert.equal(binary.status, 2);
   assert.match(binary.stderr, /new\.ex: not linted: binary/);
 });
@@ -225,11 +225,11 @@ test('two runs write the same bytes', async (t) => {
   const files = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`lib/f${i}/${i % 3}.ex`, elapsed]));
   const cwd = directory(t, { ...files, 'mix.exs': mix });
   for (const format of ['pretty', 'concise', 'sarif', 'junit']) {
-    const [first, second] = await Promise.all([0, 1].map(() => netsplit(['check', '--format', format], { cwd })));
+    const [first, second] = await Promise.all([0, 1].map(() => asProcess(['check', '--format', format], { cwd })));
     assert.equal(first!.stdout, second!.stdout, format);
     assert.ok(first!.stdout.includes('lib/f29/2.ex'), format);
   }
-  const { stdout } = await netsplit(['check', '--format', 'concise'], { cwd });
+  const { stdout } = await asProcess(['check', '--format', 'concise'], { cwd });
   const paths = stdout
     .trimEnd()
     .split('\n')

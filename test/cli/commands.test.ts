@@ -4,22 +4,50 @@ import path from 'node:path';
 import test from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { createProtocolConnection, StreamMessageReader, StreamMessageWriter } from 'vscode-languageserver/node';
+import { commands } from '../../cli/src/commands/index';
 import { parseConfiguration } from '../../core/lint/configuration';
 import { explain } from '../../core/lint/explain';
 import { rules } from '../../core/rules/index';
-import { bundle, directory, elapsed, netsplit, outcomeOf, read, start, write } from './netsplit';
+import { asProcess, bundle, directory, elapsed, mix, needProcess, netsplit, outcomeOf, read, start, write } from './netsplit';
 
 test('--version tells the version of the package', async (t) => {
   const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
-  assert.deepEqual(await netsplit(['--version'], { cwd: directory(t, {}) }), { status: 0, stdout: `${version}\n`, stderr: '' });
+  assert.deepEqual(await asProcess(['--version'], { cwd: directory(t, {}) }), { status: 0, stdout: `${version}\n`, stderr: '' });
+});
+
+test('each command that the tests call in their own process does the same as a process', async (t) => {
+  const files = { 'mix.exs': mix, 'lib/a.ex': elapsed, 'answers.json': '{ "kind": "lock" }' };
+  const input = '** Connection attempt from node :"a@b" rejected. Invalid challenge reply. **\n';
+  const lines = [
+    'check --format jsonl',
+    'rules',
+    'explain clock-wall-elapsed',
+    'explain no-such-rule',
+    'review',
+    'doctor -',
+    'decide --answers answers.json',
+    'simulate ra',
+    'learn --gotcha clock-wall-elapsed',
+    'init',
+  ].map((line) => line.split(' '));
+  for (const name of Object.keys(commands)) assert.ok(needProcess.includes(name) || lines.some(([first]) => first === name), name);
+  for (const args of lines) {
+    const [called, started] = [netsplit, asProcess].map(async (run) => {
+      const cwd = directory(t, files);
+      const { status, stdout, stderr } = await run(args, { cwd, input });
+      return { status, stdout: stdout.replaceAll(cwd, ''), stderr };
+    });
+    assert.deepEqual(await called, await started);
+    assert.equal((await started)?.status === 2, args.includes('no-such-rule'), args.join(' '));
+  }
 });
 
 test('help: of everything, and of every command', async (t) => {
   const cwd = directory(t, {});
   const all = await netsplit(['--help'], { cwd });
   assert.equal(all.status, 0);
-  const commands = [...all.stdout.matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name!);
-  assert.deepEqual(commands, [
+  const names = [...all.stdout.matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name!);
+  assert.deepEqual(names, [
     'check',
     'race',
     'drill',
@@ -34,7 +62,7 @@ test('help: of everything, and of every command', async (t) => {
     'lsp',
     'mcp',
   ]);
-  for (const command of commands) {
+  for (const command of names) {
     const { status, stdout, stderr } = await netsplit([command, '--help'], { cwd });
     assert.equal(status, 0);
     assert.equal(stderr, '');

@@ -7,7 +7,7 @@ import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import { type Batch, done } from '../../cli/src/lint/parser-threads';
 import { loadParser } from '../../core/elixir/parser';
-import { directory, elapsed, mix, netsplit, write } from './netsplit';
+import { asProcess, directory, elapsed, mix, netsplit, write } from './netsplit';
 
 const timeless = (json: string): string => json.replace(/"durationMs": \d+/, '"durationMs": 0');
 
@@ -24,7 +24,7 @@ test('the report and the notes are the same for every number of threads', async 
   assert.equal(report.summary.skipped, 1);
   assert.ok(report.findings.length > 30);
   for (const jobs of ['2', '9']) {
-    const together = await netsplit([...args, '--jobs', jobs], { cwd });
+    const together = await asProcess([...args, '--jobs', jobs], { cwd });
     assert.equal(timeless(together.stdout), timeless(alone.stdout), jobs);
     assert.deepEqual([together.status, together.stderr], [alone.status, alone.stderr], jobs);
   }
@@ -57,7 +57,7 @@ test('threads run from the package as npm installs it', async (t) => {
   const pack = ['pack', '--ignore-scripts', '--silent', '--pack-destination', cwd];
   const name = execFileSync(existsSync(npm) ? npm : 'npm', pack, { encoding: 'utf8', shell: process.platform === 'win32' }).trim();
   execFileSync('tar', ['-xzf', name], { cwd });
-  const outcome = await netsplit(['check', '--format', 'concise', '--jobs', '2', 'a.ex', 'b.ex'], {
+  const outcome = await asProcess(['check', '--format', 'concise', '--jobs', '2', 'a.ex', 'b.ex'], {
     cwd,
     bundle: path.join(cwd, 'package/dist/cli.js'),
   });

@@ -6,6 +6,9 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
+import { InMemoryTransport } from '@modelcontextprotocol/sdk/inMemory.js';
+import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
+import { serve } from '../../cli/src/assistant/server';
 import { rules } from '../../core/rules/index';
 import { kinds } from '../../design/decide/kinds/index';
 import { bundle, clean, directory, elapsed, mix, netsplit, repository, write } from './netsplit';
@@ -17,14 +20,21 @@ interface Answer {
 
 type Call = (tool: string, args?: Readonly<Record<string, unknown>>) => Promise<Answer>;
 
-/** Starts the server in a directory, for as long as the test lasts. */
-async function connect(
-  t: TestContext,
-  cwd: string,
-  flags: readonly string[] = [],
-): Promise<{ readonly client: Client; readonly call: Call }> {
+/** Starts the built server in a directory, for as long as the test lasts. */
+function start(t: TestContext, cwd: string, flags: readonly string[] = []) {
+  return talk(t, new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd, stderr: 'inherit' }));
+}
+
+/** The server in this process. */
+async function connect(t: TestContext, cwd: string) {
+  const [near, far] = InMemoryTransport.createLinkedPair();
+  await serve([cwd], far);
+  return talk(t, near);
+}
+
+async function talk(t: TestContext, transport: Transport): Promise<{ readonly client: Client; readonly call: Call }> {
   const client = new Client({ name: 'test', version: '1.0.0' });
-  await client.connect(new StdioClientTransport({ command: process.execPath, args: [bundle, 'mcp', ...flags], cwd, stderr: 'inherit' }));
+  await client.connect(transport);
   t.after(() => client.close());
   return {
     client,
@@ -63,7 +73,7 @@ test('without --allow-run, race and drill cannot be called', async (t) => {
 
 test('with --allow-run there are race and drill, which say that they run code', async (t) => {
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': elapsed });
-  const { client, call } = await connect(t, directory(t, {}), ['--allow-run', root]);
+  const { client, call } = await start(t, directory(t, {}), ['--allow-run', root]);
   assert.match((await call('check')).text, /^lib\/a\.ex:5: /);
   const { tools } = await client.listTools();
   const running = tools.filter(({ annotations }) => !annotations?.readOnlyHint);
@@ -82,7 +92,7 @@ test('race and drill refuse bad arguments before anything runs', async (t) => {
   const elsewhere = directory(t, { 'mix.exs': mix, 'a.race.exs': '' });
   const root = directory(t, { 'mix.exs': mix });
   symlinkSync(path.join(elsewhere, 'a.race.exs'), path.join(root, 'link.race.exs'));
-  const { call } = await connect(t, root, ['--allow-run']);
+  const { call } = await start(t, root, ['--allow-run']);
   for (const [args, expected] of [
     [{}, /no race files/],
     [{ calls: [':ok'], fromTests: true }, /`calls` cannot be combined/],
@@ -137,7 +147,7 @@ test('what cannot be answered says where and what to do', async (t) => {
   const elsewhere = directory(t, { 'secret.ex': elapsed });
   const root = directory(t, { 'mix.exs': mix, 'lib/a.ex': clean });
   symlinkSync(path.join(elsewhere, 'secret.ex'), path.join(root, 'lib/link.ex'));
-  const { call } = await connect(t, root);
+  const { call } = await start(t, root);
   const failure = async (tool: string, args: Readonly<Record<string, unknown>>): Promise<string> => {
     const { text, failed } = await call(tool, args);
     assert.ok(failed, text);
@@ -205,7 +215,7 @@ test('the home directory is no project', async () => {
 
 test('decide does not take the StatefulSet of another program for the size of the cluster', async (t) => {
   const set = 'apiVersion: apps/v1\nkind: StatefulSet\nmetadata:\n  name: spire-server\nspec:\n  replicas: 5\n';
-  const { call } = await connect(t, directory(t, { 'mix.exs': mix, 'k8s/spire.yaml': set }));
+  const { call } = await start(t, directory(t, { 'mix.exs': mix, 'k8s/spire.yaml': set }));
   assert.match((await call('decide', { kind: 'inventory', runs: ['none'] })).text, /2 of 3 voters/);
 });
 
@@ -224,7 +234,7 @@ test('doctor reads text, a log inside the project, or only the project', async (
   const elsewhere = directory(t, { 'app.log': log });
   const root = directory(t, { 'mix.exs': mix, 'log/app.log': log });
   symlinkSync(path.join(elsewhere, 'app.log'), path.join(root, 'log/link.log'));
-  const { call } = await connect(t, root);
+  const { call } = await start(t, root);
   const { text } = await call('doctor', { text: log });
   assert.match(text, /^1\. The peer has another node name.*\nEvidence: line 1: .*\nConfirm \(IEx\): :erl_epmd\.names\(~c"10\.0\.1\.5"\)/);
   assert.ok(wordsOf(text) <= 400, `${wordsOf(text)} words`);

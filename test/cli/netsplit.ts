@@ -1,4 +1,4 @@
-/** The built command line as a user has it: a process, files, and what it writes. */
+/** The command line as a user has it: arguments, files, and what it writes. */
 
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import type { Command } from '../../cli/src/commands/command';
-import { Failure } from '../../cli/src/failure';
+import { call, type Outcome } from './in-process';
 import { readableCommand } from './unprivileged';
 
 export const bundle = path.resolve('dist/cli.js');
@@ -17,11 +17,7 @@ export const fixtures = path.resolve('test/fixtures/cli');
 const cache = mkdtempSync(path.join(tmpdir(), 'netsplit-cache-'));
 process.on('exit', () => rmSync(cache, { recursive: true, force: true }));
 
-export interface Outcome {
-  readonly status: number | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+export type { Outcome };
 
 export interface Run {
   readonly cwd: string;
@@ -33,13 +29,19 @@ export interface Run {
   readonly bundle?: string;
 }
 
-/** Starts `netsplit ARGS` without the colours that the environment of the tests may ask for. */
-export function start(args: readonly string[], { cwd, env = {}, uid, bundle: program = bundle }: Run): ChildProcess {
+/** Without the colours that the environment of the tests may ask for. */
+function environmentOf({ env }: Run): NodeJS.ProcessEnv {
   const { NO_COLOR: _, FORCE_COLOR: __, GITHUB_ACTIONS: ___, ...inherited } = process.env;
+  return { ...inherited, XDG_CACHE_HOME: cache, ...env };
+}
+
+/** Starts `netsplit ARGS`. */
+export function start(args: readonly string[], run: Run): ChildProcess {
+  const { cwd, uid, bundle: program = bundle } = run;
   const { node, script } = uid === undefined ? { node: process.execPath, script: program } : readableCommand(program);
   return spawn(node, [script, ...args], {
     cwd,
-    env: { ...inherited, XDG_CACHE_HOME: cache, ...env },
+    env: environmentOf(run),
     ...(uid !== undefined && { uid, gid: uid }),
     // One that hangs ends without a status.
     timeout: 300_000,
@@ -47,26 +49,28 @@ export function start(args: readonly string[], { cwd, env = {}, uid, bundle: pro
   });
 }
 
-/** Runs `netsplit ARGS` to its end. */
-export async function netsplit(args: readonly string[], run: Run): Promise<Outcome> {
+/** Runs `netsplit ARGS` to its end, as a process. */
+export async function asProcess(args: readonly string[], run: Run): Promise<Outcome> {
   const child = start(args, run);
   child.stdin?.end(run.input ?? '');
   return outcomeOf(child);
 }
 
-/** Calls a command in this process, where starting one would take longer than the case. Notes have no `netsplit: `. */
-export async function inProcess(command: Command, args: readonly string[], cwd: string, isTTY = false): Promise<Outcome> {
-  const out = { stdout: '', stderr: '' };
-  const stream = (name: keyof typeof out) => ({ isTTY, write: (text: string) => (out[name] += text) });
-  const note = (message: string) => (out.stderr += `${message}\n`);
+/** The commands that need more of a process than their `Host`: its signals, its streams or its environment. */
+export const needProcess = ['race', 'drill', 'lsp', 'mcp'];
+
+/** Runs `netsplit ARGS` to its end: as a call where that does the same, and otherwise as a process. */
+export async function netsplit(args: readonly string[], run: Run): Promise<Outcome> {
+  const isCallable = !needProcess.includes(args[0] ?? '') || args[1] === '--help';
+  if (!isCallable || run.uid !== undefined || run.bundle !== undefined) return asProcess(args, run);
+  const { dispatch } = await import('../../cli/src/commands/dispatch');
+  return call(dispatch, args, { ...run, env: environmentOf(run) });
+}
+
+/** Calls a command without colours, with a cache in `cwd`. Notes have no `netsplit: `. */
+export function inProcess(command: Command, args: readonly string[], cwd: string, isTTY = false): Promise<Outcome> {
   const env = { NO_COLOR: '1', XDG_CACHE_HOME: path.join(cwd, 'cache') };
-  const host = { cwd, env, bundles: path.dirname(bundle), stdout: stream('stdout'), stderr: stream('stderr'), note };
-  const status = await command.run(args, host as never).catch((error) => {
-    if (!(error instanceof Failure)) throw error;
-    note(error.message);
-    return 2;
-  });
-  return { status, ...out };
+  return call(command.run, args, { cwd, env, isTTY, noteText: (message) => `${message}\n` });
 }
 
 /** What a started process leaves. */

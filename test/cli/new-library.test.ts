@@ -10,7 +10,7 @@ import { directory, fixture, netsplit, read } from './netsplit';
 
 test('one new file makes a library known to the rules, the review and the hover', async (t) => {
   const copy = directory(t, {});
-  for (const part of 'cli client core design docs scripts server snippets test/corpus .gitignore biome.json package.json tsconfig.json'.split(
+  for (const part of 'cli client core design docs host lab scripts server snippets test/corpus .gitignore biome.json package.json tsconfig.json'.split(
     ' ',
   ))
     cpSync(part, path.join(copy, part), { recursive: true });
@@ -21,7 +21,7 @@ test('one new file makes a library known to the rules, the review and the hover'
     path.join(copy, 'core/libraries/zeta.ts'),
     'export const packages = { rafted_value: { cluster: true } };\nexport const parts = [];\n',
   );
-  for (const script of ['generate', 'build']) execFileSync(process.execPath, [`scripts/${script}.mjs`], { cwd: copy });
+  for (const script of ['generate', 'build']) execFileSync(process.execPath, ['scripts/run.mjs', script], { cwd: copy });
 
   const cwd = fixture(t, '../new-library/app');
   const run = { cwd, bundle: path.join(copy, 'dist/cli.js') };

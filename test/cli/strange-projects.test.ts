@@ -5,7 +5,7 @@ import { readdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { marked } from 'marked';
-import { bundle, clean, directory, elapsed, elapsedFixed, mix, netsplit, read, write } from './netsplit';
+import { asProcess, bundle, clean, directory, elapsed, elapsedFixed, mix, netsplit, read, write } from './netsplit';
 
 const isWindows = process.platform === 'win32';
 
@@ -25,16 +25,16 @@ test('devices and pipes are not read, whatever they are called', { skip: isWindo
     const cwd = directory(t, { 'lib/a.ex': elapsed, 'config/.keep': '', 'rel/.keep': '' });
     execFileSync('mkfifo', [path.join(cwd, 'pipe')]);
     for (const name of names) symlinkSync(endless === 'pipe' ? path.join(cwd, endless) : endless, path.join(cwd, name));
-    const linted = await netsplit(['check'], { cwd });
+    const linted = await asProcess(['check'], { cwd });
     assert.match(linted.stdout, /^lib\/a\.ex:5:5: /);
-    assert.match((await netsplit(['check', 'lib/b.ex'], { cwd })).stderr, /lib\/b\.ex: cannot be read: not a regular file/);
+    assert.match((await asProcess(['check', 'lib/b.ex'], { cwd })).stderr, /lib\/b\.ex: cannot be read: not a regular file/);
     assert.match(
-      (await netsplit(['check', '--baseline', 'known.json'], { cwd })).stderr,
+      (await asProcess(['check', '--baseline', 'known.json'], { cwd })).stderr,
       /`known\.json` cannot be read: not a regular file/,
     );
-    assert.match((await netsplit(['decide', '--answers', 'a.yaml'], { cwd })).stderr, /`a\.yaml` cannot be read: not a regular file/);
+    assert.match((await asProcess(['decide', '--answers', 'a.yaml'], { cwd })).stderr, /`a\.yaml` cannot be read: not a regular file/);
     symlinkSync(path.join(cwd, 'pipe'), path.join(cwd, 'lib/.netsplit.json'));
-    const configured = await netsplit(['check'], { cwd });
+    const configured = await asProcess(['check'], { cwd });
     assert.equal(configured.status, 2);
     assert.match(configured.stderr, /the configuration `lib\/\.netsplit\.json` cannot be read: not a regular file/);
   }
@@ -93,7 +93,7 @@ test('a manifest is read however long its lines are, and YAML that is not read i
     'k8s/all.yaml': `replicas: 3\n${'a: b\n'.repeat(110_000)}`,
     'k8s/api.yaml': 'a: b\n'.repeat(110_000),
   });
-  const { stdout, stderr } = await netsplit(['check'], { cwd });
+  const { stdout, stderr } = await asProcess(['check'], { cwd });
   assert.match(stdout, /^Dockerfile:3:\d+: \w+\[cluster-secrets\]/);
   assert.match(stderr, /^netsplit: k8s\/all\.yaml: not linted: YAML of 550012 characters takes too long to read$/m);
   assert.doesNotMatch(stderr, /api\.yaml/);
@@ -116,7 +116,7 @@ test('texts that patterns would go back and forth over are linted like others', 
     'k8s/b.yaml': `replicas: 3\na: ${'{{'.repeat(20_000)}\n`,
     'rel/env.sh.eex': `# netsplit:\nexport RELEASE_NODE="${'\\"'.repeat(90_000)}\n`,
   });
-  const { status, stdout, stderr } = await netsplit(['check'], { cwd });
+  const { status, stdout, stderr } = await asProcess(['check'], { cwd });
   assert.equal(status, 1, stderr);
   assert.match(stdout, new RegExp(`^lib/${long}:5:5: warning\\[clock-wall-elapsed\\][^\\n]*\\n$`));
 });
@@ -147,7 +147,7 @@ test('--diff steers no terminal, and what it writes elsewhere is the exact patch
   assert.match(stdout, /img\/src=x/);
   assert.ok(!stdout.includes('\u001b]0;') && !stdout.includes('\u0007'));
   write(cwd, { 'b.ex': elapsed.replaceAll('\n', '\r\n') });
-  const piped = await netsplit(['check', '--diff'], { cwd });
+  const piped = await asProcess(['check', '--diff'], { cwd });
   assert.match(piped.stderr, /a\.ex: omitted from the patch/);
   execFileSync('git', ['apply', '-'], { cwd, input: piped.stdout });
   assert.deepEqual([read(cwd, 'a.ex'), read(cwd, 'b.ex')], [withName(elapsed), elapsedFixed.replaceAll('\n', '\r\n')]);

@@ -1,7 +1,7 @@
 /** "No findings" is said only of files that were understood. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { clean, directory, elapsed, mix, netsplit } from './netsplit';
+import { asProcess, clean, directory, elapsed, mix, netsplit } from './netsplit';
 
 const missingQuote = 'defmodule Vote do\n  @moduledoc "Votes.\n  def name, do: "vote"\nend\n';
 const quoteCause = 'syntax error: `"` has no closing `"`';
@@ -70,7 +70,7 @@ test('files at and past the limits, with a heap of 256 MB', async (t) => {
     'pipeline.ex': `a${'\n|> b()'.repeat(20_000)}\n`,
     'unclosed.ex': '['.repeat(20_000),
   });
-  const { status, stdout } = await netsplit(['check', '--format', 'json'], { cwd, env: { NODE_OPTIONS: '--max-old-space-size=256' } });
+  const { status, stdout } = await asProcess(['check', '--format', 'json'], { cwd, env: { NODE_OPTIONS: '--max-old-space-size=256' } });
   assert.equal(status, 0);
   const { unchecked, summary } = JSON.parse(stdout);
   const causes = Object.fromEntries(unchecked.map(({ path, cause }: { path: string; cause: string }) => [path, cause]));

@@ -4,12 +4,12 @@ import path from 'node:path';
 import test from 'node:test';
 import { FileChangeType } from 'vscode-languageserver/node';
 import { startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio } from './transports';
+import { inMemory } from './in-memory';
 
 test('diagnostics follow the manifests above the Mix project', async (t) => {
   const root = temporaryFolder(t);
   cpSync('test/fixtures/projects/monorepo', root, { recursive: true });
-  const editor = await startEditor(t, stdio, { folders: [uriOf(root)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(root)] });
   const uri = uriOf(root, 'backend/config/runtime.exs');
   await editor.open(uri, readFileSync(path.join(root, 'backend/config/runtime.exs'), 'utf8'));
   const rules = async () => (await editor.diagnostics(uri)).map(({ code }) => code);

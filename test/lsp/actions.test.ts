@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
 import { type CodeAction, type CodeActionContext, CodeActionTriggerKind, type MarkupContent } from 'vscode-languageserver/node';
 import { type Editor, isPublishedTo, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { elapsed, election, mended, quorum, timing, wonByHalf } from './texts';
-import { stdio } from './transports';
 
 interface Opened {
   readonly editor: Editor;
@@ -14,7 +14,7 @@ interface Opened {
 }
 
 async function opened(t: TestContext, text: string, options: Parameters<typeof startEditor>[2] = {}): Promise<Opened> {
-  const editor = await startEditor(t, stdio, options);
+  const editor = await startEditor(t, inMemory, options);
   const uri = uriOf(temporaryFolder(t), 'a.ex');
   await editor.open(uri, text);
   return { editor, uri, actionsOn: (part, context) => editor.codeActions(uri, rangeOf(editor.textOf(uri), part), context) };

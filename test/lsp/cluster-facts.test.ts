@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { type ClusterFacts, clusterFacts } from '../../core/workspace/protocol';
 import { startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio } from './transports';
+import { inMemory } from './in-memory';
 
 test('a project below the open folder: its formation, its own names, and findings with paths from its root', async (t) => {
   const top = temporaryFolder(t);
@@ -24,7 +24,7 @@ defmodule Inventory.Online do
 end
 `,
   );
-  const editor = await startEditor(t, stdio, { folders: [uriOf(top)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(top)] });
   const ask = (uri: string) =>
     editor.connection.sendRequest(clusterFacts, { uri, rules: ['election-without-quorum'] }) as Promise<ClusterFacts>;
   const facts = await ask(uriOf(folder, 'mix.exs'));

@@ -5,8 +5,9 @@ import path from 'node:path';
 import test from 'node:test';
 import { DiagnosticSeverity, FileChangeType } from 'vscode-languageserver/node';
 import { type Editor, isPublishedTo, pulls, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { election, mended, quorum } from './texts';
-import { stdio, worker } from './transports';
+import { worker } from './transports';
 
 const rulesAre = (level: string): string => JSON.stringify({ rules: { [quorum]: level } });
 const severitiesOf = async (editor: Editor, uri: string) => [...new Set((await editor.diagnostics(uri)).map(({ severity }) => severity))];
@@ -19,7 +20,7 @@ async function announce(editor: Editor, uri: string, type: FileChangeType): Prom
 
 test('settings are asked for, and asked for again when they change', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { rules: { [quorum]: 'hint' } } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { rules: { [quorum]: 'hint' } } });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Hint]);
@@ -42,14 +43,14 @@ test('settings are asked for, and asked for again when they change', async (t) =
 test('a client that cannot be asked gives settings at the start and with each change', async (t) => {
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   const initializationOptions = { settings: { rules: { [quorum]: 'hint' } } };
-  const editor = await startEditor(t, stdio, { capabilities: isPublishedTo, initializationOptions });
+  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo, initializationOptions });
   await editor.open(uri, election);
   await editor.published(uri, ({ diagnostics }) => diagnostics[0]?.severity === DiagnosticSeverity.Hint);
   await editor.connection.sendNotification('workspace/didChangeConfiguration', { settings: { netsplit: { rules: { [quorum]: 'off' } } } });
   await editor.published(uri, ({ diagnostics }) => diagnostics.length === 0);
 });
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`.netsplit.json wins over the settings, and holds as long as it is there (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const file = path.join(folder, '.netsplit.json');
@@ -84,7 +85,7 @@ test('what is wrong in .netsplit.json is shown in it, and what it said before st
   const file = path.join(folder, '.netsplit.json');
   const configuration = uriOf(file);
   writeFileSync(file, rulesAre('info'));
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
   assert.deepEqual(await severitiesOf(editor, uri), [DiagnosticSeverity.Information]);
@@ -121,7 +122,7 @@ test('an invalid .netsplit.json at the root is shown before any file is opened; 
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "rules": ');
   mkdirSync(path.join(folder, 'deps/ra'), { recursive: true });
   writeFileSync(path.join(folder, 'deps/ra/.netsplit.json'), '[]');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   await editor.published(uriOf(folder, '.netsplit.json'), ({ diagnostics }) => diagnostics.length > 0);
   await editor.registered('workspace/didChangeWatchedFiles');
   await editor.changeFiles([
@@ -137,7 +138,12 @@ for (const capabilities of [pulls, isPublishedTo]) {
   test(`with run: onSave findings follow the saves (${capabilities === pulls ? 'pulled' : 'published'})`, async (t) => {
     const folder = temporaryFolder(t);
     const settings = { run: 'onSave' };
-    const editor = await startEditor(t, stdio, { capabilities, settings, initializationOptions: { settings }, folders: [uriOf(folder)] });
+    const editor = await startEditor(t, inMemory, {
+      capabilities,
+      settings,
+      initializationOptions: { settings },
+      folders: [uriOf(folder)],
+    });
     const uri = uriOf(folder, 'election.ex');
     await editor.open(uri, election);
     const count = async (): Promise<number> =>

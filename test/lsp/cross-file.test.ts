@@ -5,7 +5,8 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { application, bare, clustered, endless, files, names, remote } from '../support/cross-file';
 import { type Editor, isPublishedTo, startEditor, temporaryFolder, textAt, uriOf } from './editor';
-import { stdio, type Transport, worker } from './transports';
+import { inMemory } from './in-memory';
+import { type Transport, worker } from './transports';
 
 type File = keyof typeof files;
 
@@ -37,7 +38,7 @@ async function opened(
 const started = ['global-name-already-started'];
 const unwired = ['libcluster-supervisor-wiring'];
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`a child, its definition and its name; a topology and its supervisor (${transport.name})`, async (t) => {
     const [app, leader, helper, config] = [
       'lib/shop/application.ex',
@@ -74,7 +75,7 @@ for (const transport of [stdio, worker]) {
 
 test('a wrapper for remote calls and its callers', async (t) => {
   const [wrapper, caller] = ['lib/shop/remote.ex', 'lib/shop/stock.ex'] as const;
-  const { editor, uri, rulesOf } = await opened(t, stdio, [wrapper, caller]);
+  const { editor, uri, rulesOf } = await opened(t, inMemory, [wrapper, caller]);
   assert.deepEqual(await rulesOf(caller), []);
   await editor.change(uri(caller), bare);
   assert.deepEqual(await rulesOf(caller), ['rpc-in-loop', 'rpc-badrpc-unhandled']);
@@ -93,7 +94,7 @@ test('a wrapper for remote calls and its callers', async (t) => {
 
 test('a client that is published to is told of the other files without a save', async (t) => {
   const [app, leader] = ['lib/shop/application.ex', 'lib/shop/leader.ex'] as const;
-  const { editor, uri } = await opened(t, stdio, [app, leader], { capabilities: isPublishedTo });
+  const { editor, uri } = await opened(t, inMemory, [app, leader], { capabilities: isPublishedTo });
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics[0]?.code === 'global-name-already-started');
   await editor.change(uri(app), application.replace('[Shop.Leader]', '[{Highlander, Shop.Leader}]'));
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length === 0);

@@ -5,14 +5,15 @@ import path from 'node:path';
 import test from 'node:test';
 import { type Diagnostic, DiagnosticSeverity } from 'vscode-languageserver/node';
 import { type Editor, isPublishedTo, pulls, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { elapsed, election, mended, quorum, timing, wonByHalf, writtenByHalf } from './texts';
-import { stdio, worker } from './transports';
+import { worker } from './transports';
 
 const codesOf = (diagnostics: readonly Diagnostic[]) => diagnostics.map(({ code }) => code);
 const placesIn = (text: string, diagnostics: readonly Diagnostic[]) => diagnostics.map(({ range }) => textAt(text, range));
 
 test('a client that cannot pull is published to, with the version, until the document is closed', async (t) => {
-  const editor = await startEditor(t, stdio, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   assert.equal(editor.initialized.capabilities.diagnosticProvider, undefined);
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   await editor.open(uri, election);
@@ -26,7 +27,7 @@ test('a client that cannot pull is published to, with the version, until the doc
 });
 
 test('after a burst of changes the published diagnostics are those of the newest text, and few were published', async (t) => {
-  const editor = await startEditor(t, stdio, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   await editor.open(uri, mended);
   for (let i = 0; i < 49; i++) await editor.change(uri, `# ${i}\n`, { start: { line: 0, character: 0 }, end: { line: 0, character: 0 } });
@@ -37,7 +38,7 @@ test('after a burst of changes the published diagnostics are those of the newest
 });
 
 test('after a burst of changes a pull answers for the newest text', async (t) => {
-  const editor = await startEditor(t, stdio);
+  const editor = await startEditor(t, inMemory);
   const uri = uriOf(temporaryFolder(t), 'election.ex');
   await editor.open(uri, mended);
   const pending: Promise<unknown>[] = [];
@@ -57,7 +58,7 @@ for (const [name, text] of [
   ['text that is half typed', `${election}\ndefmodule Half do\n  def f(`],
 ] as const) {
   test(`${name}: ranges are exact and fixes apply`, async (t) => {
-    const editor = await startEditor(t, stdio);
+    const editor = await startEditor(t, inMemory);
     const uri = uriOf(temporaryFolder(t), 'election.ex');
     await editor.open(uri, text);
     const places = placesIn(text, await editor.diagnostics(uri));
@@ -71,7 +72,7 @@ for (const [name, text] of [
 
 test('untitled documents and lone files are linted; revisions, fetched code and other languages are not', async (t) => {
   const folder = temporaryFolder(t);
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const linted = ['untitled:Untitled-1', uriOf(temporaryFolder(t), 'elsewhere.ex'), uriOf(folder, 'script.exs')];
   const left = [
     `git:${path.join(folder, 'lib/a.ex')}?ref`,
@@ -88,7 +89,7 @@ test('untitled documents and lone files are linted; revisions, fetched code and 
 });
 
 test('a document of more than 2 MiB is not linted, which the log says once', async (t) => {
-  const editor = await startEditor(t, stdio);
+  const editor = await startEditor(t, inMemory);
   const uri = uriOf(temporaryFolder(t), 'data.ex');
   await editor.open(uri, `${election}# ${'é'.repeat(1024 * 1024)}\n`);
   assert.deepEqual(await editor.diagnostics(uri), []);
@@ -99,7 +100,7 @@ test('a document of more than 2 MiB is not linted, which the log says once', asy
   assert.equal((await editor.diagnostics(uri)).length, 2);
 });
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`findings know the files of the project, as they are in the editor (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
@@ -130,7 +131,7 @@ test('an app of an umbrella is part of the umbrella, a nested project is one of 
   for (const place of ['apps/shop', 'tools/shop']) {
     write(`${place}/mix.exs`, 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n');
   }
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const severityAt = async (file: string) => {
     await editor.open(uriOf(folder, file), timing);
     return (await editor.diagnostics(uriOf(folder, file)))[0]?.severity;
@@ -146,7 +147,7 @@ test('an app of an umbrella is part of the umbrella, a nested project is one of 
 
 test('a file that .gitignore names is not part of the project, from the moment that it does', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const clock = uriOf(folder, 'lib/shop/clock.ex');
   await editor.open(clock, 'defmodule Shop.Clock do\n  def now, do: System.system_time(:millisecond)\nend\n');
   assert.deepEqual(codesOf(await editor.diagnostics(clock)), [elapsed]);
@@ -161,7 +162,7 @@ test('a client that watches no files has the disk read again with each save', as
   const folder = temporaryFolder(t, 'shop');
   const { workspace, ...others } = pulls;
   const capabilities = { ...others, workspace: { ...workspace, didChangeWatchedFiles: { dynamicRegistration: false } } };
-  const editor = await startEditor(t, stdio, { capabilities, folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { capabilities, folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/shop/timing.ex');
   await editor.open(uri, timing);
   assert.equal((await editor.diagnostics(uri))[0]?.severity, DiagnosticSeverity.Information);
@@ -175,7 +176,7 @@ test('a client that watches no files has the disk read again with each save', as
 test('folders come and go while the server runs', async (t) => {
   const [first, second] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
   writeFileSync(path.join(second, '.netsplit.json'), '{ "rules": { "no-such-rule": "off" } }');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(first)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(first)] });
   const folder = { uri: uriOf(second), name: 'second' };
   const changeFolders = (event: unknown) => editor.connection.sendNotification('workspace/didChangeWorkspaceFolders', { event });
   await changeFolders({ added: [folder], removed: [] });
@@ -197,7 +198,7 @@ test('a virtual folder is read through the client, also by a server with a disk'
     '/shop/mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop, version: "1.0.0"]\nend\n',
     '/shop/.tool-versions': 'erlang 27.1\n',
   };
-  const editor: Editor = await startEditor(t, stdio, { folders: ['vscode-vfs://github/shop'], initializationOptions: { files: true } });
+  const editor: Editor = await startEditor(t, inMemory, { folders: ['vscode-vfs://github/shop'], initializationOptions: { files: true } });
   editor.connection.onRequest('netsplit/listDirectory', ({ uri }: { uri: string }) => {
     asked.push(uri);
     return uri === 'vscode-vfs://github/shop' ? Object.keys(files).map((file) => ({ name: path.basename(file), kind: 'file' })) : null;
@@ -214,7 +215,7 @@ test('a virtual folder is read through the client, also by a server with a disk'
 });
 
 test('the document that was changed last is linted before those that were asked about earlier', async (t) => {
-  const editor = await startEditor(t, stdio);
+  const editor = await startEditor(t, inMemory);
   const uris = Array.from({ length: 20 }, (_, n) => `untitled:${n}`);
   const last = 'untitled:last';
   for (const uri of [...uris, last]) await editor.open(uri, election);

@@ -4,7 +4,7 @@ import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio } from './transports';
+import { inMemory } from './in-memory';
 
 const scheduler = `defmodule Shop.Scheduler do
   def leader?, do: node() == Enum.min([node() | Node.list()])
@@ -16,7 +16,7 @@ test('an election offers Run this on real nodes only to a client with that comma
   writeFileSync(path.join(folder, 'mix.exs'), 'defmodule A.MixProject do\n  use Mix.Project\nend\n');
   const uri = uriOf(folder, 'lib/scheduler.ex');
   for (const commands of [['netsplit.reproduceRace'], ['netsplit.runOnRealNodes']]) {
-    const editor = await startEditor(t, stdio, { initializationOptions: { commands }, settings: { profile: 'strict' } });
+    const editor = await startEditor(t, inMemory, { initializationOptions: { commands }, settings: { profile: 'strict' } });
     await editor.open(uri, scheduler);
     const actions = await editor.codeActions(uri, rangeOf(scheduler, 'Enum.min'));
     const offered = actions.flatMap(({ title, command }) => (title.startsWith('Run this on real nodes') && command) || []);
@@ -49,7 +49,7 @@ test('the drill of an election calls leader? of the module that is its public in
   cpSync('examples/election/mix.exs', path.join(folder, 'mix.exs'));
   writeFileSync(path.join(folder, 'lib/other.ex'), 'defmodule Other.Leader do\n  def leader?, do: true\nend\n');
   const [uri, text] = [uriOf(folder, 'lib/election/leader.ex'), readFileSync('examples/election/lib/election/leader.ex', 'utf8')];
-  const editor = await startEditor(t, stdio, { folders: [folder], initializationOptions: { commands: ['netsplit.runOnRealNodes'] } });
+  const editor = await startEditor(t, inMemory, { folders: [folder], initializationOptions: { commands: ['netsplit.runOnRealNodes'] } });
   await editor.open(uri, text);
   const actions = await editor.codeActions(uri, rangeOf(text, 'leader_dead?(state)'));
   const [draft] = actions.find(({ title }) => title === 'Run this on real nodes')?.command?.arguments ?? [];

@@ -4,14 +4,15 @@ import test from 'node:test';
 import { rules } from '../../core/rules/index';
 import { type Evidence, type EvidenceParams, evidence } from '../../core/workspace/protocol';
 import { type Editor, startEditor, temporaryFolder, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { election } from './texts';
-import { stdio, worker } from './transports';
+import { worker } from './transports';
 
 const rule = 'quorum-half-is-not-majority';
 
 const ask = (editor: Editor, params: EvidenceParams) => editor.connection.sendRequest<Evidence>(evidence, params);
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`every file of the folder is looked at, with the code around each finding, before and after its fix (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
@@ -35,7 +36,7 @@ for (const transport of [stdio, worker]) {
 
 test('one file, rules that are off until asked for, and none', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const optional = rules.filter(({ strict }) => strict).map(({ id }) => id);
   assert.ok(optional.length > 0);
   assert.deepEqual((await ask(editor, { rules: optional, files: [] })).findings, []);

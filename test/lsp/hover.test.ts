@@ -5,8 +5,9 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import type { MarkupContent } from 'vscode-languageserver/node';
 import { type Editor, isPublishedTo, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { mended, wonByHalf } from './texts';
-import { stdio, type Transport, worker } from './transports';
+import { type Transport, worker } from './transports';
 
 const pages = { initializationOptions: { pages: 'file:///extension/docs/rules/' } };
 
@@ -29,7 +30,7 @@ async function inventory(t: TestContext, transport: Transport, file: string): Pr
   return { editor, uri };
 }
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`on a finding there are its reason, its fix and its page; once it is fixed, the quorum for this cluster (${transport.name})`, async (t) => {
     const { editor, uri } = await inventory(t, transport, 'lib/inventory/quorum.ex');
     const hover = (await hoverOn(editor, uri, '>= quorum')) ?? assert.fail('no hover');
@@ -48,7 +49,7 @@ for (const transport of [stdio, worker]) {
 }
 
 test('a call to other nodes is explained in two lines with the page that says more, and nothing else is', async (t) => {
-  const { editor, uri } = await inventory(t, stdio, 'lib/inventory/leader.ex');
+  const { editor, uri } = await inventory(t, inMemory, 'lib/inventory/leader.ex');
   const hover = (await hoverOn(editor, uri, 'PubSub.broadcast')) ?? assert.fail('no hover');
   assert.equal(hover.on, 'PubSub.broadcast(Inventory.PubSub, @topic, {:leader, node(), term})');
   assert.equal(
@@ -67,7 +68,7 @@ test('a call to other nodes is explained in two lines with the page that says mo
 });
 
 test('a client that shows plain text gets plain text, and in a lone file no size is marked', async (t) => {
-  const editor = await startEditor(t, stdio, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   await editor.open('untitled:Untitled-1', `${mended}:ra.local_query(id, fun)\n`);
   const quorum = (await hoverOn(editor, 'untitled:Untitled-1', wonByHalf)) ?? assert.fail('no hover');
   assert.match(quorum.value, /^Quorum of length\(members\): /);
@@ -80,14 +81,14 @@ test('a client that shows plain text gets plain text, and in a lone file no size
 
 test('nothing is taught where nothing is linted', async (t) => {
   const folder = temporaryFolder(t);
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const foreign = uriOf(folder, 'deps/ra/lib/a.ex');
   await editor.open(foreign, ':rpc.call(node, M, :f, [])\n');
   assert.equal(await hoverOn(editor, foreign, ':rpc'), undefined);
 });
 
 test('what the code calls something is no Markdown', async (t) => {
-  const editor = await startEditor(t, stdio);
+  const editor = await startEditor(t, inMemory);
   await editor.open('untitled:Untitled-1', 'def won?(votes, s), do: length(votes) >= div(length(s."a`<img>[b](c:d)"), 2) + 1\n');
   const quorum = (await hoverOn(editor, 'untitled:Untitled-1', '>= div')) ?? assert.fail('no hover');
   assert.match(quorum.value, /Quorum/);

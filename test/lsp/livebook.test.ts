@@ -4,11 +4,11 @@ import test from 'node:test';
 import type { CodeAction } from 'vscode-languageserver';
 import { elapsed } from '../cli/netsplit';
 import { startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio } from './transports';
+import { inMemory } from './in-memory';
 
 test('a notebook has diagnostics on its lines, and edits stay in its cells', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lab.livemd');
   await editor.open(uri, `# Lab\n\n\`\`\`elixir\n${elapsed}\`\`\`\n`, 'markdown');
   const diagnostics = await editor.diagnostics(uri);

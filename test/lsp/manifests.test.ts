@@ -6,7 +6,8 @@ import test, { type TestContext } from 'node:test';
 import type { MarkupContent, WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
 import { lintedDocuments } from '../../core/workspace/protocol';
 import { type Editor, isPublishedTo, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
-import { stdio, worker } from './transports';
+import { inMemory } from './in-memory';
+import { worker } from './transports';
 
 const secrets = 'cluster-secrets';
 const cookie = 'pYSQXPnK7mk';
@@ -50,7 +51,7 @@ interface Opened {
 /** A document of the fixture project, open in an editor. */
 async function opened(t: TestContext, file: string, text: string, languageId: string): Promise<Opened> {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, file);
   await editor.open(uri, text, languageId);
   return { editor, uri };
@@ -64,7 +65,7 @@ async function applied({ editor, uri }: Opened, title: string): Promise<string> 
   return editor.textOf(uri);
 }
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`as they are typed, to the column (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
@@ -90,7 +91,7 @@ for (const transport of [stdio, worker]) {
 
 test('published to a client that does not pull, and cleared', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], capabilities: isPublishedTo });
   const uri = uriOf(folder, 'deploy/shop.yaml');
   await editor.open(uri, deployment, 'yaml');
   await editor.published(uri, ({ diagnostics }) => diagnostics.length === 1);
@@ -101,7 +102,7 @@ test('published to a client that does not pull, and cleared', async (t) => {
 test('nothing in YAML that is no project’s, and in files of other names', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   const other = temporaryFolder(t);
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder), uriOf(other)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder), uriOf(other)] });
   const quiet = [
     uriOf(other, 'deploy/shop.yaml'),
     uriOf(folder, 'test/fixtures/shop.yaml'),
@@ -159,7 +160,7 @@ test('a change of the code changes what is said about a manifest, and the other 
     'rel/env.sh.eex': named,
     'lib/shop/cluster.ex': start,
   });
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const [env, config, code] = [uriOf(folder, 'rel/env.sh.eex'), uriOf(folder, 'config/config.exs'), uriOf(folder, 'lib/shop/cluster.ex')];
   await editor.open(env, named, 'shellscript');
   const codes = async (uri: string) => (await editor.diagnostics(uri)).map(({ code }) => code);
@@ -188,7 +189,7 @@ test('a change of the code changes what is said about a manifest, and the other 
 test('the workspace shows them, and clients are told which documents to send', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   write(folder, { 'deploy/shop.yaml': deployment, 'test/shop.yaml': deployment });
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const { items }: WorkspaceDiagnosticReport = await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   const found = items.filter((report) => report.uri.endsWith('.yaml'));
   assert.deepEqual(

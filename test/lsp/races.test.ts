@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio } from './transports';
+import { inMemory } from './in-memory';
 
 const hits = `defmodule Hits do
   def hit do
@@ -19,7 +19,7 @@ test('a race finding offers Reproduce this race only to a client with that comma
   writeFileSync(path.join(folder, 'mix.exs'), 'defmodule A.MixProject do\n  use Mix.Project\nend\n');
   const uri = uriOf(folder, 'lib/hits.ex');
   for (const commands of [[], ['netsplit.reproduceRace']]) {
-    const editor = await startEditor(t, stdio, { initializationOptions: { commands }, settings: { profile: 'strict' } });
+    const editor = await startEditor(t, inMemory, { initializationOptions: { commands }, settings: { profile: 'strict' } });
     await editor.open(uri, hits);
     const actions = (await editor.codeActions(uri, rangeOf(hits, ':ets.insert'))).filter(({ title }) => title === 'Reproduce this race');
     assert.deepEqual(

@@ -5,7 +5,8 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { type ProjectReview, reviewOfProject } from '../../core/workspace/protocol';
 import { type Editor, startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio, worker } from './transports';
+import { inMemory } from './in-memory';
+import { worker } from './transports';
 
 const reviewOf = (editor: Editor, uri: string) => editor.connection.sendRequest(reviewOfProject, { uri }) as Promise<ProjectReview>;
 
@@ -15,7 +16,7 @@ function inventory(t: TestContext): string {
   return folder;
 }
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`the project of any of its files, with each place (${transport.name})`, async (t) => {
     const folder = inventory(t);
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
@@ -31,7 +32,7 @@ for (const transport of [stdio, worker]) {
 
 test('it sees what is not saved yet', async (t) => {
   const folder = inventory(t);
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/inventory/gateways.ex');
   await editor.open(uri, 'defmodule Inventory.Gateways do\n  def own, do: :global.register_name(:gateways, self())\nend\n');
   const review = await reviewOf(editor, uri);
@@ -44,7 +45,7 @@ test('it sees what is not saved yet', async (t) => {
 
 test('why there is none', async (t) => {
   const folder = inventory(t);
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { maxFiles: 3 } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { maxFiles: 3 } });
   assert.deepEqual(await reviewOf(editor, uriOf(folder, 'mix.exs')), { none: 'tooLarge' });
   assert.deepEqual(await reviewOf(editor, uriOf(temporaryFolder(t), 'a.ex')), { none: 'noProject' });
 });
@@ -54,7 +55,7 @@ test('it names a file that is too large to read, and follows the configuration',
   writeFileSync(path.join(folder, 'mix.exs'), 'defmodule App.MixProject do\n  use Mix.Project\n  def project, do: [app: :app]\nend\n');
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "cluster": true }');
   writeFileSync(path.join(folder, 'large.ex'), '# generated\n'.repeat(200_000));
-  const review = await reviewOf(await startEditor(t, stdio, { folders: [uriOf(folder)] }), uriOf(folder, 'mix.exs'));
+  const review = await reviewOf(await startEditor(t, inMemory, { folders: [uriOf(folder)] }), uriOf(folder, 'mix.exs'));
   assert.ok('review' in review);
   const answer = (id: string) => review.review.answers.find((each) => each.id === id);
   assert.deepEqual(

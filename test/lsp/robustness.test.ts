@@ -5,6 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { FileChangeType, type WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
 import { isPublishedTo, pulls, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { election, mended, quorum, wonByHalf, writtenByHalf } from './texts';
 import { stdio, worker } from './transports';
 
@@ -15,7 +16,7 @@ const isError = ({ type }: { readonly type: number }): boolean => type === 1;
 const numbered = (text: string, i: number): string => text.replace('Shop.Election', `Shop.Election${i}`);
 
 for (const [name, transport, capabilities] of [
-  ['pulled', stdio, pulls],
+  ['pulled', inMemory, pulls],
   ['pulled from a worker', worker, pulls],
   ['published', stdio, isPublishedTo],
 ] as const) {
@@ -70,7 +71,7 @@ test('typing in several files at once: nothing published is older than what was 
 });
 
 test('a file of 2 MiB is linted to its end; beyond, what was shown goes, and comes back with the text that is smaller', async (t) => {
-  const editor = await startEditor(t, stdio, { capabilities: isPublishedTo });
+  const editor = await startEditor(t, inMemory, { capabilities: isPublishedTo });
   const uri = uriOf(temporaryFolder(t), 'data.ex');
   const line = `# ${'x'.repeat(125)}\n`;
   const filled = line.repeat(Math.floor((2 * 1024 * 1024 - election.length) / line.length));
@@ -128,7 +129,7 @@ test('a folder leaves the workspace while its files are linted: they are no long
   const [leaving, staying] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
   for (let i = 0; i < 100; i++) writeFileSync(path.join(leaving, `lib/copy_${i}.ex`), numbered(election, i));
   const folders = [uriOf(leaving), uriOf(staying)];
-  const editor = await startEditor(t, stdio, { folders, settings: { workspaceDiagnostics: 'all' } });
+  const editor = await startEditor(t, inMemory, { folders, settings: { workspaceDiagnostics: 'all' } });
   await editor.registered('workspace/didChangeWatchedFiles');
   const pull = (previousResultIds: readonly unknown[] = []) =>
     editor.connection.sendRequest('workspace/diagnostic', { previousResultIds }) as Promise<WorkspaceDiagnosticReport>;
@@ -148,7 +149,7 @@ test('a folder leaves the workspace while its files are linted: they are no long
 });
 
 test('an untitled document has everything that a file has', async (t) => {
-  const editor = await startEditor(t, stdio);
+  const editor = await startEditor(t, inMemory);
   const uri = 'untitled:Untitled-1';
   await editor.open(uri, election);
   assert.equal((await editor.diagnostics(uri)).length, 2);
@@ -163,7 +164,7 @@ test('a configuration that nobody can have meant is shown as wrong, and the last
   const folder = temporaryFolder(t, 'shop');
   const file = path.join(folder, '.netsplit.json');
   writeFileSync(file, JSON.stringify({ rules: { [quorum]: 'hint' } }));
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
   const severities = async () => [...new Set((await editor.diagnostics(uri)).map(({ severity }) => severity))];
@@ -205,7 +206,7 @@ test('project files that cannot be read as what they are called do no harm', asy
   write('rel/vm.args.eex', '-setcookie');
   write('.tool-versions', 'erlang ref:master\nelixir');
   write('.gitignore', '[\n\\\n!\n/[z-a]\n');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   // Waits until the whole project has been read.
   await editor.connection.sendRequest('workspace/diagnostic', { previousResultIds: [] });
   const uri = uriOf(folder, 'lib/shop/election.ex');

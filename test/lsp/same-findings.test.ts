@@ -5,7 +5,7 @@ import path from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { WorkspaceDiagnosticReport } from 'vscode-languageserver/node';
-import { directory, elapsed, late, mix, netsplit } from '../cli/netsplit';
+import { asProcess, directory, elapsed, late, mix } from '../cli/netsplit';
 import { startEditor, uriOf } from './editor';
 import { stdio } from './transports';
 
@@ -29,7 +29,7 @@ async function inEditor(t: TestContext, cwd: string): Promise<readonly string[]>
 }
 
 async function inTerminal(cwd: string): Promise<readonly string[]> {
-  const { stdout, stderr } = await netsplit(['check', '--format', 'jsonl'], { cwd });
+  const { stdout, stderr } = await asProcess(['check', '--format', 'jsonl'], { cwd });
   const lines = stdout.split('\n').filter(Boolean);
   assert.ok(lines.length > 0, stderr);
   return lines

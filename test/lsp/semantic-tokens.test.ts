@@ -4,7 +4,8 @@ import test from 'node:test';
 import type { SemanticTokens } from 'vscode-languageserver';
 import { semanticTokenTypes } from '../../core/workspace/protocol';
 import { type Editor, pulls, startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio, worker } from './transports';
+import { inMemory } from './in-memory';
+import { worker } from './transports';
 
 /** Each token as `type text`. */
 async function tokensOf(editor: Editor, uri: string): Promise<readonly string[]> {
@@ -24,7 +25,7 @@ async function tokensOf(editor: Editor, uri: string): Promise<readonly string[]>
   return tokens;
 }
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`tokens are split into lines, count in UTF-16 and follow edits (${transport.name})`, async (t) => {
     const editor = await startEditor(t, transport);
     const uri = uriOf(temporaryFolder(t), 'a.ex');
@@ -52,7 +53,7 @@ test('an editor that supports semantic tokens is not offered any', async (t) => 
     tokenModifiers: [],
     formats: ['relative' as const],
   };
-  const editor = await startEditor(t, stdio, { capabilities: { ...pulls, textDocument: { ...pulls.textDocument, semanticTokens } } });
+  const editor = await startEditor(t, inMemory, { capabilities: { ...pulls, textDocument: { ...pulls.textDocument, semanticTokens } } });
   await editor.registered('textDocument/diagnostic');
   assert.equal(editor.initialized.capabilities.semanticTokensProvider, undefined);
   assert.ok(!editor.registrations.some(({ method }) => method.includes('semanticTokens')));

@@ -5,12 +5,13 @@ import path from 'node:path';
 import test from 'node:test';
 import { type FileStatus, fileStatus } from '../../core/workspace/protocol';
 import { type Editor, startEditor, temporaryFolder, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { election, quorum } from './texts';
-import { stdio, worker } from './transports';
+import { worker } from './transports';
 
 const statusOf = (editor: Editor, uri: string) => editor.connection.sendRequest(fileStatus, { uri }) as Promise<FileStatus>;
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`the configuration that holds, its errors, and how long the text took (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)] });
@@ -39,7 +40,7 @@ for (const transport of [stdio, worker]) {
 
 test('why a file has no findings', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: {} });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: {} });
   writeFileSync(path.join(folder, '.netsplit.json'), '{ "exclude": ["lib/old/**"] }');
   const notLinted = async (file: string) => (await statusOf(editor, uriOf(folder, file))).notLinted;
   assert.equal(await notLinted('lib/a.ex'), undefined);
@@ -55,7 +56,7 @@ test('why a file has no findings', async (t) => {
 
 test('a project with too many files is known as one', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { maxFiles: 2 } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { maxFiles: 2 } });
   const uri = uriOf(folder, 'lib/shop/election.ex');
   await editor.open(uri, election);
   await editor.diagnostics(uri);
@@ -64,7 +65,7 @@ test('a project with too many files is known as one', async (t) => {
 
 test('a syntax error is in the status, and is no diagnostic', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)] });
   const uri = uriOf(folder, 'lib/vote.ex');
   await editor.open(uri, 'a = 1\nb = "open\n');
   assert.deepEqual(await editor.diagnostics(uri), []);

@@ -7,7 +7,7 @@ import { type CodeAction, DiagnosticSeverity, FileChangeType, type MarkupContent
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { SnippetParser } from 'vscode-snippet-parser';
 import { pulls, rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
-import { stdio } from './transports';
+import { inMemory } from './in-memory';
 
 const modern = {
   ...pulls,
@@ -22,7 +22,7 @@ async function opened(t: TestContext, text: string | undefined, capabilities = p
   const folder = temporaryFolder(t, 'no-cluster');
   for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
   const commands = ['netsplit.explainRule', 'netsplit.simulate'];
-  const editor = await startEditor(t, stdio, { capabilities, folders: [uriOf(folder)], initializationOptions: { commands } });
+  const editor = await startEditor(t, inMemory, { capabilities, folders: [uriOf(folder)], initializationOptions: { commands } });
   const uri = uriOf(folder, 'lib/prices.ex');
   await editor.open(uri, text ?? readFileSync(path.join(folder, 'lib/prices.ex'), 'utf8'));
   const actionsOn = (part: string) => editor.codeActions(uri, rangeOf(editor.textOf(uri), part), { only: ['quickfix'] });

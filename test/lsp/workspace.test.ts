@@ -21,6 +21,7 @@ import {
 import { lintWorkspace, type WorkspaceSummary } from '../../core/workspace/protocol';
 import { clearing, inTransaction } from '../support/cross-file';
 import { type Editor, pulls, startEditor, temporaryFolder, uriOf } from './editor';
+import { inMemory } from './in-memory';
 import { election, mended } from './texts';
 import { stdio, worker } from './transports';
 
@@ -36,7 +37,7 @@ const previousOf = ({ items }: WorkspaceDiagnosticReport): PreviousResultId[] =>
 
 test('the workspace is offered only while the settings say so', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'off' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'off' } });
   const offered = await editor.registered('textDocument/diagnostic');
   assert.equal(offered.registerOptions.workspaceDiagnostics, false);
   assert.deepEqual(await pullWorkspace(editor), { items: [] });
@@ -46,7 +47,7 @@ test('the workspace is offered only while the settings say so', async (t) => {
   assert.equal(editor.registrations.filter(({ method }) => method === 'textDocument/diagnostic').length, 1);
 });
 
-for (const transport of [stdio, worker]) {
+for (const transport of [inMemory, worker]) {
   test(`every file of every folder, as it is in the editor or on disk (${transport.name})`, async (t) => {
     const folder = temporaryFolder(t, 'shop');
     const editor = await startEditor(t, transport, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
@@ -78,7 +79,7 @@ test('an edit that is not saved mends a file that is not open, and that one is r
   const folder = temporaryFolder(t, 'shop');
   writeFileSync(path.join(folder, 'lib/prices.ex'), clearing);
   writeFileSync(path.join(folder, 'lib/updates.ex'), inTransaction);
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all', profile: 'strict' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all', profile: 'strict' } });
   await editor.open(uriOf(folder, 'lib/prices.ex'), clearing);
   const before = await pullWorkspace(editor);
   assert.equal(Object.fromEntries(summaryOf(folder, before))['lib/updates.ex'], 1);
@@ -92,7 +93,7 @@ test('an edit that is not saved mends a file that is not open, and that one is r
 test('reports come in parts to a client that takes them so', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   for (let i = 0; i < 50; i++) writeFileSync(path.join(folder, `lib/copy_${i}.ex`), election.replace('Election', `Election${i}`));
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const parts: number[] = [];
   editor.connection.onProgress(WorkspaceDiagnosticRequest.partialResult, 'parts', ({ items }) => void parts.push(items.length));
   const last: WorkspaceDiagnosticReport = await editor.connection.sendRequest('workspace/diagnostic', {
@@ -104,7 +105,7 @@ test('reports come in parts to a client that takes them so', async (t) => {
 
 test('only the projects with an open file, and no more files than are allowed', async (t) => {
   const [first, second] = [temporaryFolder(t, 'shop'), temporaryFolder(t, 'shop')];
-  const editor = await startEditor(t, stdio, { folders: [uriOf(first), uriOf(second)], settings: { workspaceDiagnostics: 'open' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(first), uriOf(second)], settings: { workspaceDiagnostics: 'open' } });
   await editor.open(uriOf(second, 'lib/shop/election.ex'), election);
   const uris = (await pullWorkspace(editor)).items.map(({ uri }) => uri);
   assert.equal(uris.length, 5);
@@ -120,7 +121,7 @@ test('only the projects with an open file, and no more files than are allowed', 
 
 test('a file that is gone has no findings any more', async (t) => {
   const folder = temporaryFolder(t, 'shop');
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
   const report = await pullWorkspace(editor);
   const gone = { uri: uriOf(folder, 'lib/gone.ex'), value: 'of another time' };
   writeFileSync(path.join(folder, 'lib/shop/election.ex'), mended);
@@ -152,7 +153,7 @@ test('a pull of the workspace that waits can be cancelled, and does not keep the
 /** Says that it shows progress, and keeps what it was told. */
 async function watchful(t: TestContext, folder: string, settings: unknown) {
   const capabilities = { ...pulls, window: { workDoneProgress: true } };
-  const editor = await startEditor(t, stdio, { folders: [uriOf(folder)], settings, capabilities });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings, capabilities });
   const told: { readonly kind: string; readonly title?: string }[] = [];
   const begun = new Promise<ProgressToken>((resolve) => {
     editor.connection.onRequest(WorkDoneProgressCreateRequest.type, ({ token }) => {

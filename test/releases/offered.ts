@@ -7,7 +7,7 @@ import { parse } from 'jsonc-parser';
 import { symptoms } from '../../design/investigate/symptoms';
 import { bundle, netsplit, read } from '../cli/netsplit';
 import { startEditor, uriOf } from '../lsp/editor';
-import { stdio } from '../lsp/transports';
+import { inMemory } from '../lsp/in-memory';
 import { fieldsOf, projectOf } from './contract';
 
 interface Schema {
@@ -75,7 +75,7 @@ async function commandsAndFlags(cwd: string): Promise<readonly string[]> {
 }
 
 async function lspFields(t: TestContext, cwd: string): Promise<readonly string[]> {
-  const editor = await startEditor(t, stdio, { folders: [uriOf(cwd)] });
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(cwd)] });
   const uri = uriOf(cwd, 'lib/kiosk/till.ex');
   await editor.open(uri, read(cwd, 'lib/kiosk/till.ex'));
   await editor.diagnostics(uri);

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import { McpServer } from '@modelcontextprotocol/sdk/server/mcp.js';
 import { StdioServerTransport } from '@modelcontextprotocol/sdk/server/stdio.js';
+import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import * as z from 'zod/v4';
 import { kindQuestion } from '../../../design/decide/decide';
 import { type QuestionId, questionOf, questions } from '../../../design/decide/questions';
@@ -31,7 +32,7 @@ const annotations = { readOnlyHint: true, openWorldHint: false };
 const answer = async (text: string | Promise<string>) => ({ content: [{ type: 'text' as const, text: await text }] });
 
 /** Serves the project of a directory until the input ends. `args` are those of `netsplit mcp`. */
-export async function serve(args: readonly string[]): Promise<void> {
+export async function serve(args: readonly string[], transport: Transport = new StdioServerTransport()): Promise<void> {
   const parsed = parseArguments(args, flags);
   const cwd = path.resolve(parsed.positionals[0] ?? '');
   const server = new McpServer({ name: 'netsplit', version: NETSPLIT_VERSION });
@@ -102,5 +103,5 @@ export async function serve(args: readonly string[]): Promise<void> {
 
   if (parsed.has('allow-run')) registerLabTools(server, cwd);
 
-  await server.connect(new StdioServerTransport());
+  await server.connect(transport);
 }

@@ -1,0 +1,44 @@
+/** Which command the arguments name, and what is said where they name none. */
+import { didYouMean } from '../../../core/text/nearest';
+import { Failure } from '../failure';
+import { readTool } from '../output/tool-info';
+import type { ExitStatus, Host } from '../terminal/host';
+import type { Command } from './command';
+import { commands, help } from './index';
+
+/** What other tools call a command. */
+const usualNames: ReadonlyMap<string, string> = new Map([
+  ['lint', 'check'],
+  ['analyze', 'check'],
+  ['analyse', 'check'],
+  ['scan', 'check'],
+  ['fix', 'check --fix'],
+  ['design', 'decide'],
+  ['diagnose', 'doctor'],
+  ['version', '--version'],
+]);
+
+export async function dispatch(args: readonly string[], host: Host): Promise<ExitStatus> {
+  const [name, ...rest] = args;
+  if (name === undefined) throw new Failure(`missing command.\n\n${help.trimEnd()}`);
+  if (name === '--help' || name === '-h' || name === 'help') {
+    host.stdout.write(rest[0] !== undefined && name === 'help' ? commandCalled(rest[0]).help : help);
+    return 0;
+  }
+  if (name === '--version') {
+    host.stdout.write(`${readTool(host.bundles).version}\n`);
+    return 0;
+  }
+  if (name.startsWith('-')) throw new Failure(`unknown flag \`${name}\` before a command.${didYouMean(name, ['--help', '--version'])}`);
+  return commandCalled(name).run(rest, host);
+}
+
+function commandCalled(name: string): Command {
+  const command = Object.hasOwn(commands, name) ? commands[name] : undefined;
+  if (command) return command;
+  const usual = usualNames.get(name);
+  const meant = usual ? ` Did you mean \`${usual}\`?` : didYouMean(name, Object.keys(commands));
+  throw new Failure(
+    `unknown command \`${name}\`.${meant || ' Run `netsplit --help` to list the commands, or `netsplit check PATH` to lint files.'}`,
+  );
+}
