@@ -31,7 +31,7 @@ const trailingComma = /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*)?\})/g;
 let loading: Promise<ElixirParser> | undefined;
 
 /** Loads the parser with its grammar, once per process or worker. */
-export function loadParser(): Promise<ElixirParser> {
+export async function loadParser(): Promise<ElixirParser> {
   loading ??= load();
   return loading;
 }

@@ -1,6 +1,7 @@
 /**
  * Runs many test files in one process, which loads and warms up the product once. `npm test` starts one for each core. Each takes the next
  * file that no other has taken, so they end at about the same time. A file is a suite here: its hooks are its own.
+ * `node:test` finds a test's suite through the last promise that was awaited, so a file's top level must not await one that an earlier file made.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
