@@ -58,7 +58,7 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const next = telling.find(({ id }) => known[id] === undefined);
   return {
     situation: known,
-    recommended: recommendation(first, use, fits(first) ? '' : `${whatWouldFit(kind, first, assumed)} `),
+    recommended: recommendedFor(use, first),
     ...(chosen && { chosen: recommendation(chosen, use) }),
     others: others.map((other) => considered(other, use)),
     assumed: telling.map(({ id, likeliest }) => ({
@@ -68,6 +68,11 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
     })),
     ...(next && { next: questionOf(next.id) }),
   };
+}
+
+/** The best option, without the search for the next question, which costs thirty times as much. */
+export function recommendedFor(use: Use, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
+  return recommendation(first, use, fits(first) ? '' : `${whatWouldFit(kinds[use.kind], first, use.answers)} `);
 }
 
 /** What options build on, whatever the kind. */

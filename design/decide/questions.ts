@@ -426,12 +426,12 @@ export const questions: Readonly<Record<QuestionId, AskedQuestion>> = {
 
 /** The answers of a situation, without those that are `unknown`. */
 export function answersOf(situation: Situation): Answers {
-  const known = Object.keys(questions).flatMap((id) => {
+  const known: Record<string, unknown> = {};
+  for (const id in questions) {
     const value = situation[id];
-    if (value === undefined || value === 'unknown') return [];
-    return [[id, id === 'runs' ? servicesIn(value) : value] as const];
-  });
-  return Object.fromEntries(known);
+    if (value !== undefined && value !== 'unknown') known[id] = id === 'runs' ? servicesIn(value) : value;
+  }
+  return known;
 }
 
 /** Options are written for Postgres. Another SQL database counts as one, and `mysql` stays in the list only where it is the only one. */

@@ -161,11 +161,14 @@ function objections(option: Option, answers: Answers): readonly Objection[] {
       return value < limit ? [[true, 4, `${amountOf(id, value)}: ${why}.`] as const] : [];
     }),
   ];
-  return found.flatMap(([applies, points, why]) => (applies && why !== undefined ? [[points, why]] : []));
+  const against: Objection[] = [];
+  for (const one of found) if (one[0] && one[2] !== undefined) against.push([one[1], one[2]]);
+  return against;
 }
 
 function limitsOf(limits: Option['most']): readonly (readonly [id: NumberId, limit: number, why: string])[] {
-  return (Object.entries(limits ?? {}) as [NumberId, readonly [number, string]][]).map(([id, [limit, why]]) => [id, limit, why]);
+  if (!limits) return [];
+  return (Object.entries(limits) as [NumberId, readonly [number, string]][]).map(([id, [limit, why]]) => [id, limit, why]);
 }
 
 /** What an option runs on, as part of a sentence. */

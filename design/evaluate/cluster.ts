@@ -3,7 +3,7 @@ import { fullMeshLimit } from '../../core/libraries/erlang';
 import { packageOf } from '../../core/libraries/functions';
 import type { ProjectFacts } from '../code/types';
 import type { Use } from '../decide/assessment';
-import { decide } from '../decide/decide';
+import { recommendedFor, useOf } from '../decide/decide';
 import type { Option } from '../decide/option';
 import { amountOf } from '../decide/questions';
 import type { Labelled } from '../shared/labelled';
@@ -34,7 +34,7 @@ export function clusterOf({ kind, answers }: Use, id: string, option: Option, pr
   const links = ((nodes * (nodes - 1)) / 2).toLocaleString('en');
   const side = nodes > fullMeshLimit ? 'above' : 'within';
   const scale = `${size}: ${side} the usual limit of a full mesh, about ${fullMeshLimit} nodes.${nodes > 2 ? ` A full mesh has ${links} connections.` : ''}`;
-  const topology = kind === 'cluster' ? id : decide({ kind: 'cluster', nodes, network, regions }).recommended?.option;
+  const topology = kind === 'cluster' ? id : recommendedFor(useOf({ kind: 'cluster', nodes, network, regions }) as Use).option;
   const usesPartisan = topology === 'partisan' && option.connected !== 'trusted';
   if (option.connected === undefined && !project.dependencies.some((name) => packageOf(name)?.discovery)) {
     return [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { codeFor } from '../../design/code/code';
-import { decide } from '../../design/decide/decide';
+import { decide, recommendedFor, useOf } from '../../design/decide/decide';
 import type { KindId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
 import { options } from '../../design/decide/options/index';
@@ -153,10 +153,11 @@ test('no headline, step or code builds on what an answer rules out, with any thr
     for (const answers of all) {
       const out = ruledOut.filter(([given]) => Object.entries(given).every(([id, value]) => String(answers[id]) === String(value)));
       if (out.length === 0 || Object.keys(answers).length > 3) continue;
-      const decision = decide({ kind, ...answers });
-      const { option, sentence, steps, score } = decision.recommended!;
+      const situation = { kind, ...answers };
+      const decision = { situation, recommended: recommendedFor(useOf(situation)!), others: [], assumed: [] };
+      const { option, sentence, steps, score } = decision.recommended;
       // A service that is missing may be worth adding, and then the decision says so.
-      if (/You would have to run/.test(decision.recommended!.why)) continue;
+      if (/You would have to run/.test(decision.recommended.why)) continue;
       const headline = sentence.replace(/^Nothing fits well here\.(?: If .*? of 10\.)?/, '');
       const texts = [headline, ...steps, ...codeFor(decision, nothingKnown).files.map(({ text }) => text)];
       for (const [given, names] of out)
