@@ -15,7 +15,7 @@ import { buildProducts } from './bundling/products';
 import { buildEditorTests, buildTests } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
 import { root } from './root';
-import { shareProcesses } from './testing/shared-processes';
+import { flagsForLongRuns, shareProcesses } from './testing/shared-processes';
 
 const all = process.argv.includes('--all');
 const rest = process.argv.includes('--rest');
@@ -122,7 +122,7 @@ async function run(some: readonly Chosen[], concurrency: number): Promise<Map<st
   // As in cli/src/process/v8-flags.ts, but more so: most of these processes end before optimised code is worth its price.
   const node = Number.parseInt(process.versions.node, 10);
   const optimiseLate = node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000';
-  if (node <= 24) flags.push('--wasm-tiering-budget=2000000000', '--no-turbo-inlining', optimiseLate);
+  if (node <= 24) flags.push('--wasm-tiering-budget=2000000000', optimiseLate, ...(shared ? flagsForLongRuns : ['--no-turbo-inlining']));
   const totals = 'out/test/totals.txt';
   const reporters = ['spec', 'stdout', './out/test/totals-reporter.mjs', totals].map(
     (value, index) => `--test-reporter${index % 2 === 0 ? '' : '-destination'}=${value}`,

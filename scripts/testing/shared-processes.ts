@@ -5,6 +5,16 @@ import path from 'node:path';
 import { bundle } from '../bundling/bundle';
 import { modules } from '../bundling/options';
 
+/** For V8 in a process that runs for minutes: optimised WebAssembly, some inlining, and fewer collections of garbage. */
+export const flagsForLongRuns = [
+  '--no-liftoff',
+  '--max-inlined-bytecode-size-cumulative=200',
+  '--no-flush-bytecode',
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+  '--no-allocation-site-pretenuring',
+];
+
 export interface SharedProcesses {
   /** What `node --test` runs in place of the test files: one file for each process. */
   readonly files: readonly string[];
