@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
@@ -49,21 +48,4 @@ test('a number of threads that is none', async (t) => {
     assert.deepEqual([status, stdout], [2, ''], jobs);
     assert.match(stderr, /`--jobs` must be a whole number from 1 to 9999; got/);
   }
-});
-
-test('threads run from the package as npm installs it', async (t) => {
-  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
-  const npm = path.resolve(path.dirname(process.execPath), process.platform === 'win32' ? 'npm.cmd' : 'npm');
-  const pack = ['pack', '--ignore-scripts', '--silent', '--pack-destination', cwd];
-  const name = execFileSync(existsSync(npm) ? npm : 'npm', pack, { encoding: 'utf8', shell: process.platform === 'win32' }).trim();
-  execFileSync('tar', ['-xzf', name], { cwd });
-  const outcome = await asProcess(['check', '--format', 'concise', '--jobs', '2', 'a.ex', 'b.ex'], {
-    cwd,
-    bundle: path.join(cwd, 'package/dist/cli.js'),
-  });
-  assert.deepEqual(
-    outcome.stdout.split('\n').map((line) => line.slice(0, 'a.ex:5:5: warning'.length)),
-    ['a.ex:5:5: warning', 'b.ex:5:5: warning', ''],
-  );
-  assert.equal(outcome.stderr, 'netsplit: 2 warnings in 2 files.\n');
 });

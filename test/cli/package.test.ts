@@ -1,18 +1,30 @@
 /** The package as npm gives it to its users. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test from 'node:test';
-import { directory, elapsed } from './netsplit';
+import test, { after } from 'node:test';
+import { asProcess, directory, elapsed } from './netsplit';
 import { run } from './npm';
+
+const packs = mkdtempSync(path.join(tmpdir(), 'netsplit-pack-'));
+after(() => rmSync(packs, { recursive: true, force: true }));
+
+let packing: ReturnType<typeof run> | undefined;
+
+/** Packs once for all tests. The bundles are built already, and other tests are using them. */
+async function pack() {
+  packing ??= run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', packs], path.resolve('.'));
+  const packed = await packing;
+  assert.equal(packed.status, 0, packed.stderr);
+  const [{ filename, files }] = JSON.parse(packed.stdout) as [{ filename: string; files: readonly { readonly path: string }[] }];
+  return { tarball: path.join(packs, filename), paths: files.map((file) => file.path) };
+}
 
 test('what npm packs can be installed without a network, and lints with npx', async (t) => {
   const root = directory(t, { 'lib/elapsed.ex': elapsed });
-  // The bundles are built already, and other tests are using them.
-  const packed = await run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', root], path.resolve('.'));
-  assert.equal(packed.status, 0, packed.stderr);
-  const [{ filename, files }] = JSON.parse(packed.stdout) as [{ filename: string; files: readonly { readonly path: string }[] }];
-  const paths = files.map((file) => file.path);
+  const { tarball, paths } = await pack();
   for (const file of [
     'dist/check.bytecode',
     'dist/check.js',
@@ -37,7 +49,7 @@ test('what npm packs can be installed without a network, and lints with npx', as
   );
   assert.deepEqual(foreign, []);
 
-  const installed = await run('npm', ['install', '--offline', '--no-audit', '--no-fund', path.join(root, filename)], root);
+  const installed = await run('npm', ['install', '--offline', '--no-audit', '--no-fund', tarball], root);
   assert.equal(installed.status, 0, installed.stderr);
   const netsplit = (...args: readonly string[]) => run('npx', ['--no-install', 'netsplit', ...args], root);
 
@@ -50,4 +62,18 @@ test('what npm packs can be installed without a network, and lints with npx', as
   // Its input ends at once, and without a word from an editor so does the server.
   const served = await netsplit('lsp', '--stdio');
   assert.deepEqual([served.stdout, served.stderr], ['', '']);
+});
+
+test('threads run from the package as npm installs it', async (t) => {
+  const cwd = directory(t, { 'a.ex': elapsed, 'b.ex': elapsed });
+  execFileSync('tar', ['-xzf', (await pack()).tarball], { cwd });
+  const outcome = await asProcess(['check', '--format', 'concise', '--jobs', '2', 'a.ex', 'b.ex'], {
+    cwd,
+    bundle: path.join(cwd, 'package/dist/cli.js'),
+  });
+  assert.deepEqual(
+    outcome.stdout.split('\n').map((line) => line.slice(0, 'a.ex:5:5: warning'.length)),
+    ['a.ex:5:5: warning', 'b.ex:5:5: warning', ''],
+  );
+  assert.equal(outcome.stderr, 'netsplit: 2 warnings in 2 files.\n');
 });

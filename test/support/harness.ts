@@ -38,10 +38,13 @@ export function defectsOf(rule: Rule, page: Page, cases: readonly Case[], rules:
   const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
   // A rule that runs last speaks about what the others did.
   const alone = rule.last ? all : ruleSetOf([rule]);
+  const typed = new Map<string, Set<string>>();
   return [
     ...defectsOfWords(rule, page, cases),
     ...cases.flatMap((example) => {
       const lintOnce = linter(example, alone, rule, extract);
+      const place = JSON.stringify([example.path, example.project]);
+      if (!typed.has(place)) typed.set(place, new Set());
       const subject: Subject = {
         rule,
         example,
@@ -49,6 +52,7 @@ export function defectsOf(rule: Rule, page: Page, cases: readonly Case[], rules:
         isCandidate: (text) => alone[isElixir(example) ? 'prefilter' : 'manifestPrefilter'](text).length > 0,
         lint: remembering(lintOnce),
         lintOnce,
+        typed: typed.get(place) as Set<string>,
         lintWithAll: remembering(linter(example, all, rule, extract)),
         lintAmong: (others) => linter({ ...example, project: { ...example.project, ...others } }, all, rule, extract),
       };
@@ -70,6 +74,8 @@ interface Subject {
   readonly lint: Lint;
   /** The same for a text that no other check asks about: the result is not kept. */
   readonly lintOnce: Lint;
+  /** The half-typed texts that have passed at this path and in this project: the cases of a rule often begin alike. */
+  readonly typed: Set<string>;
   readonly lintWithAll: Lint;
   /** With all rules, after other files of the project have changed. */
   lintAmong(others: Readonly<Record<string, string>>): Lint;
@@ -343,13 +349,13 @@ function more(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, nu
 }
 
 /** Half-typed code: nothing throws, and nothing points out of the text. */
-function* defectsOfPrefixes({ example, isCandidate, lintOnce }: Subject): Iterable<string> {
+function* defectsOfPrefixes({ example, isCandidate, lintOnce, typed }: Subject): Iterable<string> {
   const { bad = '' } = example;
   for (let length = 0; length < bad.length; length += length < 400 ? 1 : 7) {
     // Of a name its first letter and the whole are enough: between them it is another name.
     if (/\w\w\w/.test(bad.slice(length - 2, length + 1))) continue;
     const prefix = bad.slice(0, length);
-    if (!isCandidate(prefix)) continue;
+    if (typed.has(prefix) || !isCandidate(prefix)) continue;
     const { failures, findings } = lintOnce(prefix);
     const [failure] = failures;
     if (failure) {
@@ -366,6 +372,7 @@ function* defectsOfPrefixes({ example, isCandidate, lintOnce }: Subject): Iterab
       yield `a range points out of the text:\n${prefix}`;
       return;
     }
+    typed.add(prefix);
   }
 }
 

@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
+import type { PackedTree } from '../../core/elixir/read';
 import { withBudget } from '../../core/elixir/step-budget';
 import { ruleBudget } from '../../core/lint/linter';
 import type { Example } from '../../core/lint/pages/page';
@@ -17,7 +18,9 @@ import { parsedProject } from '../support/project';
 import { inManyFunctions, inOneFunction } from '../support/repeat';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
 
-const extract = await createExtractor();
+/** The texts of one example are parsed many times over. Their facts are made anew each time, since what a rule remembers of them saves steps. */
+const trees = new Map<string, PackedTree>();
+const extract = await createExtractor((text, parse) => trees.get(text) ?? trees.set(text, parse(text)).get(text)!);
 
 /** The steps that the rule takes for the example, repeated so many times. */
 function stepsFor(rule: Rule, example: Example, text: string): number {
@@ -48,6 +51,7 @@ for (const rule of rules) {
       const source = example.bad ?? example.good;
       if (source === undefined || !isElixir(example)) continue;
       const text = withoutCarets(source);
+      trees.clear();
       for (const repeat of [inOneFunction, inManyFunctions]) {
         const stepsAt = (times: number) => stepsFor(rule, example, repeat(text, times, extract));
         // What a rule looks at only so often bends the first counts, not later ones.
