@@ -126,6 +126,10 @@ export function callsTo(file: FileFacts, functions: readonly Mfa[], within?: Par
   return functions.length > 1 ? found.sort((a, b) => a.range.start - b.range.start || a.id - b.id) : found;
 }
 
+/** The same of a module, without the modules within it. */
+export const ownCallsTo = (file: FileFacts, functions: readonly Mfa[], module: ModuleDef): readonly Call[] =>
+  callsTo(file, functions, module).filter((call) => moduleOf(file, call) === module);
+
 /** The index of the first item whose key is not below `least`; they are in the order of their keys. */
 export function firstFrom<Item>(items: readonly Item[], least: number, keyOf: (item: Item) => number): number {
   let [low, high] = [0, items.length];
@@ -148,6 +152,28 @@ export function parentOf(file: FileFacts, e: Expr): Expr | undefined {
 export function* ancestorsOf(file: FileFacts, e: Expr): Generator<Expr> {
   for (let at = parentOf(file, e); at; at = parentOf(file, at)) yield at;
 }
+
+/** The innermost expression of one of the kinds that holds `e`. */
+export function enclosing<Kind extends Expr['kind']>(
+  file: FileFacts,
+  e: Expr,
+  ...kinds: readonly Kind[]
+): Extract<Expr, { kind: Kind }> | undefined {
+  for (const above of ancestorsOf(file, e)) if (kinds.includes(above.kind as Kind)) return above as Extract<Expr, { kind: Kind }>;
+  return undefined;
+}
+
+/** Each expression around `e`, innermost first, with its part that is or holds `e`. */
+export function* stepsUpFrom(file: FileFacts, e: Expr): Generator<readonly [above: Expr, below: Expr]> {
+  for (let below = e, above = parentOf(file, e); above; below = above, above = parentOf(file, above)) yield [above, below];
+}
+
+export const isInGuard = (file: FileFacts, e: Expr): boolean =>
+  [...stepsUpFrom(file, e)].some(([above, below]) => above.kind === 'clause' && above.guard === below);
+
+/** Within `&(…)`, which takes neither a second statement nor another capture. */
+export const isInCapture = (file: FileFacts, e: Expr): boolean =>
+  [...ancestorsOf(file, e)].some((above) => above.kind === 'fn' && above.capture);
 
 /** The function clause in which `e` stands; undefined in a module's body or a script. */
 export function functionClauseOf(file: FileFacts, e: Expr): FunctionClause | undefined {
@@ -198,6 +224,11 @@ export function findFunction(module: ModuleDef, name: string, arity: number): Fu
     ?.find((def) => def.minArity <= arity && arity <= def.arity);
 }
 
+export const functionsIn = (file: FileFacts): readonly FunctionDef[] => file.modules.flatMap(({ functions }) => functions);
+
+/** `App.Store.get`. */
+export const fullNameOf = ({ module, name }: FunctionDef): string => `${module.name}.${name}`;
+
 /** The same question, answered once for each file, module or function clause that it is about; what else is given must follow from that. */
 export function onceFor<About extends object, Rest extends unknown[], Answer>(
   answer: (about: About, ...rest: Rest) => Answer,
@@ -233,13 +264,14 @@ export function exprsAt(file: FileFacts, { start, end }: Range): readonly Expr[]
 /** Lists of the items with the same key, in their order. */
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
   const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
-  }
+  for (const item of items) addToGroup(groups, keyOf(item), item);
   return groups;
+}
+
+export function addToGroup<Key, Item>(groups: Map<Key, Item[]>, key: Key, item: Item): void {
+  const group = groups.get(key);
+  if (group) group.push(item);
+  else groups.set(key, [item]);
 }
 
 /** `items.flatMap(find)`, for long lists and hot paths: in Node 20 that takes several times as long. */
@@ -251,6 +283,15 @@ export function collect<Item, Found>(items: readonly Item[], find: (item: Item) 
     else for (let each = 0; each < found.length; each++) all.push(found[each]);
   }
   return all;
+}
+
+/** The first result that is not undefined; later items are not looked at. */
+export function firstFound<Item, Found>(items: Iterable<Item>, find: (item: Item) => Found | undefined): Found | undefined {
+  for (const item of items) {
+    const found = find(item);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /** The text that `range` covers. */

@@ -378,6 +378,56 @@ export function stringValue(e: Expr | undefined): string | undefined {
 
 export const isAtom = (e: Expr | undefined, value: string): boolean => e?.kind === 'atom' && e.value === value;
 
+export const isAlias = (e: Expr | undefined, name: string): boolean => e?.kind === 'alias' && e.name === name;
+
+export const isVariable = (e: Expr | undefined, name: string | undefined): boolean => e?.kind === 'variable' && e.name === name;
+
+/** `_` or `_name`. */
+export const isUnderscored = (e: Expr | undefined): boolean => e?.kind === 'variable' && e.name.startsWith('_');
+
+export const isEmptyList = (e: Expr | undefined): boolean => e?.kind === 'list' && e.items.length === 0 && !e.tail;
+
+/** The value of `e` where it is the pair `key: value`. */
+export const valueOfPair = (e: Expr | undefined, key: string): Expr | undefined =>
+  e?.kind === 'pair' && isAtom(e.key, key) ? e.value : undefined;
+
+/** None for anything but a tuple, or for one of another size. */
+export const tupleItems = (e: Expr | undefined, size?: number): readonly Expr[] =>
+  e?.kind === 'tuple' && (size === undefined || e.items.length === size) ? e.items : [];
+
+export const statementsOf = (body: Expr): readonly Expr[] => (body.kind === 'block' ? body.body : [body]);
+
+/** Undefined for a block of several statements, or of none. */
+export const soleStatementOf = (body: Expr): Expr | undefined =>
+  body.kind !== 'block' ? body : body.body.length === 1 ? body.body[0] : undefined;
+
+export const onlyClauseOf = (fun: Expr | undefined): Clause | undefined =>
+  fun?.kind === 'fn' && fun.clauses.length === 1 && !fun.clauses[0]?.guard ? fun.clauses[0] : undefined;
+
+/** What an `if` or a `case` branches on. */
+export const conditionOf = (e: Expr): Expr | undefined => (e.kind === 'if' ? e.condition : e.kind === 'case' ? e.subject : undefined);
+
+/** The sides of a comparison, and the same the other way round. */
+export const bothOrders = ({ left, right }: { readonly left: Expr; readonly right: Expr }): readonly (readonly [Expr, Expr])[] => [
+  [left, right],
+  [right, left],
+];
+
+/** What stands to the right of each `<-`. */
+export const arrowValuesOf = ({ steps }: With | For): readonly Expr[] => steps.flatMap((step) => (step.kind === 'arrow' ? step.value : []));
+
+/** `Enum.map` of a call or a capture; empty for anything else. */
+export const calledName = (e: Expr): string => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : '');
+
+/** A comprehension, or a call of `Enum` or `Stream`. */
+export const isEnumeration = (e: Expr): boolean => e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? ''));
+
+/** Whether `e` or a part of it is of one of the kinds. */
+export function hasPart(e: Expr, ...kinds: readonly Expr['kind'][]): boolean {
+  for (const { kind } of descendants(e)) if (kinds.includes(kind)) return true;
+  return false;
+}
+
 /** The atom that a tuple begins with: `error` of `{:error, reason}`. */
 export function tagOf(e: Expr | undefined): string | undefined {
   const tag = e?.kind === 'tuple' ? e.items[0] : undefined;

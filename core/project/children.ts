@@ -2,8 +2,7 @@
 
 import { branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
 import { type FileFacts, moduleOf, onceFor } from '../elixir/facts';
-import type { Call, Expr, MapExpr, Tuple } from '../elixir/ir';
-import { keywordValue, pairsOf } from '../elixir/ir';
+import { type Call, type Expr, keywordValue, type MapExpr, pairsOf, statementsOf, type Tuple, tupleItems } from '../elixir/ir';
 import { singletons, takesOver } from '../libraries/functions';
 import type { Range } from '../text/positions';
 
@@ -68,7 +67,7 @@ function starts(file: FileFacts): Work[] {
 }
 
 function names(spec: Expr, module: string): boolean {
-  const last = spec.kind === 'block' ? spec.body.at(-1) : spec;
+  const last = statementsOf(spec).at(-1);
   const started = last?.kind === 'map' ? startedBy(last) : last?.kind === 'call' ? last.args[0] : undefined;
   return started?.kind !== 'alias' || started.name === module;
 }
@@ -76,7 +75,7 @@ function names(spec: Expr, module: string): boolean {
 /** `Module` of `%{start: {Module, :start_link, []}}`. */
 function startedBy(spec: MapExpr): Expr | undefined {
   const start = keywordValue(spec, 'start');
-  return start?.kind === 'tuple' ? start.items[0] : undefined;
+  return tupleItems(start)[0];
 }
 
 /** What an expression comes to, by its branches and names: the same in both readings. */

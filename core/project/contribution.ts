@@ -7,9 +7,11 @@ import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { textOf } from '../analysis/values/evaluation/value';
 import { isExempt, isLocalLock } from '../analysis/values/lock-arguments';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
+import { isAtom } from '../elixir/ir';
 import { functionsThat, namesOf, splitName } from '../libraries/functions';
 import { contains, type Place, type Range } from '../text/positions';
 import { childrenIn } from './children';
+import { isInProduction } from './environment';
 import type { MixFacts } from './mix';
 import type { ProjectFacts, Topology } from './project';
 import { hostsOf, membersOf, topologiesIn } from './topologies';
@@ -93,7 +95,7 @@ function sizesIn(file: FileFacts): readonly Size[] {
     if (named && named.nodes.length > 1 && !local) sizes.push({ size: named.nodes.length, path: file.path, range: named.range });
   };
   for (const topology of topologiesIn(file)) {
-    if (topology.environment === undefined || topology.environment === 'prod') add(hostsOf(file, topology));
+    if (isInProduction(topology)) add(hostsOf(file, topology));
   }
   for (const call of callsTo(file, voterStarts)) add(membersOf(file, call));
   return sizes;
@@ -104,10 +106,7 @@ export function cookiesIn(file: FileFacts): MixFacts['cookies'] {
   const cookies: { value: string; range: Range }[] = [];
   for (const call of file.calls.get('?.set') ?? []) {
     for (const argument of call.args) {
-      const pair =
-        argument.kind === 'list'
-          ? argument.items.find((i) => i.kind === 'pair' && i.key.kind === 'atom' && i.key.value === 'cookie')
-          : undefined;
+      const pair = argument.kind === 'list' ? argument.items.find((i) => i.kind === 'pair' && isAtom(i.key, 'cookie')) : undefined;
       const value = pair?.kind === 'pair' ? textOf(evaluate(file, pair.value)) : undefined;
       if (pair && value !== undefined) cookies.push({ value, range: pair.range });
     }

@@ -27,6 +27,10 @@ export function environmentOf(set: Environments): Environment | undefined {
   return set === 4 ? 'prod' : undefined;
 }
 
+/** Of a setting or a topology: one that names no environment holds in all. */
+export const isInProduction = ({ environment }: { readonly environment?: Environment | undefined }): boolean =>
+  environment === undefined || environment === 'prod';
+
 export function environmentNames(set: Environments): readonly Environment[] {
   return names.filter((_, i) => set & (1 << i));
 }

@@ -1,11 +1,10 @@
 /** Processes that a supervisor starts on demand: the children of `start_child`. */
 
 import type { Code } from '../analysis/summaries/project-code';
-import { parameterOf } from '../analysis/summaries/summary';
+import { parameterOf } from '../analysis/values/bindings';
 import { definitionOf, resultsOf } from '../analysis/values/data-flow';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
-import { keywordValue } from '../elixir/ir';
+import { type Call, type Expr, keywordValue, tupleItems } from '../elixir/ir';
 import { functionsThat, takesOver } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
 
@@ -71,7 +70,7 @@ function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'ar
   }
   if (spec.kind === 'map') {
     const start = keywordValue(spec, 'start');
-    const [module, , given] = start?.kind === 'tuple' ? start.items : [];
+    const [module, , given] = tupleItems(start);
     const argument = given?.kind === 'list' ? given.items[0] : undefined;
     return module?.kind === 'alias'
       ? { module: module.name, ...(argument && { argument: argument.range }), ...restartIn(spec) }

@@ -7,7 +7,7 @@ import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/da
 import { optionsIn } from '../analysis/values/evaluation/evaluate';
 import { originsOf } from '../analysis/values/origins';
 import { collect, type FileFacts, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
-import { type Expr, isAtom, keywordValue, pairsOf } from '../elixir/ir';
+import { type Expr, isAtom, keywordValue, pairsOf, tupleItems } from '../elixir/ir';
 import { cacheStart } from '../libraries/cachex';
 import { code } from '../text/markdown';
 import { contains, type Place, type Range } from '../text/positions';
@@ -35,7 +35,7 @@ export const startsIn = onceFor((file: FileFacts): readonly Start[] =>
       const callback = whole.name === 'init' ? moduleOf(file, whole) : second && first?.kind === 'alias' ? first : undefined;
       return start(whole.module, whole.callee, whole.args, callback?.name);
     }
-    const [module, second, third] = whole.kind === 'tuple' ? whole.items : [];
+    const [module, second, third] = tupleItems(whole);
     if (module?.kind === 'atom' && isAtom(second, 'start_link') && third?.kind === 'list')
       return start(`:${module.value}`, module.range, third.items);
     if (module?.kind !== 'alias' || !second) return [];

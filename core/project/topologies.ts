@@ -4,7 +4,7 @@ import { roleOf } from '../analysis/sources/file-role';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { entriesOf, type ListValue, optionsOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
-import { type Call, descendants, type Expr, type Pair } from '../elixir/ir';
+import { type Call, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
 import type { Range } from '../text/positions';
@@ -66,9 +66,7 @@ export const isUnread = (file: FileFacts, topology: TopologyExpr, project: Proje
 
 /** Whether the topology is in `config :libcluster`. */
 export const isOfLibcluster = (file: FileFacts, { options }: TopologyExpr): boolean =>
-  [...ancestorsOf(file, options)].some(
-    (e) => e.kind === 'call' && e.name === 'config' && e.args[0]?.kind === 'atom' && e.args[0].value === libcluster.application,
-  );
+  [...ancestorsOf(file, options)].some((e) => e.kind === 'call' && e.name === 'config' && isAtom(e.args[0], libcluster.application));
 
 export function isUnreadAt(file: string, isOfLibcluster: boolean, project: ProjectFacts | undefined): boolean {
   const name = file.slice(file.lastIndexOf('/') + 1);
@@ -121,8 +119,7 @@ function supervised(to: Collector): void {
   }
   if (!to.file.text.includes(libcluster.supervisor) && !to.file.text.includes(`alias ${libcluster.namespace}`)) return;
   for (const e of to.file.exprs) {
-    if (e.kind === 'tuple' && e.items.length === 2 && e.items[0]?.kind === 'alias' && e.items[0].name === libcluster.supervisor)
-      add(e.items[1]);
+    if (e.kind === 'tuple' && e.items.length === 2 && isAlias(e.items[0], libcluster.supervisor)) add(e.items[1]);
   }
 }
 
@@ -148,9 +145,7 @@ function strategies(to: Collector): void {
   const known = new Set([...to.topologies.values()].map(({ strategy }) => strategy));
   for (const e of to.file.exprs) {
     if (e.kind !== 'list') continue;
-    const strategy = e.items.find(
-      (item): item is Pair => item.kind === 'pair' && item.key.kind === 'atom' && item.key.value === 'strategy',
-    );
+    const strategy = e.items.find((item): item is Pair => item.kind === 'pair' && isAtom(item.key, 'strategy'));
     if (!strategy || to.topologies.has(e.id) || known.has(strategy)) continue;
     const value = evaluate(to.file, strategy.value);
     if (!optionsOf(value).some((v) => v.kind === 'module' && libcluster.isStrategy(v.name))) continue;
@@ -233,7 +228,7 @@ function add(to: Collector, name: Name, options: ListValue, reached: Environment
   const id = options.expr.id;
   if (to.topologies.has(id)) return;
   const pairs = options.items.flatMap((item) => (item.expr.kind === 'pair' ? [item.expr] : []));
-  const pairOf = (key: string): Pair | undefined => pairs.find((p) => p.key.kind === 'atom' && p.key.value === key);
+  const pairOf = (key: string): Pair | undefined => pairs.find((p) => isAtom(p.key, key));
   const strategy = pairOf('strategy');
   const module = strategy && evaluate(to.file, strategy.value);
   const inside = environmentsAt(to.file, options.expr) & reached & to.named;
@@ -288,7 +283,7 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
 /** For each child spec of libcluster's supervisor in a file, whether it is listed without a condition, so that every deployment starts it. */
 export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
   collect(file.exprs, (e) => {
-    const [module] = e.kind === 'tuple' ? e.items : [];
+    const [module] = tupleItems(e);
     if (module?.kind !== 'alias' || module.name !== libcluster.supervisor) return [];
     return parentOf(file, e)?.kind === 'list' && ![...ancestorsOf(file, e)].some(({ kind }) => /^(?:if|case|cond)$/.test(kind));
   });

@@ -1,6 +1,6 @@
 /** What functions do together: questions that follow calls through the whole project, down to what is called and up to who calls. */
 
-import { type FileFacts, firstFrom, functionClauseOf, onceFor } from '../../elixir/facts';
+import { type FileFacts, firstFound, firstFrom, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call, Capture, Expr } from '../../elixir/ir';
 import { apart, step } from '../../elixir/step-budget';
 import {
@@ -23,6 +23,11 @@ import { summaryOf } from '../summaries/summary-reads';
 export type { Spot };
 
 export const stepAt = ({ by, at }: Spot): Step => by.steps[at] as Step;
+
+export const spotsOf = (by: Summary): readonly Spot[] => by.steps.map((_, at) => ({ by, at }));
+
+/** Every call that the functions of a module make. */
+export const stepsIn = (code: Code, module: string): readonly Step[] => code.functionsOf(module).flatMap(({ steps }) => steps);
 
 /** What the project answers to a condition. */
 export interface Answer {
@@ -239,23 +244,13 @@ export function spotsIn(file: FileFacts, e: Expr): readonly Spot[] {
 
 /** The first call of a kind that runs when a function does. */
 export function findInFunction(search: Search, code: Code, by: Summary): Spot | undefined {
-  for (const at of by.steps.keys()) {
-    const found = search(code, { by, at });
-    if (found) return found;
-  }
-  return undefined;
+  return firstFound(by.steps.keys(), (at) => search(code, { by, at }));
 }
 
 /** The first call of a kind that runs when an expression does. */
 export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): Spot | undefined {
   const inside = spotsIn(file, e);
-  for (const within of [0, hops]) {
-    for (const spot of inside) {
-      const found = search(code, spot, within);
-      if (found) return found;
-    }
-  }
-  return undefined;
+  return firstFound([0, hops], (within) => firstFound(inside, (spot) => search(code, spot, within)));
 }
 
 /** What runs the call within its function: `catch`, `Task.async`. */
@@ -290,11 +285,7 @@ export const isRunBy = (code: Code, spot: Spot, what: Doing): boolean =>
 export function someWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined, hops = depth): Spot | undefined {
   const answer = holds(call);
   if (answer !== undefined || hops === 0) return answer ? call : undefined;
-  for (const caller of callersOf(code, call)) {
-    const found = someWayTo(code, caller, holds, hops - 1);
-    if (found) return found;
-  }
-  return undefined;
+  return firstFound(callersOf(code, call), (caller) => someWayTo(code, caller, holds, hops - 1));
 }
 
 /** Whether a function runs what it is given in that way: of a library, or one of the project that hands it on. */

@@ -1,8 +1,8 @@
 /** What a value is built from, as plain data: it can be kept with a file, and followed into the functions of other files. */
 
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, fullNameOf, functionClauseOf, functionsIn } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { splitName } from '../../libraries/functions';
+import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
 import { callSitesOf, definitionOf, definitionsOf, inputsOf, reachedFrom } from '../values/data-flow';
@@ -28,7 +28,7 @@ const maxParts = 300;
 
 /** The arguments that calls in the file pass for a variable; undefined unless it is a parameter, or a part of one. */
 export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefined {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  const source = bindingOf(file, e)?.source;
   if (source?.from !== 'parameter') return undefined;
   const { def } = source.clause;
   return callSitesOf(file, def).flatMap((call) => (functionClauseOf(file, call)?.def === def ? [] : (call.args[source.index] ?? [])));
@@ -51,8 +51,12 @@ export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
   };
 }
 
+/** The key and the value of `key: value` and of `put(options, key, value)`. */
+export const entrySetBy = (e: Expr): readonly Expr[] =>
+  e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
+
 function ownKeyOf(file: FileFacts, e: Expr): string | undefined {
-  const [key, value] = e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
+  const [key, value] = entrySetBy(e);
   if (key?.kind !== 'atom' || !value) return undefined;
   const made = definitionOf(file, value);
   const isLookup = made.kind === 'access' || made.kind === 'field' || (made.kind === 'call' && /^(?:Keyword|Map)$/.test(made.module ?? ''));
@@ -69,14 +73,12 @@ export const merged = (all: readonly Makeup[]): Makeup => ({
 });
 
 const resultsIn = (file: FileFacts): readonly (Makeup & { readonly name: string })[] =>
-  file.modules.flatMap((module) =>
-    module.functions
-      .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
-      .map((def) => {
-        const bodies = def.clauses.map(({ clause }) => clause.body);
-        return { ...makeupOf(file, bodies), name: `${module.name}.${def.name}` };
-      }),
-  );
+  functionsIn(file)
+    .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
+    .map((def) => {
+      const bodies = def.clauses.map(({ clause }) => clause.body);
+      return { ...makeupOf(file, bodies), name: fullNameOf(def) };
+    });
 
 /** With what the public functions of the project that it calls return. */
 export function acrossFiles(code: Code, makeup: Makeup): Makeup {
@@ -85,7 +87,7 @@ export function acrossFiles(code: Code, makeup: Makeup): Makeup {
   let names = makeup.calls;
   for (let hops = 0; hops < depth; hops++) {
     const fresh = names.filter((name) => !seen.has(name) && seen.add(name));
-    const results = fresh.flatMap((name) => code.gatherAt(splitName(name).module, resultsIn).filter((result) => result.name === name));
+    const results = fresh.flatMap((name) => gatherNamed(code, name, resultsIn));
     all.push(...results);
     names = results.flatMap(({ calls }) => calls);
   }

@@ -3,11 +3,11 @@
  * `2 * votes >= n`, `votes / n >= 0.5` and a variable `quorum = trunc(n / 2)` that is compared later all need no more than half.
  */
 
-import { ancestorsOf, collect, type FileFacts, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { ancestorsOf, collect, type FileFacts, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { fieldWrites } from '../summaries/field-writes';
-import { bindingAt, bindingOf, usesOf } from '../values/bindings';
-import { calledFunction, callSitesOf, definitionOf, everyCallSeen, resultsOf, sameValue } from '../values/data-flow';
+import { isOnlyUse, parameterBehind, usesOfPattern } from '../values/bindings';
+import { calledFunction, callSitesOf, definitionOf, onlyCallOf, resultsOf, resultsOfFunction, sameValue } from '../values/data-flow';
 import { numberOf } from '../values/evaluation/evaluate';
 import { operationOf } from '../values/evaluation/functions';
 import { isAboutVotes } from './counted-nodes';
@@ -303,10 +303,9 @@ function nextDefinition(file: FileFacts, e: Expr): Expr | undefined {
     const written = fieldWrites(file, e, e.name);
     return written.length === 1 ? written[0] : undefined;
   }
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  if (source?.from !== 'parameter' || source.path.length > 0 || !everyCallSeen(file, source.clause.def)) return undefined;
-  const calls = callSitesOf(file, source.clause.def);
-  return calls.length === 1 && calls[0]?.args.length === source.clause.def.arity ? calls[0].args[source.index] : undefined;
+  const source = parameterBehind(file, e);
+  const call = source && onlyCallOf(file, source.clause.def);
+  return call && call.args.length === source.clause.def.arity ? call.args[source.index] : undefined;
 }
 
 /** Whether a name is that of the number that a decision needs: `quorum`, `majority`, `write_quorum_size`. */
@@ -346,10 +345,7 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
   for (const e of file.exprs) {
     if (e.kind === 'match' && e.pattern.kind === 'variable') {
       const { pattern } = e;
-      add(pattern.name, e.value, () => {
-        const binding = bindingAt(file, pattern);
-        return binding ? usesOf(file, binding) : [];
-      });
+      add(pattern.name, e.value, () => usesOfPattern(file, pattern));
     } else if (e.kind === 'attribute-write') add(e.name, e.value, () => readsOf(file, 'attribute', e.name));
     else if (e.kind === 'pair' && e.key.kind === 'atom') {
       const { value } = e.key;
@@ -361,9 +357,8 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
       }
     }
   }
-  for (const def of file.modules.flatMap((module) => module.functions)) {
-    if (!isAsked(def.name)) continue;
-    for (const { clause } of def.clauses) for (const result of resultsOf(clause.body)) add(def.name, result, () => callSitesOf(file, def));
+  for (const def of functionsIn(file)) {
+    if (isAsked(def.name)) for (const result of resultsOfFunction(def)) add(def.name, result, () => callSitesOf(file, def));
   }
   return found;
 }
@@ -406,20 +401,17 @@ export function shortName(file: FileFacts, e: Expr, otherwise: string): string {
 export function boundIsUsedOnce(file: FileFacts, { bound, through }: QuorumComparison): boolean {
   if (quorumComparisonsIn(file).filter((other) => other.bound === bound).length !== 1) return false;
   return through.every((name) => {
-    if (name.kind === 'variable') {
-      const binding = bindingOf(file, name);
-      return binding !== undefined && usesOf(file, binding).length === 1;
-    }
+    if (name.kind === 'variable') return isOnlyUse(file, name);
     if (name.kind === 'attribute') return readsOf(file, 'attribute', name.name).length === 1;
     const def = name.kind === 'call' ? calledFunction(file, name) : undefined;
-    return def !== undefined && everyCallSeen(file, def) && callSitesOf(file, def).length === 1;
+    return def !== undefined && onlyCallOf(file, def) !== undefined;
   });
 }
 
 /** The expression that stands for the total where it is the parameter of a function that was followed: what that call passes. */
 export function actualTotal(file: FileFacts, { total, through }: HalfBased): Expr {
-  const source = total.kind === 'variable' ? bindingOf(file, total)?.source : undefined;
-  if (source?.from !== 'parameter' || source.path.length > 0) return total;
+  const source = parameterBehind(file, total);
+  if (!source) return total;
   const { def } = source.clause;
   const call = through.find((name): name is Call => name.kind === 'call' && calledFunction(file, name) === def);
   return (call?.args.length === def.arity ? call.args[source.index] : undefined) ?? total;

@@ -1,14 +1,15 @@
 /** Counts and lists of nodes: of those that are visible now, or written down. */
 
-import { type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
-import { type Call, children, type Expr } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf, splitName } from '../../libraries/functions';
+import { type FileFacts, fullNameOf, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
+import { arrowValuesOf, type Call, calledName, children, type Expr } from '../../elixir/ir';
+import { doesAny, libraryFunctionOf } from '../../libraries/functions';
+import { gatherNamed } from '../summaries/descriptions';
 import { fieldWrites } from '../summaries/field-writes';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
 import {
+  argumentsPassedTo,
   branchEndsOf,
-  callSitesOf,
   definitionOf,
   definitionsOf,
   exprsRunBy,
@@ -77,10 +78,10 @@ function findShrinkingSource(file: FileFacts, total: Expr): Expr | undefined {
 /** The call of another file's function that makes a list of nodes, or their number, shrink in a partition. */
 export function shrinkingCallOf(code: Code, file: FileFacts, total: Expr): Call | undefined {
   const shrinks = (name: string, hops: number): boolean => {
-    const results = code.gatherAt(splitName(name).module, sizesIn).filter((each) => each.name === name);
+    const results = gatherNamed(code, name, sizesIn);
     return results.length > 0 && results.every((each) => each.shrinks || (hops > 0 && each.calls.some((next) => shrinks(next, hops - 1))));
   };
-  return sizingCallsOf(file, total).find((call) => shrinks(nameOf(call), 1));
+  return sizingCallsOf(file, total).find((call) => shrinks(calledName(call), 1));
 }
 
 /** Calls of functions outside of the file whose result decides the size of a value. */
@@ -95,17 +96,16 @@ const sizesIn = (file: FileFacts): readonly { readonly name: string; readonly sh
     .filter(({ def }) => def.kind === 'def' || def.kind === 'defdelegate')
     .flatMap(({ def, clause }) =>
       resultsOf(clause.body).map((result) => ({
-        name: `${def.module.name}.${def.name}`,
+        name: fullNameOf(def),
         shrinks: shrinkingSourceOf(file, result) !== undefined,
-        calls: sizingCallsOf(file, result).map(nameOf),
+        calls: sizingCallsOf(file, result).map(calledName),
       })),
     );
 
-const nameOf = (e: Expr): string => (e.kind === 'call' || e.kind === 'capture' ? `${e.module}.${e.name}` : '');
-const isSelection = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(nameOf(e));
-const isLivenessTest = (e: Expr): boolean => /^(?:Node\.(?:ping|connect|list)|:net_adm\.ping|:erlang\.nodes)$/.test(nameOf(e));
+const isSelection = (e: Expr): e is Call => /^Enum\.(?:filter|reject|count)$/.test(calledName(e));
+const isLivenessTest = (e: Expr): boolean => /^(?:Node\.(?:ping|connect|list)|:net_adm\.ping|:erlang\.nodes)$/.test(calledName(e));
 export const isRemoval = (e: Expr): boolean =>
-  /^(?:List|MapSet|Map)\.delete$|^Enum\.reject$/.test(nameOf(e)) || (e.kind === 'binary' && e.operator === '--');
+  /^(?:List|MapSet|Map)\.delete$|^Enum\.reject$/.test(calledName(e)) || (e.kind === 'binary' && e.operator === '--');
 
 export function handlesNodedown(file: FileFacts, e: Expr): boolean {
   return functionClauseOf(file, e)?.clause.patterns.some((pattern) => namesTag(pattern, 'nodedown')) ?? false;
@@ -120,17 +120,17 @@ function sizedBy(file: FileFacts, e: Expr): readonly Expr[] {
   };
   if (e.kind === 'list') return e.tail ? [e.tail] : [];
   if (e.kind === 'binary') return e.operator === '--' ? [e.left] : /^(?:\+\+?|-)$/.test(e.operator) ? variablePart([e.left, e.right]) : [];
-  if (e.kind === 'for') return e.steps.flatMap((step) => (step.kind === 'arrow' ? step.value : [])).slice(0, 1);
+  if (e.kind === 'for') return arrowValuesOf(e).slice(0, 1);
   if (e.kind === 'field') return fieldSources(file, e, e.name);
   if (e.kind === 'variable') {
     const source = bindingOf(file, e)?.source;
     if (source?.from !== 'parameter') return definitionsOf(file, e);
     const last = source.path.at(-1);
     if (last) return last.step === 'key' ? fieldSources(file, e, last.key) : [];
-    return callSitesOf(file, source.clause.def).flatMap(({ args }) => args[source.index] ?? []);
+    return argumentsPassedTo(file, source.clause.def, source.index);
   }
   if (e.kind !== 'call') return branchEndsOf(e) ?? definitionsOf(file, e);
-  const [name, [first, second]] = [nameOf(e), e.args];
+  const [name, [first, second]] = [calledName(e), e.args];
   if (name === 'Kernel.then' && second?.kind === 'fn') return second.clauses.flatMap(({ body }) => resultsOf(body));
   if (/^(?:Kernel\.(?:\+\+?|max)|Enum\.concat)$/.test(name)) return variablePart(e.args);
   if (name === 'List.insert_at' || name === 'MapSet.put' || name === 'Enum.map' || name === 'Enum.into') return first ? [first] : [];

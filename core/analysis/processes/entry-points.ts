@@ -1,9 +1,7 @@
 /** Which processes run a call: the callbacks that lead to it, through the whole project. */
 
-import type { FileFacts } from '../../elixir/facts';
-import { callsTo, type ModuleDef, moduleOf } from '../../elixir/facts';
-import type { Call, Capture, Expr } from '../../elixir/ir';
-import { isAtom } from '../../elixir/ir';
+import { type FileFacts, type ModuleDef, moduleOf, ownCallsTo } from '../../elixir/facts';
+import { type Call, type Capture, type Expr, isAtom } from '../../elixir/ir';
 import { apart } from '../../elixir/step-budget';
 import { knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
@@ -110,6 +108,6 @@ export const mayBeCallback = (file: FileFacts, e: Expr): boolean =>
 
 /** Where the process of the module begins to trap exits. */
 export const exitTrapOf = (file: FileFacts, module: ModuleDef): Call | undefined =>
-  callsTo(file, ['Process.flag/2', ':erlang.process_flag/2'], module).find(
-    (call) => moduleOf(file, call) === module && isAtom(call.args[0], 'trap_exit') && isAtom(call.args[1], 'true'),
+  ownCallsTo(file, ['Process.flag/2', ':erlang.process_flag/2'], module).find(
+    ({ args }) => isAtom(args[0], 'trap_exit') && isAtom(args[1], 'true'),
   );

@@ -1,7 +1,7 @@
 /** Messages that a process takes. */
 
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours, wordsFor } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
 import type { ModuleSummary } from '../summaries/summary';
@@ -18,7 +18,7 @@ const messagesTaken = onceFor((module: ModuleDef, file: FileFacts) => {
 
 function tagsOf(pattern: Expr): readonly string[] {
   if (pattern.kind === 'match') return [...tagsOf(pattern.pattern), ...tagsOf(pattern.value)];
-  const [first] = pattern.kind === 'tuple' ? pattern.items : [];
+  const [first] = tupleItems(pattern);
   return first?.kind === 'atom' && pattern.kind === 'tuple' ? [`${first.value}/${pattern.items.length}`] : [];
 }
 

@@ -2,6 +2,7 @@
 
 import type { Extract } from '../../elixir/extract';
 import type { FileFacts, FunctionClause, ModuleDef } from '../../elixir/facts';
+import { statementsOf } from '../../elixir/ir';
 import type { Brought } from '../../elixir/scope';
 
 export interface Macros {
@@ -111,7 +112,7 @@ function quotesOf(file: FileFacts, name: string, which: string | undefined): Rea
   const pending = new Set([...clausesOf('__using__', 1).filter(fits).slice(0, 1), ...clausesOf(which, 0)]);
   const quotes = new Set<number>();
   for (const { clause } of pending) {
-    const result = clause.body.kind === 'block' ? clause.body.body.at(-1) : clause.body;
+    const result = statementsOf(clause.body).at(-1);
     if (result?.kind !== 'quote') continue;
     quotes.add(result.range.start);
     for (const [, helper] of file.text.slice(result.range.start, result.range.end).matchAll(/unquote\((\w+)\(\)\)/g))

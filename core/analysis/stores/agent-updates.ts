@@ -1,9 +1,8 @@
 /** `Agent.get`, then an `Agent.update` that overwrites the state, or one key of it, with what was computed in between. */
 
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Call, type Clause, type Expr, isAtom, type Variable } from '../../elixir/ir';
-import { parameterOf } from '../summaries/summary';
-import { bindingOf } from '../values/bindings';
+import { type Call, type Clause, type Expr, isAtom, onlyClauseOf, type Variable } from '../../elixir/ir';
+import { bindingOf, parameterOf, pathOf } from '../values/bindings';
 import { callSitesOf, clausesCalledBy, dependenciesOf, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
 import { changesValue, isGuarded, type LostUpdate, sameOrAbsent } from './lost-updates';
@@ -57,12 +56,9 @@ function directUpdates(file: FileFacts, writes: readonly Call[]): readonly LostU
   });
 }
 
-export const onlyClauseOf = (fun: Expr | undefined): Clause | undefined =>
-  fun?.kind === 'fn' && fun.clauses.length === 1 && !fun.clauses[0]?.guard ? fun.clauses[0] : undefined;
-
 /** Whether the variable is the argument of the anonymous function with this clause, or a part of it. */
 export function isArgumentOf(file: FileFacts, e: Expr, clause: Clause): e is Variable {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  const source = bindingOf(file, e)?.source;
   return source?.from === 'argument' && source.fn.clauses[0] === clause;
 }
 
@@ -100,8 +96,7 @@ function selects(file: FileFacts, e: Expr, key: Expr): boolean {
   if (e.kind === 'list') return sameOrAbsent(file, e.items[0], key);
   if (e.kind === 'access') return sameValue(file, e.key, key);
   if (e.kind === 'call') return /^(?:get|fetch!?|get_in)$/.test(e.name) && e.args[1] !== undefined && isKeyIn(file, e.args[1], key);
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  return source !== undefined && 'path' in source && source.path.some((step) => step.step === 'key' && step.key === name);
+  return pathOf(file, e).some((step) => step.step === 'key' && step.key === name);
 }
 
 const isKeyIn = (file: FileFacts, path: Expr, key: Expr): boolean =>

@@ -19,6 +19,7 @@ import {
   schemasNamed,
   schemasOf,
   stepAt,
+  stepsIn,
 } from '../calls/call-graph';
 import { lifetimeOf } from '../processes/entry-points';
 import { lastPart } from '../sources/project-sources';
@@ -313,7 +314,7 @@ export const messagesToItself = (code: Code, module: string): ReadonlyMap<string
 
 function sentToItself(code: Code, module: string): ReadonlyMap<string, ReadonlySet<Doing>> {
   const sent = new Map<string, Set<Doing>>();
-  for (const step of code.functionsOf(module).flatMap(({ steps }) => steps)) {
+  for (const step of stepsIn(code, module)) {
     const what = libraryOf(code, step)?.does;
     if (what !== 'sends' && what !== 'repeats') continue;
     for (const { constant } of step.args) if (constant !== undefined) sent.set(constant, (sent.get(constant) ?? new Set()).add(what));

@@ -17,7 +17,7 @@ import {
   sameValue,
 } from '../values/data-flow';
 import { namesProcess } from '../values/name-words';
-import { originsOf } from '../values/origins';
+import { mayComeFrom } from '../values/origins';
 
 export interface StoreAccess {
   readonly call: Call;
@@ -95,5 +95,5 @@ function isComputedFrom(file: FileFacts, value: Expr, read: Call): boolean {
 /** Whether each process writes under a key of its own: the key is, or holds, a pid of the caller. */
 export function isOwnKey(file: FileFacts, key: Expr | undefined): boolean {
   if (!key) return false;
-  return originsOf(file, key).some((o) => o.kind === 'self') || (key.kind === 'variable' && namesProcess(key.name));
+  return mayComeFrom(file, key, 'self') || (key.kind === 'variable' && namesProcess(key.name));
 }

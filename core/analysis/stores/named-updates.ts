@@ -1,14 +1,14 @@
 /** Lost updates through stores that no library describes: a write whose value is computed from a read of the same module and arguments. */
 
 import { collect, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isVariable, onlyClauseOf, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
 import { wordsIn } from '../values/name-words';
-import { originsOf } from '../values/origins';
-import { isArgumentOf, onlyClauseOf } from './agent-updates';
+import { mayComeFrom } from '../values/origins';
+import { isArgumentOf } from './agent-updates';
 import { backingOf } from './backing';
 import { changesValue, isGuarded, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
 import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './operations';
@@ -49,7 +49,7 @@ function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] 
       if (!row && args.some((other) => other !== given && dependsOn(file, other, reading.call))) return [];
       if (!changesValue(file, value, reading.call) || !isSameThing(reading, writing, isSumOf(file, value, reading.call))) return [];
       // In `Counter.set(pid, n)` the process is the store, not a key of its own.
-      const isServer = place.length === 1 && place[0]?.kind === 'variable' && place[0].name === 'pid';
+      const isServer = place.length === 1 && isVariable(place[0], 'pid');
       const store = writing.target ?? (place.length > 1 || isServer ? place[0] : undefined);
       const key = isServer ? undefined : (place.at(-1) ?? keyOfRecord(reading));
       return { read: { call: reading.call, store, key }, write: { call: writing.call, store, key, value }, reading, writing, place };
@@ -108,7 +108,7 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   const [first] = place;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
-  const isHandedIn = write.store !== undefined && originsOf(file, write.store).some((o) => o.kind === 'parameter' || o.kind === 'field');
+  const isHandedIn = write.store !== undefined && mayComeFrom(file, write.store, 'parameter', 'field');
   if (backing.has('server') || backing.has('cast')) return !isPassedAround(first, module);
   // A table that is handed in mostly belongs to the process that hands it in.
   if (backing.has('table')) return !isHandedIn && !isPassedAround(first, module);
@@ -128,7 +128,7 @@ function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
   if (parent?.kind === 'pair') return container.kind === 'field';
   if (parent?.kind !== 'match' && parent?.kind !== 'arrow') return false;
   const name = container.kind === 'variable' || container.kind === 'field' ? container.name : undefined;
-  return [...descendants(parent.pattern)].some((e) => e.kind === 'variable' && e.name === name);
+  return [...descendants(parent.pattern)].some((e) => isVariable(e, name));
 }
 
 /** `conn`, `socket`, or the `vector` of `Vector`. */

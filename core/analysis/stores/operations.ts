@@ -4,7 +4,8 @@ import { type FileFacts, textOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf, libraryModuleOf, servers } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
-import { parameterOf, plain } from '../summaries/summary';
+import { plain } from '../summaries/summary';
+import { parameterOf } from '../values/bindings';
 import { clausesCalledBy, definitionOf } from '../values/data-flow';
 
 export interface Operation {
@@ -22,7 +23,7 @@ export interface Operation {
   readonly isWrapped?: true;
 }
 
-export const readVerbs = 'get|fetch|read|load|lookup|find|retrieve|current|value|peek|query';
+const readVerbs = 'get|fetch|read|load|lookup|find|retrieve|current|value|peek|query';
 export const writeVerbs = 'put|set|write|store|save|insert|upsert|persist|update|replace';
 
 const reading = new RegExp(`^(?:${readVerbs})(?:_(\\w+))?$`);

@@ -1,7 +1,7 @@
 /** Cachex caches that route each key to one owner node, so that a change on any node applies to all. */
 
 import { collect, type FileFacts, textOf } from '../../elixir/facts';
-import { type Expr, isAtom } from '../../elixir/ir';
+import { type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { cacheStart } from '../../libraries/cachex';
 import type { Code } from '../summaries/project-code';
 import { evaluate } from '../values/evaluation/evaluate';
@@ -31,6 +31,6 @@ function routedCachesIn(file: FileFacts): readonly { readonly name: string | und
 
 function startArguments(e: Expr): readonly Expr[] {
   if (e.kind === 'call') return e.module === cacheStart.module && cacheStart.functions.includes(e.name) ? e.args : [];
-  const [module, ...rest] = e.kind === 'tuple' ? e.items : [];
-  return module?.kind === 'alias' && module.name === cacheStart.module ? rest.slice(isAtom(rest[0], 'start_link') ? 1 : 0) : [];
+  const [module, ...rest] = tupleItems(e);
+  return isAlias(module, cacheStart.module) ? rest.slice(isAtom(rest[0], 'start_link') ? 1 : 0) : [];
 }

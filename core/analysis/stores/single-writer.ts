@@ -1,8 +1,8 @@
 /** Whether only one process at a time gets to a write. */
 
-import { collect, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { knownBehaviours } from '../../libraries/functions';
-import { type Answer, type Spot, stepAt } from '../calls/call-graph';
+import { type Answer, type Spot, spotsOf, stepAt } from '../calls/call-graph';
 import { type Entry, entriesOf, entriesOfFunction, isInTask } from '../processes/entry-points';
 import type { Code } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
@@ -24,7 +24,7 @@ export function isRunByOneServer(code: Code, call: Spot): Answer {
   const module = entries[0]?.by.module ?? '';
   const isOwn = ({ kind, by }: Entry) => kind === 'callback' && by.module === module && knownBehaviours.get(by.behaviour ?? '')?.isProcess;
   if (!entries.every(isOwn)) return { holds: false };
-  const spots = code.functionsOf(module).flatMap((by) => by.steps.map((_, at) => ({ by, at })));
+  const spots = code.functionsOf(module).flatMap(spotsOf);
   const nameAt = (spot: Spot) => (/\.start(?:_link)?$/.test(stepAt(spot).calls) ? stepAt(spot).args.at(-1)?.options : undefined);
   const isAddressed = (spot: Spot) => /^GenServer\.(?:call|cast)$/.test(stepAt(spot).calls) && stepAt(spot).args[0]?.constant === module;
   const single = spots.find((spot) => nameAt(spot)?.name === module) ?? spots.find(isAddressed);
@@ -70,6 +70,6 @@ const dynamicCalls = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const def = e.kind === 'call' && e.receiver && e.module === undefined ? functionClauseOf(file, e)?.def : undefined;
     return def && e.kind === 'call'
-      ? [{ name: e.name, arity: e.args.length, within: `${def.module.name}.${def.name}`, isElsewhere: isInTask(file, e) }]
+      ? [{ name: e.name, arity: e.args.length, within: fullNameOf(def), isElsewhere: isInTask(file, e) }]
       : [];
   });

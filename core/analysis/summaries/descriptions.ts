@@ -1,7 +1,8 @@
 /** What a rule needs of one module or function and no summary says. Each file describes its own, as plain data. */
 
-import { type FileFacts, type FunctionDef, findModule, type ModuleDef } from '../../elixir/facts';
+import { type FileFacts, type FunctionDef, findModule, functionsIn, type ModuleDef } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
+import { splitName } from '../../libraries/functions';
 import { sourceOf } from '../sources/project-sources';
 import type { Code, Find } from './project-code';
 
@@ -23,9 +24,13 @@ export function perModule<Data>(file: FileFacts, describe: (module: ModuleDef) =
 }
 
 export function perFunction<Data>(file: FileFacts, describe: (def: FunctionDef) => Data): readonly Description<Data>[] {
-  return file.modules
-    .flatMap(({ functions }) => functions)
-    .map((def) => ({ module: def.module.name, name: def.name, arity: def.arity, minArity: def.minArity, data: describe(def) }));
+  return functionsIn(file).map((def) => ({
+    module: def.module.name,
+    name: def.name,
+    arity: def.arity,
+    minArity: def.minArity,
+    data: describe(def),
+  }));
 }
 
 /** What `find` says of a module or function. A module of the asking file wins over another of that name. */
@@ -39,4 +44,9 @@ export function described<Data>(
   if (module === undefined) return undefined;
   const all = findModule(from, module) ? sourceOf(from).derived(find) : code?.gatherAt(module, find);
   return all?.find((each) => each.name === name && each.module === module && each.minArity <= arity && arity <= each.arity)?.data;
+}
+
+/** What `find` says under the name `Module.function`, in the files that may define the module. */
+export function gatherNamed<Item extends { readonly name: string }>(code: Code, name: string, find: Find<Item>): readonly Item[] {
+  return code.gatherAt(splitName(name).module, find).filter((each) => each.name === name);
 }

@@ -1,8 +1,7 @@
 /** Where the fields of structs, of maps and of a process's state are set. */
 
-import { collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { children } from '../../elixir/ir';
+import { addToGroup, collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
+import { children, type Expr, pairsOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Code } from './project-code';
@@ -38,31 +37,25 @@ const imported = namesOf(functionsThat('sets field'));
 
 function collectWrites(file: FileFacts, module: ModuleDef): Map<string, Expr[]> {
   const found = new Map<string, Expr[]>();
-  const add = (name: string, value: Expr): void => {
-    const list = found.get(name);
-    if (list) list.push(value);
-    else found.set(name, [value]);
+  const add = (name: string, value: Expr): void => addToGroup(found, name, value);
+  const addPairs = (e: Expr | undefined): void => {
+    for (const { key, value } of pairsOf(e)) if (key.kind === 'atom') add(key.value, value);
   };
   const patterns = patternIds(file);
   for (const e of exprsIn(file, module)) {
     if ((e.kind !== 'map' && e.kind !== 'call') || patterns.has(e.id)) continue;
-    if (e.kind === 'map') for (const pair of e.pairs) if (pair.key.kind === 'atom') add(pair.key.value, pair.value);
+    if (e.kind === 'map') addPairs(e);
     if (e.kind !== 'call') continue;
     const [, key, value] = e.args;
     const callName = `${e.module}.${e.name}`;
     const assigns = e.local && imported.includes(e.name);
     if ((putting.has(callName) || assigns) && key?.kind === 'atom' && value) add(key.value, value);
-    else if (assigns && key?.kind === 'list')
-      for (const pair of key.items) if (pair.kind === 'pair' && pair.key.kind === 'atom') add(pair.key.value, pair.value);
+    else if (assigns && key?.kind === 'list') addPairs(key);
     if (callName === 'Kernel.put_in' && e.args.length === 2) {
       const target = e.args[0];
       if (target?.kind === 'field' && key) add(target.name, key);
     }
-    if (callName === 'Kernel.struct' || callName === 'Kernel.struct!') {
-      for (const pair of e.args[1]?.kind === 'list' ? e.args[1].items : []) {
-        if (pair.kind === 'pair' && pair.key.kind === 'atom') add(pair.key.value, pair.value);
-      }
-    }
+    if ((callName === 'Kernel.struct' || callName === 'Kernel.struct!') && key?.kind === 'list') addPairs(key);
   }
   return found;
 }

@@ -6,7 +6,7 @@ import { apart, OutOfSteps } from '../../elixir/step-budget';
 import { knownBehaviours, libraryModuleOf, splitName } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Range } from '../../text/positions';
-import { bindingOf, boundTo } from '../values/bindings';
+import { bindingOf, boundTo, parameterOf } from '../values/bindings';
 import { definitionOf, inputsOf, resultsOf } from '../values/data-flow';
 import { constantOf, evaluate, numberOf } from '../values/evaluation/evaluate';
 import type { Value } from '../values/evaluation/value';
@@ -318,12 +318,6 @@ function termOf(file: FileFacts, e: Expr): Term {
   return template === undefined ? { from: sourcesOf(file, e) } : { template, from: sourcesOf(file, e) };
 }
 
-/** The index of the parameter that a variable is. */
-export function parameterOf(file: FileFacts, e: Expr): number | undefined {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  return source?.from === 'parameter' && source.path.length === 0 ? source.index : undefined;
-}
-
 const isOwnId = (e: Expr): boolean => e.kind === 'field' && e.name === 'id';
 
 /** `room:{0}` of `"room:#{id}"`, also where a function of the file puts it together. */
@@ -380,7 +374,7 @@ function sourcesOf(file: FileFacts, e: Expr): readonly (number | string)[] {
   for (const each of parts) {
     if (each.kind === 'call' && each.module !== undefined && (!plain.has(each.module) || each.name === 'utc_now' || each.name === 'random'))
       found.add(`${each.module}.${each.name}`);
-    const source = each.kind === 'variable' ? bindingOf(file, each)?.source : undefined;
+    const source = bindingOf(file, each)?.source;
     if (source?.from === 'parameter') found.add(source.index);
     if (parts.size < maxParts) for (const input of inputsOf(file, each)) parts.add(input);
   }

@@ -1,8 +1,9 @@
 /** Which binding a use of a variable refers to. Elixir's bindings do not leave their branch, so each use has at most one. */
 
-import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
-import { type Call, type Clause, children, type Expr, type Fn, type Variable } from '../../elixir/ir';
+import { addToGroup, type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
+import { type Call, type Clause, children, descendants, type Expr, type Fn, isAtom, type Variable } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
+import { contains, type Range } from '../../text/positions';
 
 /** How to reach a part of a value: the second element of a tuple, the value of a key, … */
 export type Step =
@@ -39,20 +40,47 @@ export interface Binding {
 
 const bindingsBelow = onceFor((top: Expr, file: FileFacts) => new Bindings(top, file.owners.get(top.id)));
 
-/** The binding that this use refers to; undefined for a name that is not bound (a call without parentheses, broken code). */
-export function bindingOf(file: FileFacts, variable: Variable): Binding | undefined {
-  return bindingsAround(file, variable).used.get(variable.id);
+/** The binding that this use refers to; undefined for anything but a variable, and for a name that is not bound (a call without parentheses, broken code). */
+export function bindingOf(file: FileFacts, e: Expr | undefined): Binding | undefined {
+  return e?.kind === 'variable' ? bindingsAround(file, e).used.get(e.id) : undefined;
 }
 
 /** The expression whose whole value the variable has. */
-export function boundTo(file: FileFacts, variable: Variable): Expr | undefined {
+export function boundTo(file: FileFacts, variable: Expr | undefined): Expr | undefined {
   const source = bindingOf(file, variable)?.source;
   return source?.from === 'value' && source.path.length === 0 ? source.expr : undefined;
 }
 
+/** The collection of which the variable is an element, or a part of one. */
+export function collectionOf(file: FileFacts, variable: Expr | undefined): Expr | undefined {
+  const source = bindingOf(file, variable)?.source;
+  return source?.from === 'element' ? source.expr : undefined;
+}
+
+/** The call of whose result the variable is the whole or a part. */
+export function callBehind(file: FileFacts, variable: Expr | undefined): Call | undefined {
+  const source = bindingOf(file, variable)?.source;
+  return source?.from === 'value' && source.expr.kind === 'call' ? source.expr : undefined;
+}
+
+/** The parameter whose whole value the variable has. */
+export function parameterBehind(file: FileFacts, variable: Expr | undefined): Extract<Source, { from: 'parameter' }> | undefined {
+  const source = bindingOf(file, variable)?.source;
+  return source?.from === 'parameter' && source.path.length === 0 ? source : undefined;
+}
+
+/** The index of the parameter that a variable is. */
+export const parameterOf = (file: FileFacts, e: Expr): number | undefined => parameterBehind(file, e)?.index;
+
+/** The way to the variable in the pattern that binds it. */
+export function pathOf(file: FileFacts, variable: Expr): Path {
+  const source = bindingOf(file, variable)?.source;
+  return source && 'path' in source ? source.path : [];
+}
+
 /** The binding that this variable makes in its pattern. */
-export function bindingAt(file: FileFacts, variable: Variable): Binding | undefined {
-  return bindingsAround(file, variable).made.get(variable.id);
+export function bindingAt(file: FileFacts, e: Expr | undefined): Binding | undefined {
+  return e?.kind === 'variable' ? bindingsAround(file, e).made.get(e.id) : undefined;
 }
 
 /** Every use of a binding. */
@@ -60,6 +88,31 @@ export function usesOf(file: FileFacts, binding: Binding): readonly Variable[] {
   const uses = bindingsAround(file, binding.at).uses.get(binding) ?? [];
   step(uses.length);
   return uses;
+}
+
+/** Every use of the variable that a pattern is; none for any other pattern. */
+export function usesOfPattern(file: FileFacts, pattern: Expr | undefined): readonly Variable[] {
+  const binding = bindingAt(file, pattern);
+  return binding ? usesOf(file, binding) : [];
+}
+
+/** Whether `e` is the only use of a variable. */
+export function isOnlyUse(file: FileFacts, e: Expr | undefined): boolean {
+  const binding = bindingOf(file, e);
+  return binding !== undefined && usesOf(file, binding).length === 1;
+}
+
+/** The binding of each variable that `e` uses, in the order of the uses. */
+export const bindingsUsedIn = (file: FileFacts, e: Expr): readonly Binding[] =>
+  [...descendants(e)].flatMap((part) => bindingOf(file, part) ?? []);
+
+export const usesVariableBoundIn = (file: FileFacts, e: Expr, range: Range): boolean =>
+  bindingsUsedIn(file, e).some(({ at }) => contains(range, at.range));
+
+/** What the statements bind for code that stands in none of the ranges. */
+export function bindingsUsedOutside(file: FileFacts, statements: readonly Expr[], ...ranges: readonly Range[]): readonly Binding[] {
+  const made = statements.flatMap((statement) => [...descendants(statement)]).flatMap((e) => bindingAt(file, e) ?? []);
+  return made.filter((binding) => usesOf(file, binding).some((use) => !ranges.some((range) => contains(range, use.range))));
 }
 
 function bindingsAround(file: FileFacts, e: Expr): Bindings {
@@ -118,9 +171,7 @@ class Bindings {
         const binding = lookup(env, e.name);
         if (!binding) return;
         this.used.set(e.id, binding);
-        const others = this.uses.get(binding);
-        if (others) others.push(e);
-        else this.uses.set(binding, [e]);
+        addToGroup(this.uses, binding, e);
         return;
       }
       case 'pair':
@@ -171,7 +222,7 @@ class Bindings {
         const own = nested(env);
         for (const step of e.steps) this.arrowOr(step, own, 'element');
         for (const option of e.options) this.walk(option.value, own);
-        const initial = e.options.find((o) => o.key.kind === 'atom' && o.key.value === 'reduce')?.value;
+        const initial = e.options.find((o) => isAtom(o.key, 'reduce'))?.value;
         for (const clause of e.clauses) {
           this.bindClause(clause, nested(own), (_, path) => (initial ? { from: 'accumulator', initial, path } : { from: 'failure' }));
         }

@@ -1,7 +1,20 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
-import { ancestorsOf, callsTo, collect, type FileFacts, type FunctionDef, findFunction, findModule, onceFor } from '../../elixir/facts';
-import { type Call, type Clause, children, type Expr, keywordValue } from '../../elixir/ir';
+import {
+  ancestorsOf,
+  callsTo,
+  collect,
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  findFunction,
+  findModule,
+  fullNameOf,
+  functionClauseOf,
+  onceFor,
+  stepsUpFrom,
+} from '../../elixir/facts';
+import { arrowValuesOf, type Call, type Capture, type Clause, children, type Expr, keywordValue } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { type Binding, bindingOf, type Path, type Step } from './bindings';
 import { writtenTo } from './evaluation/attributes';
@@ -61,6 +74,10 @@ export function branchEndsOf(e: Expr): readonly Expr[] | undefined {
   return results[0] === e ? undefined : results;
 }
 
+/** What its clauses return. */
+export const resultsOfFunction = (def: FunctionDef | undefined): readonly Expr[] =>
+  def?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+
 /** The function of the same module that a call runs. */
 export function calledFunction(file: FileFacts, call: Call): FunctionDef | undefined {
   const module = findModule(file, call.module);
@@ -74,6 +91,16 @@ const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: F
   callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
 );
 
+/** The clause around each of those calls. */
+export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
+  callSitesOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
+
+/** What those calls pass for a parameter. */
+export const argumentsPassedTo = (file: FileFacts, def: FunctionDef, index: number): readonly Expr[] =>
+  callSitesOf(file, def).flatMap(({ args }) => args[index] ?? []);
+
+export const capturesOf = (file: FileFacts, def: FunctionDef): readonly Capture[] => file.captures.get(fullNameOf(def)) ?? [];
+
 /** Without the clauses that ask for another atom than the call gives. */
 export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
   const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
@@ -85,7 +112,13 @@ export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
 
 /** Whether every call of the function is seen: it is private, and no one holds a reference to it. */
 export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
-  return def.kind === 'defp' && !file.captures.has(`${def.module.name}.${def.name}`);
+  return def.kind === 'defp' && !file.captures.has(fullNameOf(def));
+}
+
+/** The call of a function that has no other. */
+export function onlyCallOf(file: FileFacts, def: FunctionDef): Call | undefined {
+  const [call, other] = everyCallSeen(file, def) ? callSitesOf(file, def) : [];
+  return other ? undefined : call;
 }
 
 /**
@@ -110,7 +143,7 @@ function defining(file: FileFacts, e: Expr): Expr | undefined {
 /** One step from a name: the value of a variable or an attribute, the bodies of a function of the file. None for anything else. */
 export function definitionsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'call') return clausesCalledBy(file, e).map(({ body }) => body);
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  const source = bindingOf(file, e)?.source;
   const value = e.kind === 'attribute' ? writtenTo(file, e) : source?.from === 'value' && partOf(source.expr, source.path);
   return value ? [value] : [];
 }
@@ -243,11 +276,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
     case 'fn':
       return collect(e.clauses, (c) => resultsOf(c.body));
     case 'for':
-      return [
-        ...resultsOf(e.body),
-        ...e.clauses.flatMap((c) => resultsOf(c.body)),
-        ...e.steps.flatMap((s) => (s.kind === 'arrow' ? [s.value] : [])),
-      ];
+      return [...resultsOf(e.body), ...e.clauses.flatMap((c) => resultsOf(c.body)), ...arrowValuesOf(e)];
     default:
       return branchEndsOf(e) ?? children(e);
   }
@@ -302,9 +331,5 @@ function isBranch(parent: Expr, child: Expr): boolean {
 
 /** The clause of a branch around `e`, innermost first, with what is branched on. */
 export function* branchesAround(file: FileFacts, e: Expr): Generator<{ readonly branch: Expr; readonly within: Expr | Clause }> {
-  let below = e;
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (isBranch(ancestor, below)) yield { branch: ancestor, within: below };
-    below = ancestor;
-  }
+  for (const [branch, within] of stepsUpFrom(file, e)) if (isBranch(branch, within)) yield { branch, within };
 }

@@ -75,3 +75,6 @@ export const settings: ReadonlySet<string> = new Set([
 
 export const namesThisNode = (e: Expr): boolean =>
   e.kind === 'call' && e.args.length === 0 && /^(?:Kernel\.node|Node\.self|:erlang\.node)$/.test(`${e.module}.${e.name}`);
+
+/** Functions that send a message after a delay. */
+export const timers = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];

@@ -1,7 +1,7 @@
 /** Whom a lock of `:global`, or an activity of Mnesia, keeps out. */
 
 import { type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { definitionOf } from './data-flow';
 import { type Origin, originsOf } from './origins';
@@ -18,7 +18,7 @@ const requesterName = /pid|owner|from|ref|requester|node|caller|holder/i;
 /** Whether the lock id of `:global.trans` or `:global.set_lock` names a requester that differs from caller to caller, or may do so. */
 export function hasRealRequester(file: FileFacts, call: Call): boolean {
   const id = call.args[0] && definitionOf(file, call.args[0]);
-  const requester = id?.kind === 'tuple' && id.items.length === 2 ? id.items[1] : undefined;
+  const requester = tupleItems(id, 2)[1];
   return requester === undefined || differs(file, requester);
 }
 

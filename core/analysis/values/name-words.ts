@@ -33,6 +33,9 @@ export function wordsIn(name: string): readonly string[] {
   return name.split(/[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/).flatMap((word) => (word === '' ? [] : word.toLowerCase()));
 }
 
+/** `read_repo` of `ReadRepo`. */
+export const snakeCaseOf = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();
+
 /** `with_lock`, `lock_account`: a function that takes a lock in a way of its own. */
 export const namesLock = (name: string): boolean => wordsIn(name).some((word) => /^(?:lock(?:s|ed)?|mutex)$/.test(word));
 

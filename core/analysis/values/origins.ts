@@ -7,7 +7,7 @@ import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts
 import type { Call, Expr } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
-import { bindingOf, type Path, type Source } from './bindings';
+import { bindingOf, type Path, parameterBehind, type Source } from './bindings';
 import { branchEndsOf, calledFunction, callSitesOf, definitionsOf, everyCallSeen, partOf, resultsOf } from './data-flow';
 import { type Clock, clockOf, counting, filtering, namesThisNode, settings, transparent } from './known-functions';
 
@@ -56,6 +56,12 @@ export function originsOf(file: FileFacts, e: Expr): readonly Origin[] {
 export function allOrigins(origins: readonly Origin[], condition: (origin: Origin) => boolean): boolean {
   return origins.length > 0 && origins.every(condition);
 }
+
+export const comesOnlyFrom = (file: FileFacts, e: Expr, ...kinds: readonly Origin['kind'][]): boolean =>
+  allOrigins(originsOf(file, e), ({ kind }) => kinds.includes(kind));
+
+export const mayComeFrom = (file: FileFacts, e: Expr, ...kinds: readonly Origin['kind'][]): boolean =>
+  originsOf(file, e).some(({ kind }) => kinds.includes(kind));
 
 function originsWithin(file: FileFacts, e: Expr, hops: number): readonly Origin[] {
   return remembered(file, e.id * (hopLimit + 1) + hops, () => compute(file, e, hops));
@@ -181,9 +187,8 @@ function parameterOrigins(file: FileFacts, clause: FunctionClause, index: number
 
 /** A recursive call that hands its own parameter on adds nothing. */
 function passesOn(file: FileFacts, clause: FunctionClause, arg: Expr, index: number): boolean {
-  if (arg.kind !== 'variable') return false;
-  const source = bindingOf(file, arg)?.source;
-  return source?.from === 'parameter' && source.clause.def === clause.def && source.index === index && source.path.length === 0;
+  const source = parameterBehind(file, arg);
+  return source?.clause.def === clause.def && source.index === index;
 }
 
 /** Origins of the part `path` of `e`. */

@@ -7,7 +7,7 @@ import { definitionOf } from './data-flow';
 /** Whose state the value is, and which field of it: `Shop.Codes`, `Shop.Codes pending`. */
 export function stateNamed(file: FileFacts, e: Expr | undefined): string | undefined {
   const whole = e?.kind === 'field' ? e.subject : e;
-  const source = whole?.kind === 'variable' ? bindingOf(file, whole)?.source : undefined;
+  const source = bindingOf(file, whole)?.source;
   if (source?.from !== 'parameter' && source?.from !== 'argument') return undefined;
   const fields = [...source.path.map((part) => (part.step === 'key' ? part.key : '_')), ...(e?.kind === 'field' ? [e.name] : [])];
   if (source.from === 'parameter') {

@@ -1,14 +1,14 @@
-/** What runs for each answer of a call. */
+/** What becomes of the result of a call: its statement, its uses, and what runs for each shape of it. */
 
-import { ancestorsOf, type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../elixir/ir';
-import { bindingAt, usesOf } from './bindings';
+import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
+import { bindingAt, usesOf, usesOfPattern } from './bindings';
 import { resultsOf } from './data-flow';
 
 /** The call, and every use of the variable that it is bound to. */
 export function answersOf(file: FileFacts, call: Expr): readonly Expr[] {
   const parent = parentOf(file, call);
-  const binding = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? bindingAt(file, parent.pattern) : undefined;
+  const binding = parent?.kind === 'match' ? bindingAt(file, parent.pattern) : undefined;
   // The match itself is a condition in `if pid = whereis(name)`.
   return binding ? [call, parent as Expr, ...usesOf(file, binding)] : [call];
 }
@@ -45,7 +45,7 @@ export function isStatement(file: FileFacts, e: Expr): boolean {
 
 /** A statement, or the result of the function that `each` runs. */
 export function isUnread(file: FileFacts, call: Call): boolean {
-  const fn = [...ancestorsOf(file, call)].find((e) => e.kind === 'fn');
+  const fn = enclosing(file, call, 'fn');
   const each = fn?.clauses.some(({ body }) => resultsOf(body).includes(call)) ? parentOf(file, fn) : undefined;
   return isStatement(file, call) || (each?.kind === 'call' && each.name === 'each');
 }
@@ -59,4 +59,97 @@ export function isTruthTest(file: FileFacts, call: Call): boolean {
   if (parent?.kind !== 'match' || parent.pattern.kind !== 'variable') return false;
   const holder = parentOf(file, parent);
   return holder?.kind === 'if' && holder.condition === parent;
+}
+
+/** The statement that holds `e`: what stands directly in a block, or is the whole body of a clause or branch. */
+export function statementOf(file: FileFacts, e: Expr): Expr {
+  let below = e;
+  for (const above of ancestorsOf(file, e)) {
+    const isBody = 'body' in above && above.body === below;
+    if (above.kind === 'block' || isBody || (above.kind === 'if' && above.condition !== below)) return below;
+    below = above;
+  }
+  return below;
+}
+
+/** `e` or `pattern = e`, as the whole of a statement. */
+export const isWholeOf = (statement: Expr, e: Expr): boolean => statement === e || (statement.kind === 'match' && statement.value === e);
+
+/** The statements that follow a statement in its block. */
+export function statementsAfter(file: FileFacts, statement: Expr): readonly Expr[] {
+  const block = parentOf(file, statement);
+  return block?.kind === 'block' ? block.body.slice(block.body.indexOf(statement) + 1) : [];
+}
+
+/** Whether the block of a statement gives its function's return value. */
+export function endsFunction(file: FileFacts, statement: Expr): boolean {
+  const body = functionClauseOf(file, statement)?.clause.body;
+  const [result] = resultsOf(statementsAfter(file, statement).at(-1) ?? statement);
+  return body !== undefined && result !== undefined && resultsOf(body).includes(result);
+}
+
+export type Use =
+  /** Taken as it is: returned, bound and never looked at, dropped. */
+  | { readonly kind: 'unused' | 'returned' }
+  /** Matched against patterns: `case`, `with`, `=`. */
+  | { readonly kind: 'matched'; readonly patterns: readonly Expr[]; readonly clauses?: readonly Clause[]; readonly at: Expr }
+  /** Handed to an operator, a function, a loop. */
+  | { readonly kind: 'operand'; readonly by: Expr; readonly at: Expr };
+
+/** What is done with the value of `e`, followed through variables that hold it whole. */
+export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
+  const uses: Use[] = [];
+  const reached = new Set([e]);
+  // What is added while this goes on is reached, too: each place once, however many ways lead to it.
+  for (const next of reached) {
+    const use = useOf(file, next);
+    if (Array.isArray(use)) for (const place of use) reached.add(place);
+    else uses.push(use);
+  }
+  return uses;
+}
+
+export const isResultUsed = (file: FileFacts, e: Expr): boolean => usesOfValue(file, e).some(({ kind }) => kind !== 'unused');
+
+/** The patterns that the value is matched against. */
+export const patternsMatching = (file: FileFacts, e: Expr): readonly Expr[] =>
+  usesOfValue(file, e).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
+
+/** What is done with the value right there, or the places where it is next. */
+function useOf(file: FileFacts, e: Expr): Use | Expr[] {
+  const parent = parentOf(file, e);
+  if (!parent) return { kind: 'returned' };
+  switch (parent.kind) {
+    case 'match': {
+      if (parent.pattern.kind !== 'variable') return { kind: 'matched', patterns: [parent.pattern], at: parent };
+      const uses = usesOfPattern(file, parent.pattern);
+      return uses.length > 0 ? [...uses] : { kind: 'unused' };
+    }
+    case 'arrow':
+      return { kind: 'matched', patterns: [parent.pattern], at: parent };
+    case 'case':
+      return parent.subject === e
+        ? { kind: 'matched', patterns: parent.clauses.flatMap((c) => c.patterns), clauses: parent.clauses, at: parent }
+        : [parent];
+    case 'clause': {
+      const holder = parentOf(file, parent);
+      return !holder || holder.kind === 'fn' ? { kind: 'returned' } : [holder];
+    }
+    case 'block':
+      return parent.body.at(-1) === e ? [parent] : { kind: 'unused' };
+    case 'if':
+      return parent.condition === e ? { kind: 'operand', by: parent, at: e } : [parent];
+    case 'cond':
+    case 'with':
+    case 'try':
+      return [parent];
+    case 'tuple':
+    case 'list':
+    case 'pair':
+    case 'map':
+    case 'string':
+      return { kind: 'returned' };
+    default:
+      return { kind: 'operand', by: parent, at: e };
+  }
 }

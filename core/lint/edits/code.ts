@@ -101,3 +101,24 @@ export function suggest(title: string, ...edits: readonly (SuggestedEdit | undef
 /** A clause of `case` or `catch`, with a body of several lines below its head. */
 export const clauseOf = (head: string, body: string): string =>
   body.includes('\n') ? `${head} ->\n  ${indented(body, '  ')}` : `${head} -> ${body}`;
+
+/** `pattern = code`, with code that spans lines below the pattern. */
+export const assigned = (pattern: string, code: string): string =>
+  code.includes('\n') ? `${pattern} =\n  ${indented(code, '  ')}` : `${pattern} = ${code}`;
+
+/** The module as the call names it, with its dot. */
+export const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
+
+/** The same without the dot. */
+export const writtenModuleOf = (file: FileFacts, call: Call): string => prefixOf(file, call).slice(0, -1);
+
+/** Calls another function of the same module. */
+export const renameCall = ({ callee: { end }, name }: Call, to: string): TextEdit => replace({ start: end - name.length, end }, to);
+
+/** Removes a statement up to what follows it, so that the removals of neighbours do not overlap. */
+export const removeWithSpaceAfter = ({ text }: FileFacts, { start, end }: Range): TextEdit =>
+  replace({ start, end: end + text.slice(end).search(/[^\s;]|$/) }, '');
+
+/** An edit of the file at `path`, for a finding in `file`. */
+export const placedIn = (file: FileFacts, path: string, edit: SuggestedEdit): SuggestedEdit =>
+  path === file.path ? edit : { ...edit, path };

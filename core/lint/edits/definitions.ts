@@ -1,7 +1,16 @@
 /** Adds functions, clauses and directives to a module. */
 
-import { mayMatch, type Shape } from '../../analysis/values/pattern-matching';
-import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, type ModuleDef, textOf } from '../../elixir/facts';
+import { callSitesOf } from '../../analysis/values/data-flow';
+import { clauseMatching, type Shape } from '../../analysis/values/pattern-matching';
+import {
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  textOf,
+} from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { indentationAt, type TextEdit } from '../../text/positions';
 import { insertAt } from '../fix';
@@ -24,6 +33,12 @@ export function addFunction(file: FileFacts, near: Expr, code: string): TextEdit
 export function addFunctionClause(file: FileFacts, def: FunctionDef, code: string): TextEdit | undefined {
   const last = def.clauses.at(-1);
   return last && insertAfter(file, last.clause.range, last.oneLine && !code.includes('\n') ? code : `\n${code}`);
+}
+
+/** Whether the function can get a parameter at its end with no edit but that of this head: it has no other clause, caller in the file or `@spec`. */
+export function canGetParameter(file: FileFacts, { def, defaults }: FunctionClause): boolean {
+  const isPlain = !def.callback && def.clauses.length === 1 && defaults.size === 0;
+  return isPlain && callSitesOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
 }
 
 /** The edit that lets the module use `Logger` macros; none if it can already, or outside of a module. */
@@ -68,7 +83,7 @@ export function addCallbackClause(
   code: string,
 ): readonly TextEdit[] {
   const def = findFunction(module, name, name === 'handle_call' ? 3 : 2);
-  const taker = def?.clauses.find(({ clause }) => mayMatch(clause.patterns[0], message));
+  const taker = clauseMatching(def, message);
   const previous = def && (taker ? def.clauses[def.clauses.indexOf(taker) - 1] : def.clauses.at(-1));
   if (previous) return [insertAfter(file, previous.clause.range, previous.oneLine && !code.includes('\n') ? code : `\n${code}`)];
   if (taker) {

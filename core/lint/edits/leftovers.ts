@@ -1,11 +1,12 @@
 /** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
 
-import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { bindingOf, bindingsUsedIn, usesOf } from '../../analysis/values/bindings';
 import { calledFunction, callSitesOf, everyCallSeen } from '../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { insertAt, replace } from '../fix';
+import { removeWithSpaceAfter } from './code';
 
 /**
  * Edits that remove the assignments and private functions which only `replaced` used, and prefix such pattern variables with `_`. `kept` is the
@@ -18,12 +19,12 @@ export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kep
   const edits = new Map<Expr, TextEdit>();
   for (const root of gone) {
     for (const e of descendants(root)) {
-      const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
+      const binding = bindingOf(file, e);
       if (binding && !isIn(gone, binding.at) && usesOf(file, binding).every(isGone)) {
         const match = parentOf(file, binding.at);
         const isStatement = match?.kind === 'match' && match.pattern === binding.at && parentOf(file, match)?.kind === 'block';
         if (isStatement) gone.add(match);
-        edits.set(binding.at, isStatement ? replace(withSpaceAfter(file, match.range), '') : insertAt(binding.at.range.start, '_'));
+        edits.set(binding.at, isStatement ? removeWithSpaceAfter(file, match.range) : insertAt(binding.at.range.start, '_'));
       }
       const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
       if (!def || !everyCallSeen(file, def) || !callSitesOf(file, def).every(isGone)) continue;
@@ -39,8 +40,6 @@ export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kep
   );
 }
 
-const withSpaceAfter = ({ text }: FileFacts, { start, end }: Range): Range => ({ start, end: end + text.slice(end).search(/[^\s;]|$/) });
-
 /** A function with the `@spec`, comments and blank lines above it. */
 function withPreamble({ text }: FileFacts, range: Range): Range {
   let start = text.slice(0, range.start).trimEnd().length;
@@ -53,8 +52,7 @@ function withPreamble({ text }: FileFacts, range: Range): Range {
 
 /** Whether removing `e` leaves a variable without a use, which the compiler warns of. */
 export function leavesUnusedVariable(file: FileFacts, e: Expr): boolean {
-  return [...descendants(e)].some((part) => {
-    const binding = part.kind === 'variable' ? bindingOf(file, part) : undefined;
-    return binding && !contains(e.range, binding.at.range) && usesOf(file, binding).every(({ range }) => contains(e.range, range));
-  });
+  return bindingsUsedIn(file, e).some(
+    (binding) => !contains(e.range, binding.at.range) && usesOf(file, binding).every(({ range }) => contains(e.range, range)),
+  );
 }

@@ -9,6 +9,14 @@ import { suggest } from './code';
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
 const startsLine = (text: string, offset: number): boolean => text.slice(lineStartAt(text, offset), offset).trim() === '';
 
+/** The lines of a range that has them for itself, with the last line break. */
+export function wholeLines(text: string, { start, end }: Range): Range | undefined {
+  const next = text.indexOf('\n', end);
+  return next >= 0 && startsLine(text, start) && text.slice(end, next).trim() === ''
+    ? { start: lineStartAt(text, start), end: next + 1 }
+    : undefined;
+}
+
 /** Adds an item behind another: on its own line if that one has its own. A trailing comment stays with its item. */
 export function addItemAfter(text: string, { start, end }: Range, code: string): TextEdit {
   const [rest = '', comma = '', comment = ''] = /^(,?)([ \t]*#[^\r\n]*)?(?=\r?\n|$)/.exec(text.slice(end, end + 400)) ?? [];

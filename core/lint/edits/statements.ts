@@ -1,22 +1,12 @@
-import { resultsOf } from '../../analysis/values/data-flow';
-import { ancestorsOf, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { resultsOfFunction } from '../../analysis/values/data-flow';
+import { endsFunction, statementOf, statementsAfter } from '../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, tagOf } from '../../elixir/ir';
 import { indentationAt, type Range, type TextEdit } from '../../text/positions';
 import { insertAt, replace } from '../fix';
 import { tabStop } from '../suggestion';
-import { codeOf, endOfLastLine, indented, insertAfter, replaceCode } from './code';
+import { assigned, codeOf, endOfLastLine, indented, insertAfter, replaceCode } from './code';
 import { freshName } from './names';
-
-/** The statement that holds `e`: what stands directly in a block, or is the whole body of a clause or branch. */
-export function statementOf(file: FileFacts, e: Expr): Expr {
-  let below = e;
-  for (const above of ancestorsOf(file, e)) {
-    const isBody = 'body' in above && above.body === below;
-    if (above.kind === 'block' || isBody || (above.kind === 'if' && above.condition !== below)) return below;
-    below = above;
-  }
-  return below;
-}
 
 /** Inserts statements or comments before the statement that holds `e`. Do not combine it with another edit of that statement. */
 export function insertBefore(file: FileFacts, e: Expr, code: string): TextEdit {
@@ -46,12 +36,6 @@ export function addCaseClause(file: FileFacts, { clauses }: Case, code: string, 
   );
 }
 
-/** The statements that follow a statement in its block. */
-export function statementsAfter(file: FileFacts, statement: Expr): readonly Expr[] {
-  const block = parentOf(file, statement);
-  return block?.kind === 'block' ? block.body.slice(block.body.indexOf(statement) + 1) : [];
-}
-
 /** The range from a statement to the end of its block, and the code and comments that follow the statement there; empty if it is the last. */
 export function restOfBlock(file: FileFacts, statement: Expr): { readonly range: Range; readonly code: string } {
   const last = statementsAfter(file, statement).at(-1);
@@ -61,17 +45,10 @@ export function restOfBlock(file: FileFacts, statement: Expr): { readonly range:
   return { range: { start: statement.range.start, end }, code: codeOf(file, { start, end }) };
 }
 
-/** Whether the block of a statement gives its function's return value. */
-export function endsFunction(file: FileFacts, statement: Expr): boolean {
-  const body = functionClauseOf(file, statement)?.clause.body;
-  const [result] = resultsOf(statementsAfter(file, statement).at(-1) ?? statement);
-  return body !== undefined && result !== undefined && resultsOf(body).includes(result);
-}
-
 /** A tab stop for a failure at this statement: `{:error, reason}` where the function returns such results, else a `raise` of the message. */
 export function failureAt(file: FileFacts, statement: Expr, reason: string, message: string): string {
   const def = functionClauseOf(file, statement)?.def;
-  const results = def?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+  const results = resultsOfFunction(def);
   const returnsErrors =
     !def?.callback && endsFunction(file, statement) && results.some((e) => tagOf(e) === 'ok' || atomOrTagOf(e) === 'error');
   return tabStop(returnsErrors ? `{:error, ${reason}}` : `raise "${message}"`);
@@ -82,5 +59,5 @@ export function caseOn(file: FileFacts, call: Expr, clauses: readonly string[], 
   const [code, name] = [codeOf(file, call.range, edits), freshName(file, call, 'result')];
   const body = indented(clauses.join('\n'), '  ');
   if (!code.includes('\n')) return `case ${code} do\n  ${body}\nend`;
-  return `${name} =\n  ${indented(code, '  ')}\n\ncase ${name} do\n  ${body}\nend`;
+  return `${assigned(name, code)}\n\ncase ${name} do\n  ${body}\nend`;
 }

@@ -6,7 +6,7 @@ import { callSitesOf, definitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf as literalOf, type Value } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isVariable, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { code } from '../../text/markdown';
 import { bitOf, environmentsAt } from '../environment';
@@ -100,7 +100,7 @@ const isPlaceholder = (e: Expr): boolean => e.kind === 'atom' || (e.kind === 'li
 
 /** Whether a test holds if the variable is no placeholder; undefined if that depends on more. */
 function truthFor(variable: string, e: Expr): boolean | undefined {
-  const isItem = (each: Expr | undefined): boolean => each?.kind === 'variable' && each.name === variable;
+  const isItem = (each: Expr | undefined): boolean => isVariable(each, variable);
   const [only, other] = e.kind === 'block' ? e.body : [];
   if (only && !other) return truthFor(variable, only);
   if (e.kind === 'atom') return !/^(?:nil|false)$/.test(e.value);
@@ -128,7 +128,7 @@ function variableIn(file: FileFacts, subject: Expr): { readonly name: string; re
 /** For each child spec of libcluster's supervisor, the condition under which it starts a configured topology. */
 export const startConditionsIn = (file: FileFacts): readonly { readonly condition?: Condition }[] =>
   collect(file.exprs, (e) => {
-    const [module, argument] = e.kind === 'tuple' ? e.items : [];
+    const [module, argument] = tupleItems(e);
     if (module?.kind !== 'alias' || module.name !== supervisor || isBeside(file.path)) return [];
     if (!(environmentsAt(file, e) & bitOf('prod'))) return [];
     const first = argument?.kind === 'list' ? argument.items[0] : undefined;

@@ -1,5 +1,7 @@
 /** Edits of deployment files, in whichever style they are written. Undefined stands for an edit that cannot be made. */
+
 import type { Place, Range } from '../../text/positions';
+import { isInProduction } from '../environment';
 import { at, type Data, itemsAt, textAt } from '../platforms/documents';
 import { literalOf, type Variable } from '../platforms/values';
 import type { Option } from './discovery-sites';
@@ -117,7 +119,7 @@ export function rewriting(subject: Subject, option: Option, old: string, value: 
   if (option.literal) return quoted(option.path, option.literal);
   const references = option.value.filter((part) => typeof part !== 'string');
   const keys = references.map(({ setting }) => setting?.[1]);
-  const settings = project.config.filter((entry) => keys.includes(entry.keys.at(-1)) && (entry.environment ?? 'prod') === 'prod');
+  const settings = project.config.filter((entry) => keys.includes(entry.keys.at(-1)) && isInProduction(entry));
   const sources = [option, ...settings.reverse()];
   for (const name of sources.flatMap((source) => textIn(subject, source).match(/(?<=")[A-Z]\w{0,99}(?=")/g) ?? [])) {
     const variable = node.start.variable(name);

@@ -7,6 +7,7 @@ import { type Finder, finders, otherStrategy, ownDnsCluster } from '../../librar
 import { code } from '../../text/markdown';
 import type { Place, Range } from '../../text/positions';
 import { settingOf } from '../config';
+import { isInProduction } from '../environment';
 import {
   type Hole,
   holesIn,
@@ -314,9 +315,7 @@ function resolve(project: ProjectFacts, start: Command, written: Written, depth 
       );
     if (!setting || depth > 4) return [opaque];
     const [app, key] = setting;
-    const entries = project.config.filter(
-      (each) => (app === '' || each.app === app) && each.keys.at(-1) === key && (each.environment ?? 'prod') === 'prod',
-    );
+    const entries = project.config.filter((each) => (app === '' || each.app === app) && each.keys.at(-1) === key && isInProduction(each));
     const entry = entries.at(-1);
     if (!entry) return key === 'dns_cluster_query' ? start.lookUp('DNS_CLUSTER_QUERY') : otherwise.length > 0 ? otherwise : [opaque];
     // `if config_env() == :prod` is a condition too.

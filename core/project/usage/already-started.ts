@@ -4,7 +4,7 @@ import { bindingOf } from '../../analysis/values/bindings';
 import { clausesCalledBy, definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
+import { type Call, type Clause, type Expr, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 
 /** `error`: `{:error, {:already_started, pid}}` as it comes; `foreign`: `{:ok, pid}` with the pid of the other process. */
 export interface TakenAnswer {
@@ -48,10 +48,9 @@ function answerOf(file: FileFacts, clauses: readonly Clause[]): TakenAnswer | un
   const taking = clauses.find((clause) => mayMatch(clause.patterns[0], ['error', ['already_started', undefined]]));
   if (!taking || taking.guard) return undefined;
   const answers = resultsOf(taking.body).map((at): TakenAnswer | undefined => {
-    const [tag, value] = at.kind === 'tuple' && at.items.length === 2 ? at.items : [];
-    if (tag?.kind === 'atom' && tag.value === 'ok' && value?.kind === 'variable' && isBoundIn(file, value, taking))
-      return { kind: 'foreign', at };
-    if (tag?.kind === 'atom' && tag.value === 'error') return { kind: 'error', at };
+    const [tag, value] = tupleItems(at, 2);
+    if (isAtom(tag, 'ok') && value?.kind === 'variable' && isBoundIn(file, value, taking)) return { kind: 'foreign', at };
+    if (isAtom(tag, 'error')) return { kind: 'error', at };
     return at.kind === 'variable' && isBoundIn(file, at, taking) ? { kind: 'error', at } : undefined;
   });
   return answers.every((answer) => answer?.kind === answers[0]?.kind) ? answers[0] : undefined;

@@ -18,7 +18,7 @@ import {
   moduleOf,
   onceFor,
 } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, isAlias } from '../../elixir/ir';
 import { type Memo, memoIn } from '../../incremental/reads';
 import {
   argumentOf,
@@ -226,7 +226,7 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
 }
 
 function startsOwnModule(call: Call, module: ModuleDef): boolean {
-  return call.args.slice(0, 2).some((arg) => arg.kind === 'alias' && arg.name === module.name);
+  return call.args.slice(0, 2).some((arg) => isAlias(arg, module.name));
 }
 
 function isSelf(file: FileFacts, e: Expr): boolean {

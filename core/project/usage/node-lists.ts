@@ -2,9 +2,9 @@
 
 import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
 import { calledFunction, callSitesOf, definitionOf } from '../../analysis/values/data-flow';
+import { usesOfValue } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { usesOfValue } from './remote';
 
 /** The expression to replace so that `list` is made of configured nodes. Undefined where other code relies on it to tell who is up. */
 export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefined {

@@ -4,7 +4,7 @@ import { bindingOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Call, Expr, Variable } from '../../elixir/ir';
+import { type Call, type Expr, isAtom, isVariable, type Variable } from '../../elixir/ir';
 import { clusterNameOf } from './cluster-names';
 
 /** How certain it is that a target is a process of another node: `server` is only certain where what is called takes a server. */
@@ -27,7 +27,7 @@ export function remotenessOf(file: FileFacts, e: Expr, hops = 2): Remoteness {
 }
 
 function remotenessOfPair(file: FileFacts, name: Expr, node: Expr): Remoteness {
-  if (name.kind === 'atom' && name.value === 'local') return undefined;
+  if (isAtom(name, 'local')) return undefined;
   const origins = originsOf(file, node);
   if (origins.some((o) => o.kind === 'this-node')) return undefined;
   if (origins.some((o) => o.kind === 'nodes')) return 'node';
@@ -39,7 +39,7 @@ function remotenessOfPair(file: FileFacts, name: Expr, node: Expr): Remoteness {
 /** What the calls of the file pass for a parameter of the function in which it stands; also where a macro such as `defun` defines it. */
 function passedAs(file: FileFacts, parameter: Variable): readonly Expr[] {
   const definition = definitionAround(file, parameter);
-  const index = definition?.parameters.findIndex((p) => p.kind === 'variable' && p.name === parameter.name) ?? -1;
+  const index = definition?.parameters.findIndex((p) => isVariable(p, parameter.name)) ?? -1;
   if (!definition || index < 0) return [];
   const source = bindingOf(file, parameter)?.source;
   if (source && (source.from !== 'parameter' || source.path.length > 0)) return [];

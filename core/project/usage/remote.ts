@@ -1,11 +1,10 @@
-/** Calls to other nodes: how long they wait, and what becomes of their answer. */
+/** Calls to other nodes: how long they wait, and who makes them. */
 
 import { runnersOf } from '../../analysis/calls/call-graph';
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
-import type { Call, Clause, Expr } from '../../elixir/ir';
+import { comesOnlyFrom } from '../../analysis/values/origins';
+import { callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { ProjectContext } from '../project';
 
@@ -42,7 +41,7 @@ function isAtomLike(e: Expr | undefined): boolean {
 /** Whether the node that is called is certainly this node itself: not only in one branch, or for some callers. */
 export function isLocal(file: FileFacts, call: Call): boolean {
   const target = argumentOf(call, 'node') ?? call.args[0];
-  return target !== undefined && allOrigins(originsOf(file, target), (o) => o.kind === 'this-node');
+  return target !== undefined && comesOnlyFrom(file, target, 'this-node');
 }
 
 /** Something around the call gives up waiting: a task that is awaited with a timeout, `Task.async_stream`. */
@@ -59,65 +58,4 @@ export function isInteractive(file: FileFacts, e: Expr): boolean {
 export function isWrapper(file: FileFacts, e: Expr, context: ProjectContext): boolean {
   const def = functionClauseOf(file, e)?.def;
   return def !== undefined && context.rpcWrappers.includes(`${def.module.name}.${def.name}`);
-}
-
-export type Use =
-  /** Taken as it is: returned, bound and never looked at, dropped. */
-  | { readonly kind: 'unused' | 'returned' }
-  /** Matched against patterns: `case`, `with`, `=`. */
-  | { readonly kind: 'matched'; readonly patterns: readonly Expr[]; readonly clauses?: readonly Clause[]; readonly at: Expr }
-  /** Handed to an operator, a function, a loop. */
-  | { readonly kind: 'operand'; readonly by: Expr; readonly at: Expr };
-
-/** What is done with the value of `e`, followed through variables that hold it whole. */
-export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
-  const uses: Use[] = [];
-  const reached = new Set([e]);
-  // What is added while this goes on is reached, too: each place once, however many ways lead to it.
-  for (const next of reached) {
-    const use = useOf(file, next);
-    if (Array.isArray(use)) for (const place of use) reached.add(place);
-    else uses.push(use);
-  }
-  return uses;
-}
-
-/** What is done with the value right there, or the places where it is next. */
-function useOf(file: FileFacts, e: Expr): Use | Expr[] {
-  const parent = parentOf(file, e);
-  if (!parent) return { kind: 'returned' };
-  switch (parent.kind) {
-    case 'match': {
-      if (parent.pattern.kind !== 'variable') return { kind: 'matched', patterns: [parent.pattern], at: parent };
-      const binding = bindingAt(file, parent.pattern);
-      const uses = binding ? usesOf(file, binding) : [];
-      return uses.length > 0 ? [...uses] : { kind: 'unused' };
-    }
-    case 'arrow':
-      return { kind: 'matched', patterns: [parent.pattern], at: parent };
-    case 'case':
-      return parent.subject === e
-        ? { kind: 'matched', patterns: parent.clauses.flatMap((c) => c.patterns), clauses: parent.clauses, at: parent }
-        : [parent];
-    case 'clause': {
-      const holder = parentOf(file, parent);
-      return !holder || holder.kind === 'fn' ? { kind: 'returned' } : [holder];
-    }
-    case 'block':
-      return parent.body.at(-1) === e ? [parent] : { kind: 'unused' };
-    case 'if':
-      return parent.condition === e ? { kind: 'operand', by: parent, at: e } : [parent];
-    case 'cond':
-    case 'with':
-    case 'try':
-      return [parent];
-    case 'tuple':
-    case 'list':
-    case 'pair':
-    case 'map':
-    case 'string':
-      return { kind: 'returned' };
-    default:
-      return { kind: 'operand', by: parent, at: e };
-  }
 }

@@ -2,7 +2,7 @@
 
 import { namesProcess } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { libraryFunctionOf, registries, type Versions } from '../../libraries/functions';
 
 export interface Sink {
@@ -49,9 +49,9 @@ export function isRemoteTarget(e: Expr | undefined): boolean {
   const [first, second] = e.items;
   if (e.items.length === 3) {
     const registry = second?.kind === 'alias' ? second.name : second?.kind === 'atom' ? `:${second.value}` : '';
-    return first?.kind === 'atom' && first.value === 'via' && registries.includes(registry);
+    return isAtom(first, 'via') && registries.includes(registry);
   }
-  if (e.items.length !== 2 || !first || !second || (first.kind === 'atom' && first.value === 'local')) return false;
-  const isGlobal = first.kind === 'atom' && first.value === 'global';
+  if (e.items.length !== 2 || !first || !second || isAtom(first, 'local')) return false;
+  const isGlobal = isAtom(first, 'global');
   return !isGlobal || ![...descendants(second)].some((part) => part.kind === 'variable' && namesProcess(part.name));
 }

@@ -1,6 +1,6 @@
 /** Caches and ETS tables that a message from another node changes: by a broadcast, or by a call on every node. */
 
-import { calleesOf, does, libraryOf, placeOf, type Spot, stepAt } from '../../analysis/calls/call-graph';
+import { calleesOf, does, libraryOf, placeOf, type Spot, spotsOf, stepAt } from '../../analysis/calls/call-graph';
 import { lifetimeOf } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { cacheChangedBy } from '../../analysis/stores/local-caches';
@@ -41,8 +41,6 @@ export function copiesOf(code: Code): readonly Sighting[] {
     ...code.gather(['quote', remoteWords], quotedCopiesIn).map((found) => ({ ...found, kind: syncedCopy })),
   ];
 }
-
-const spotsOf = (by: Summary): readonly Spot[] => by.steps.map((_, at) => ({ by, at }));
 
 const toMany = /multi_?call|multicast|[as]bcast|eval_everywhere/;
 const remoteWords = new RegExp(`${toMany.source}|rpc|Node\\.spawn`);

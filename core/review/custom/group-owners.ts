@@ -4,7 +4,7 @@ import type { Code } from '../../analysis/summaries/project-code';
 import { ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { descendants, type Expr } from '../../elixir/ir';
+import { descendants, type Expr, isUnderscored } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { singleHolders } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
@@ -49,7 +49,7 @@ function listsMembers(e: Expr): boolean {
 function headedListOf(e: Expr): Expr | undefined {
   const takesHead = (pattern: Expr | undefined): boolean => {
     const head = pattern?.kind === 'list' ? pattern.items[0] : undefined;
-    return head !== undefined && !(head.kind === 'variable' && head.name.startsWith('_'));
+    return head !== undefined && !isUnderscored(head);
   };
   if (e.kind === 'case') return e.clauses.some(({ patterns }) => takesHead(patterns[0])) ? e.subject : undefined;
   if (e.kind === 'match' || e.kind === 'arrow') return takesHead(e.pattern) ? e.value : undefined;

@@ -4,7 +4,7 @@ import type { Code } from '../../analysis/summaries/project-code';
 import { ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
+import { type Call, descendants, type Expr, stringValue, tupleItems } from '../../elixir/ir';
 import { lockCalls, lockRequests, serviceLease } from '../../libraries/etcd';
 import { doesAny } from '../../libraries/functions';
 import type { PartKind } from '../../libraries/part';
@@ -86,7 +86,7 @@ function isMatched(file: FileFacts, e: Expr): boolean {
 function ignoresReply(file: FileFacts, e: Expr): boolean {
   const call = [...ancestorsOf(file, e)].find(({ kind }) => kind === 'call');
   const use = call && parentOf(file, call);
-  const reply = (use?.kind === 'match' || use?.kind === 'arrow') && use.pattern.kind === 'tuple' ? use.pattern.items[1] : undefined;
+  const reply = use?.kind === 'match' || use?.kind === 'arrow' ? tupleItems(use.pattern)[1] : undefined;
   const isCommand = call?.kind === 'call' && /^(?:command!?|q)$/.test(call.name) && !/\.p?call\(/.test(textOf(file, e.range));
   return isCommand && reply !== undefined && textOf(file, reply.range).startsWith('_');
 }

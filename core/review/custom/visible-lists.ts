@@ -4,7 +4,7 @@ import { shrinkingSourceOf } from '../../analysis/nodes/visible-nodes';
 import { type Code, onceInCode } from '../../analysis/summaries/project-code';
 import { definitionsOf, inputsOf, reachedFrom } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, isVariable } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf, nodeLists } from '../../libraries/functions';
 
 /** What one file knows of a value. */
@@ -30,8 +30,7 @@ export function provenanceOf(file: FileFacts, value: Expr): Provenance {
 
 function parametersOf(file: FileFacts, e: Expr): readonly string[] {
   const { clause, def } = functionClauseOf(file, e) ?? {};
-  const index =
-    clause?.patterns.findIndex((pattern) => e.kind === 'variable' && pattern.kind === 'variable' && pattern.name === e.name) ?? -1;
+  const index = clause?.patterns.findIndex((pattern) => e.kind === 'variable' && isVariable(pattern, e.name)) ?? -1;
   const isParameter = def !== undefined && index >= 0;
   return isParameter ? [`${def.module.name}.${def.name} ${index}`] : [];
 }

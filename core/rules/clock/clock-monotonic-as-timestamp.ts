@@ -1,4 +1,4 @@
-import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
@@ -55,8 +55,7 @@ function finding(file: FileFacts, e: Expr, what: string): Finding {
 
 /** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
 function convert(file: FileFacts, e: Expr, reading: Call): Suggestion {
-  const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
-  if (binding && usesOf(file, binding).length === 1 && definitionOf(file, e, 1) === reading) {
+  if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
     return { title: 'Use the system time', edits: [toSystemTime(file, reading)] };
   }
   const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');

@@ -83,7 +83,7 @@ interface ParameterPart {
 function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
   const path: Step[] = e.kind === 'field' ? [{ step: 'key', key: e.name }] : [];
   const subject = e.kind === 'field' ? e.subject : e;
-  const source = subject.kind === 'variable' ? bindingOf(file, subject)?.source : undefined;
+  const source = bindingOf(file, subject)?.source;
   if (source?.from === 'parameter') return { of: source.clause.clause, index: source.index, path: [...source.path, ...path] };
   return source?.from === 'argument' ? { of: source.fn, index: source.index, path: [...source.path, ...path] } : undefined;
 }

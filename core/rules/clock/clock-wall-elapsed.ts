@@ -1,7 +1,7 @@
-import { resultsOf, sameValue } from '../../analysis/values/data-flow';
+import { resultsOfFunction, sameValue } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { comesOnlyFrom, originsOf } from '../../analysis/values/origins';
+import { callsTo, type FileFacts, fullNameOf, functionsIn, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import {
@@ -78,7 +78,7 @@ function isMidpoint(file: FileFacts, { expr, right: first }: Difference): boolea
 
 /** Whether both ends are read here: a date that is stored may be one of them by default only. */
 function readsClocks(file: FileFacts, { left, right }: Difference): boolean {
-  return [left, right].every((end) => allOrigins(originsOf(file, end), ({ kind }) => kind === 'clock'));
+  return [left, right].every((end) => comesOnlyFrom(file, end, 'clock'));
 }
 
 /** Wrong every night, and not only when the clock is set. */
@@ -102,22 +102,17 @@ const sharedMessage =
 /** Public functions that only read the wall clock, where another module of the project measures with them. */
 function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
   if (!context.project) return;
-  for (const module of file.modules) {
-    for (const def of module.functions) {
-      const result =
-        def.kind === 'def' && def.arity === 0 && def.clauses.length === 1
-          ? resultsOf((def.clauses[0] as (typeof def.clauses)[0]).clause.body)
-          : [];
-      const reading = result.length === 1 ? result[0] : undefined;
-      if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
-      const name = `${module.name}.${def.name}`;
-      const related = context.project.code
-        .gatherCalling(name, measurementsIn)
-        .filter(({ clock, path }) => clock === name && path !== file.path)
-        .map(({ path, range }) => ({ message: 'The elapsed time is computed here.', range, path }));
-      if (related.length === 0) continue;
-      yield { range: reading.range, message: sharedMessage, related, suggestions: () => helperSuggestions(file, reading, name) };
-    }
+  for (const def of functionsIn(file)) {
+    const result = def.kind === 'def' && def.arity === 0 && def.clauses.length === 1 ? resultsOfFunction(def) : [];
+    const reading = result.length === 1 ? result[0] : undefined;
+    if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
+    const name = fullNameOf(def);
+    const related = context.project.code
+      .gatherCalling(name, measurementsIn)
+      .filter(({ clock, path }) => clock === name && path !== file.path)
+      .map(({ path, range }) => ({ message: 'The elapsed time is computed here.', range, path }));
+    if (related.length === 0) continue;
+    yield { range: reading.range, message: sharedMessage, related, suggestions: () => helperSuggestions(file, reading, name) };
   }
 }
 

@@ -1,8 +1,7 @@
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
 import { wordsOf } from '../../analysis/values/name-words';
-import type { FileFacts } from '../../elixir/facts';
-import { functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
@@ -64,7 +63,7 @@ const givenMessage =
 function isSetByCallers(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
   const def = functionClauseOf(file, expr)?.def;
   if (!def || !project || trace.readings.size > 0) return false;
-  return project.code.callsTo(`${def.module.name}.${def.name}`).some(({ path }) => path !== file.path);
+  return project.code.callsTo(fullNameOf(def)).some(({ path }) => path !== file.path);
 }
 
 /** Whether the deadline is stored, shared or comes from outside. */

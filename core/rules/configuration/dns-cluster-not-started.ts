@@ -1,6 +1,7 @@
 import { supervisor } from '../../libraries/libcluster';
 import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
+import { isInProduction } from '../../project/environment';
 import { addChildren } from './edits/child';
 
 export default {
@@ -15,8 +16,7 @@ export default {
   *check(file, { project }) {
     if (!project?.dependencies.has('dns_cluster')) return;
     const query = project.config.find(
-      ({ path, keys, environment }) =>
-        path === file.path && keys.at(-1) === 'dns_cluster_query' && (environment === undefined || environment === 'prod'),
+      (entry) => entry.path === file.path && entry.keys.at(-1) === 'dns_cluster_query' && isInProduction(entry),
     );
     if (!query || project.code.names('DNSCluster') || project.code.names(supervisor)) return;
     // A module of the project's own may read the query.

@@ -2,7 +2,7 @@ import { branchesAround, callSitesOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
-import { type Expr, keywordValue, type Pair } from '../../elixir/ir';
+import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { codeOf, replaceCode } from '../../lint/edits/code';
@@ -11,6 +11,7 @@ import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { childrenIn } from '../../project/children';
+import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import type { Range } from '../../text/positions';
@@ -52,8 +53,8 @@ function* argumentsIn(file: FileFacts): Iterable<Expr> {
     if (call.args[0]) yield call.args[0];
   }
   for (const e of file.exprs) {
-    const [module, argument] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
-    if (module?.kind === 'alias' && module.name === 'Cluster.Supervisor' && argument) yield argument;
+    const [module, argument] = tupleItems(e, 2);
+    if (isAlias(module, 'Cluster.Supervisor') && argument) yield argument;
   }
 }
 
@@ -229,10 +230,12 @@ function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
     return undefined;
   // Before 3.0 the application started them itself.
   if (isBefore(project, 'libcluster', '3') || project.code.names('Cluster.Supervisor')) return undefined;
-  return project.config.find(({ app, keys, environment, value }) => {
-    if (app !== 'libcluster' || keys.length !== 1 || keys[0] !== 'topologies') return false;
-    return (environment === undefined || environment === 'prod') && value.kind === 'list' && value.items.length > 0;
-  });
+  return project.config
+    .filter(isInProduction)
+    .find(
+      ({ app, keys, value }) =>
+        app === 'libcluster' && keys.length === 1 && keys[0] === 'topologies' && value.kind === 'list' && value.items.length > 0,
+    );
 }
 
 /** In the application that depends on libcluster. */

@@ -1,4 +1,5 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { isAtom } from '../../elixir/ir';
 import { suggestionOf } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import { replace } from '../../lint/fix';
@@ -52,13 +53,13 @@ function disabled(range: Range, text: string): Finding {
 
 function* placesIn(file: FileFacts): Iterable<Range> {
   for (const { app, keys, environment, value, range } of configIn(file)) {
-    const isOff = app === 'kernel' && keys.length === 1 && keys[0] === parameter && value.kind === 'atom' && value.value === 'false';
+    const isOff = app === 'kernel' && keys.length === 1 && keys[0] === parameter && isAtom(value, 'false');
     if (isOff && (environment === undefined || environment === 'prod')) yield range;
   }
   for (const call of callsTo(file, writes)) {
     const [app, key, value] = call.args;
-    const isOff = key?.kind === 'atom' && key.value === parameter && value?.kind === 'atom' && value.value === 'false';
+    const isOff = isAtom(key, parameter) && isAtom(value, 'false');
     const isForAll = (environmentsAt(file, call) & environmentsOfPath(file.path) & 4) !== 0;
-    if (app?.kind === 'atom' && app.value === 'kernel' && isOff && isForAll) yield { start: key.range.start, end: value.range.end };
+    if (key && value && isAtom(app, 'kernel') && isOff && isForAll) yield { start: key.range.start, end: value.range.end };
   }
 }

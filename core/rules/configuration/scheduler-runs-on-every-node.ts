@@ -1,10 +1,11 @@
 import { findInFunction, placeOf, searchFor } from '../../analysis/calls/call-graph';
 import { hasEffect } from '../../analysis/calls/external-effects';
-import { exprsAt, type FileFacts, onceFor, parentOf } from '../../elixir/facts';
-import { descendants, keywordPair, keywordValue } from '../../elixir/ir';
+import { exprsAt, type FileFacts, onceFor, stepsUpFrom } from '../../elixir/facts';
+import { descendants, keywordPair, keywordValue, tupleItems } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
+import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import type { Place } from '../../text/positions';
@@ -47,16 +48,14 @@ const addingUp = searchFor(/./, (_, step) => hasEffect(step) && !/\.(?:update|de
 
 /** What shows that a job of the scheduler should run once in the cluster. */
 function jobForOne(project: ProjectFacts, scheduler: string): Related | undefined {
-  const settings = project.config.filter(
-    ({ keys, environment }) => keys[0] === scheduler && environment !== 'dev' && environment !== 'test',
-  );
+  const settings = project.config.filter((entry) => entry.keys[0] === scheduler && isInProduction(entry));
   const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;
   for (const { keys, value, path } of settings) {
     if (keys.length !== 2 || keys[1] !== 'jobs') continue;
     const parts = [...descendants(value)];
     const jobs = new Map(parts.map((job) => [keywordValue(job, 'task'), job]));
     for (const task of parts) {
-      const [module, name, args] = task.kind === 'tuple' ? task.items : [];
+      const [module, name, args] = tupleItems(task);
       if (module?.kind !== 'alias' || name?.kind !== 'atom' || args?.kind !== 'list') continue;
       const strategy = strategyOf(keywordValue(jobs.get(task), 'run_strategy') ?? byDefault);
       if (strategy === 'Quantum.RunStrategy.Local') continue;
@@ -74,10 +73,9 @@ function jobForOne(project: ProjectFacts, scheduler: string): Related | undefine
 function isSingle(file: FileFacts, project: ProjectFacts, place: Place): boolean {
   if (isOnOneNode(project, place)) return true;
   const [child] = exprsAt(file, place.range);
-  for (let at = child; at; at = parentOf(file, at)) {
-    const parent = parentOf(file, at);
-    if (parent?.kind === 'if' && at !== parent.condition) return true;
-    if (parent?.kind === 'case' || parent?.kind === 'cond') return true;
+  for (const [parent, at] of child ? stepsUpFrom(file, child) : []) {
+    if (parent.kind === 'if' && at !== parent.condition) return true;
+    if (parent.kind === 'case' || parent.kind === 'cond') return true;
   }
   return false;
 }

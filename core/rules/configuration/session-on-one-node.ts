@@ -4,7 +4,7 @@ import { isDrawn } from '../../analysis/stores/request-state';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
 import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { type Call, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import { namesOf } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
@@ -73,7 +73,7 @@ function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: Proj
   const known = plug?.kind === 'alias' ? stores.get(plug.name) : undefined;
   if (!known || known.unless?.some((key) => keywordValue(options, key) || isSet(project, key, known.below))) return undefined;
   const store = keywordValue(options, 'store');
-  return !known.store || (store?.kind === 'atom' && store.value === known.store) ? known.advice : undefined;
+  return !known.store || isAtom(store, known.store) ? known.advice : undefined;
 }
 
 /** Whether the configuration has the key, below another where one is named. */

@@ -1,11 +1,13 @@
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
+import { isAlias } from '../../elixir/ir';
 import { addConfigAfter, addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';
+import { isInProduction } from '../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 
@@ -23,7 +25,7 @@ export default {
   *check(file, context) {
     const nodes = context.project && nodesOf(context.project);
     for (const entry of configIn(file)) {
-      if (entry.app !== 'swarm' || entry.keys.length !== 1 || entry.environment === 'dev' || entry.environment === 'test') continue;
+      if (entry.app !== 'swarm' || entry.keys.length !== 1 || !isInProduction(entry)) continue;
       if (entry.keys[0] === 'distribution_strategy') yield* withoutSize(context, entry, nodes);
       else if (entry.keys[0] === 'static_quorum_size' && hasStrategy(file, context)) yield* wrongSize(file, entry, nodes);
     }
@@ -40,7 +42,7 @@ function nodesOf({ clusterSize, replicas }: ProjectFacts): Nodes | undefined {
   return names.size === 1 ? most : undefined;
 }
 
-const isQuorumRing = ({ value }: ConfigEntry): boolean => value.kind === 'alias' && value.name === 'Swarm.Distribution.StaticQuorumRing';
+const isQuorumRing = ({ value }: ConfigEntry): boolean => isAlias(value, 'Swarm.Distribution.StaticQuorumRing');
 
 function hasStrategy(file: FileFacts, { project }: Context): boolean {
   const strategy = settingOf(project?.config ?? configIn(file), 'swarm', ['distribution_strategy']);

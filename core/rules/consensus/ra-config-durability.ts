@@ -3,17 +3,11 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
-import { firstMembers, isScript } from './analysis/ra';
+import { firstMembers, isScript, serverStarts } from './analysis/ra';
 import { configuredMembersSuggestions, dataDirSuggestions } from './edits/ra-startup';
 
 /** What brings members of a cluster to life on this node. */
-const servers = [
-  ':ra_system.start_default',
-  ':ra.start_cluster',
-  ':ra.start_or_restart_cluster',
-  ':ra.start_server',
-  ':ra.restart_server',
-] as const;
+const servers = [':ra_system.start_default', ...serverStarts];
 
 export default {
   id: 'ra-config-durability',

@@ -1,7 +1,7 @@
-import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Expr, keywordValue } from '../../elixir/ir';
+import { type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
@@ -19,7 +19,8 @@ export default {
     for (const given of directories(file)) {
       if (!isBinary(definitionOf(file, given)) || seen.has(given.id)) continue;
       seen.add(given.id);
-      const at = whereMade(file, given);
+      // Behind a variable that is used for nothing else, the value itself changes.
+      const at = isOnlyUse(file, given) ? definitionOf(file, given) : given;
       yield {
         range: at.range,
         message: '`:ra` data directory is a binary: DETS accepts only charlist paths, so the `:ra` system fails to start. Pass a charlist.',
@@ -40,15 +41,9 @@ function directories(file: FileFacts): readonly Expr[] {
     return keys.flatMap((key) => keywordValue(value, key) ?? []);
   });
   const put = callsTo(file, ['Application.put_env/3', ':application.set_env/3']).flatMap(({ args: [app, key, value] }) =>
-    app?.kind === 'atom' && app.value === 'ra' && key?.kind === 'atom' && keys.includes(key.value) && value ? [value] : [],
+    isAtom(app, 'ra') && key?.kind === 'atom' && keys.includes(key.value) && value ? [value] : [],
   );
   return [...configured.map((entry) => entry.value), ...started, ...options, ...put];
-}
-
-/** The value itself, also behind a variable that is used for nothing else. */
-function whereMade(file: FileFacts, given: Expr): Expr {
-  const binding = given.kind === 'variable' ? bindingOf(file, given) : undefined;
-  return binding && usesOf(file, binding).length === 1 ? definitionOf(file, given) : given;
 }
 
 const binaries =

@@ -2,8 +2,8 @@ import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { callSitesOf, resultsOf } from '../../analysis/values/data-flow';
 import { clockOf } from '../../analysis/values/known-functions';
 import { originsOf } from '../../analysis/values/origins';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
+import { type Call, conditionOf, descendants, type Expr, isAtom, isVariable } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import { replace } from '../../lint/fix';
@@ -64,8 +64,8 @@ export default {
 /** Where the values come from that the machine compares or branches on. */
 function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
   const parts = exprsIn(file, machine).flatMap((e) => {
-    if (e.kind === 'if') return [...descendants(e.condition)];
-    if (e.kind === 'case') return [...descendants(e.subject)];
+    const condition = conditionOf(e);
+    if (condition) return [...descendants(condition)];
     return e.kind === 'binary' && /^(?:[<>]=?|[=!]==?|and|or)$/.test(e.operator) ? [...descendants(e)] : [];
   });
   return new Set(parts.flatMap((part) => [part, ...originsOf(file, part).flatMap((origin) => ('at' in origin ? origin.at : []))]));
@@ -108,21 +108,13 @@ function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): F
 function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
   const clause = functionClauseOf(file, call);
   const [unit] = call.args;
-  const millis =
-    unit?.kind === 'atom' &&
-    unit.value === 'millisecond' &&
-    /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(`${call.module}.${call.name}`);
+  const millis = isAtom(unit, 'millisecond') && /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(`${call.module}.${call.name}`);
   if (!millis || call.piped || clause?.def.module !== machine || clause.def.name !== 'apply') return undefined;
-  const meta = metaOf(clause);
-  if (!meta) return undefined;
+  const [meta] = clause.clause.patterns;
+  if (meta?.kind !== 'variable') return undefined;
   const name = meta.name.replace(/^_+/, '') || 'meta';
-  const isTaken = [...descendants(clause.clause)].some((e) => e !== meta && e.kind === 'variable' && e.name === name);
+  const isTaken = [...descendants(clause.clause)].some((e) => e !== meta && isVariable(e, name));
   if (name !== meta.name && isTaken) return undefined;
   const edits = [replace(call.range, `${name}.system_time`), ...(name === meta.name ? [] : [replace(meta.range, name)])];
   return { title: `Use \`${name}.system_time\``, edits };
-}
-
-function metaOf(clause: FunctionClause): Extract<Expr, { kind: 'variable' }> | undefined {
-  const [first] = clause.clause.patterns;
-  return first?.kind === 'variable' ? first : undefined;
 }

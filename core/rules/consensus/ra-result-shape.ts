@@ -1,11 +1,12 @@
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { usesOfPattern } from '../../analysis/values/bindings';
 import { mayMatch } from '../../analysis/values/pattern-matching';
+import { type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../elixir/ir';
+import { type Call, type Expr, isUnderscored, tagOf } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
+import { suggest } from '../../lint/edits/code';
 import { insertAt } from '../../lint/fix';
 import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
-import { type Use, usesOfValue } from '../../project/usage/remote';
 import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
 const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
@@ -65,7 +66,7 @@ function addLeader(call: Call, reply: Expr): Fix | undefined {
 /** A pair that begins with a pair or an ignored variable is taken to match `{{index, term}, reply}` already. */
 function matchQueryResult({ range, ...reply }: Expr): Suggestion {
   const first = reply.kind === 'tuple' && reply.items.length === 2 ? reply.items[0] : undefined;
-  const isWrapped = first?.kind === 'tuple' || (first?.kind === 'variable' && first.name.startsWith('_'));
+  const isWrapped = first?.kind === 'tuple' || isUnderscored(first);
   const edits = isWrapped
     ? [insertAt(range.end, ', _leader')]
     : [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, '}, _leader')];
@@ -79,18 +80,13 @@ function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'ma
     // What follows a clause that takes every pair is only a fallback.
     if (reply?.kind === 'tuple' && reply.items.length === 2 && reply.items[1]?.kind === 'variable') return;
     if (reply?.kind !== 'variable') continue;
-    const binding = bindingAt(file, reply);
-    const used = binding && usesOf(file, binding).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !takesPart(v.by)));
+    const used = usesOfPattern(file, reply).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !takesPart(v.by)));
     if (!used) continue;
     yield {
       range: reply.range,
       message: `Wrong result shape: \`:ra.${call.name}\` binds \`${reply.name}\` to \`{{index, term}, reply}\`, not to the reply. Match \`{_index_and_term, ${reply.name}}\`.`,
-      suggestions: () => [
-        {
-          title: 'Match the index and term too',
-          edits: [insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}')],
-        },
-      ],
+      suggestions: () =>
+        suggest('Match the index and term too', insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}')),
     };
   }
 }

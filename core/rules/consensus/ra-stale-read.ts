@@ -1,7 +1,7 @@
 import { branchesAround, dependsOn, precedes } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { arrowValuesOf, type Call, conditionOf, type Expr, keywordValue } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 
@@ -52,18 +52,8 @@ function comesFrom(file: FileFacts, e: Expr, read: Call): boolean {
 
 /** What decides which branch runs. */
 function asked(branch: Expr): readonly Expr[] {
-  switch (branch.kind) {
-    case 'if':
-      return [branch.condition];
-    case 'case':
-      return [branch.subject];
-    case 'cond':
-      return branch.clauses.flatMap((clause) => clause.patterns[0] ?? []);
-    case 'with':
-      return branch.steps.flatMap((step) => (step.kind === 'arrow' ? [step.value] : []));
-    default:
-      return [];
-  }
+  if (branch.kind === 'cond') return branch.clauses.flatMap((clause) => clause.patterns[0] ?? []);
+  return branch.kind === 'with' ? arrowValuesOf(branch) : [conditionOf(branch) ?? []].flat();
 }
 
 function whatItAnswers(read: Call): string {

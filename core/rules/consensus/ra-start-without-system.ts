@@ -1,12 +1,10 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
-import { isScript } from './analysis/ra';
+import { isScript, serverStarts } from './analysis/ra';
 import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
-
-const servers = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'] as const;
 
 export default {
   id: 'ra-start-without-system',
@@ -14,7 +12,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
-  triggers: { calls: [...servers, ':ra.start/0'] },
+  triggers: { calls: [...serverStarts, ':ra.start/0'] },
 
   *check(file, context) {
     const { project } = context;
@@ -28,7 +26,7 @@ export default {
         suggestions: () => keepRunningSuggestions(file, call),
       };
     }
-    const [first] = callsTo(file, servers);
+    const [first] = callsTo(file, serverStarts);
     if (!first || !project || isScript(file.path) || startsSystem(project) || !isFirst(file, project)) return;
     yield {
       range: first.callee,
@@ -47,15 +45,15 @@ const namedStartsIn = (file: FileFacts) => file.exprs.filter(namesStart).map((e)
 
 /** `:rpc.call(node, :ra, :start, [])`, `{:ra, :start_in, [dir]}`: a start on another node, or later. */
 function namesStart(e: Expr): boolean {
-  const parts = e.kind === 'call' ? e.args : e.kind === 'tuple' ? e.items : [];
+  const parts = e.kind === 'call' ? e.args : tupleItems(e);
   return parts.some((part, i) => {
     const next = parts[i + 1];
-    return part.kind === 'atom' && part.value === 'ra' && next?.kind === 'atom' && /^start(?:_in)?$/.test(next.value);
+    return isAtom(part, 'ra') && next?.kind === 'atom' && /^start(?:_in)?$/.test(next.value);
   });
 }
 
 /** Once for a project, in the first file. */
 function isFirst(file: FileFacts, project: ProjectFacts): boolean {
-  const places = servers.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !/(?:^|\/)test\//.test(path));
+  const places = serverStarts.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !/(?:^|\/)test\//.test(path));
   return !places.some(({ path }) => path < file.path);
 }

@@ -2,7 +2,7 @@ import { resultsOf } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 import { unknownOutcomeSuggestions } from './edits/ra-timeout';
@@ -67,8 +67,8 @@ const honest = /timed?_?out|unknown/i;
 
 function isFailure(result: Expr): boolean {
   if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
-  const [tag, reason] = result.kind === 'tuple' ? result.items : [];
-  if (tag?.kind !== 'atom' || tag.value !== 'error' || !reason) return false;
+  const [tag, reason] = tupleItems(result);
+  if (!isAtom(tag, 'error') || !reason) return false;
   return ![...descendants(reason)].some((e) => {
     if (e.kind === 'string') return e.parts.some((part) => typeof part === 'string' && honest.test(part));
     return honest.test(e.kind === 'atom' ? e.value : e.kind === 'alias' || e.kind === 'variable' || e.kind === 'call' ? e.name : '');

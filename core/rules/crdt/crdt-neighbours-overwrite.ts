@@ -30,7 +30,7 @@ export default {
 
 /** Whether the value is made from the element of a loop or, if asked, from a node that comes up. */
 function comesOneByOne(file: FileFacts, value: Expr, events: boolean): boolean {
-  const bindings = [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'variable' && bindingOf(file, e)) || []);
+  const bindings = [...dependenciesOf(file, value)].flatMap((e) => bindingOf(file, e) ?? []);
   return bindings.some((binding) => binding.source.from === 'element' || (events && isAdded(binding)));
 }
 

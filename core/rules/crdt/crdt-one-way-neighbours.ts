@@ -1,7 +1,7 @@
+import { statementOf } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { codeOf, replaceCode } from '../../lint/edits/code';
-import { statementOf } from '../../lint/edits/statements';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../lint/fix';
 import type { Fix, Rule, Suggestion } from '../../lint/rule';
 import { indentationAt, type TextEdit } from '../../text/positions';

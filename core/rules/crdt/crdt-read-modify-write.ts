@@ -1,6 +1,6 @@
 import { type Api, lostUpdates } from '../../analysis/stores/lost-updates';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, isAtom } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
@@ -43,7 +43,7 @@ function deltaCrdtApi(file: FileFacts): Api {
 
 function namesWriter(file: FileFacts, arg: Expr): boolean {
   for (const e of descendants(definitionOf(file, arg))) {
-    if (originsOf(file, e).some((o) => o.kind === 'this-node' || o.kind === 'self')) return true;
+    if (mayComeFrom(file, e, 'this-node', 'self')) return true;
   }
   return false;
 }

@@ -1,7 +1,7 @@
 import { findIn, isRunBy, placeOf, searchFor, spotsIn } from '../../analysis/calls/call-graph';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { dependenciesOf, precedes } from '../../analysis/values/data-flow';
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { capturesOf, dependenciesOf, precedes } from '../../analysis/values/data-flow';
+import { type FileFacts, functionClauseOf, functionsIn } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
@@ -16,20 +16,18 @@ export default {
   *check(file, { project }) {
     if (project && !project.dependencies.has('oban')) return;
     const code = codeAround(file, project);
-    for (const { functions } of file.modules) {
-      for (const { clause } of functions.flatMap((def) => def.clauses)) {
-        const seen = new Set<Call>();
-        for (const job of jobsIn(code, file, clause.body)) {
-          const row = insertedBefore(code, file, job);
-          if (!row || seen.has(row) || isInTransaction(code, file, job)) continue;
-          seen.add(row);
-          yield {
-            range: job.callee,
-            message:
-              'Job inserted outside the transaction: if the node stops after the row is committed, the job is lost. Insert the row and the job in one transaction.',
-            related: [{ message: 'The row is committed here.', range: row.callee }],
-          };
-        }
+    for (const { clause } of functionsIn(file).flatMap((def) => def.clauses)) {
+      const seen = new Set<Call>();
+      for (const job of jobsIn(code, file, clause.body)) {
+        const row = insertedBefore(code, file, job);
+        if (!row || seen.has(row) || isInTransaction(code, file, job)) continue;
+        seen.add(row);
+        yield {
+          range: job.callee,
+          message:
+            'Job inserted outside the transaction: if the node stops after the row is committed, the job is lost. Insert the row and the job in one transaction.',
+          related: [{ message: 'The row is committed here.', range: row.callee }],
+        };
       }
     }
   },
@@ -58,6 +56,6 @@ function insertedBefore(code: Code, file: FileFacts, job: Call): Call | undefine
 function isInTransaction(code: Code, file: FileFacts, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
   // Whoever was handed the function may call it anywhere.
-  if (def && file.captures.has(`${def.module.name}.${def.name}`)) return true;
+  if (def && capturesOf(file, def).length > 0) return true;
   return spotsIn(file, call).some((spot) => isRunBy(code, spot, 'transaction'));
 }

@@ -1,7 +1,7 @@
 import { ingredientsOf } from '../../analysis/values/data-flow';
 import { evaluatorWhere, type Taken } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
-import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { addToGroup, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
@@ -105,8 +105,7 @@ function rolesIn(file: FileFacts): readonly (readonly Taken[])[] {
   const roles: Taken[][] = [];
   for (const e of file.exprs) {
     if (e.kind === 'if' && readsVariable(file, e.condition)) {
-      const written = textOf(file, e.condition.range);
-      conditions.set(written, [...(conditions.get(written) ?? []), e]);
+      addToGroup(conditions, textOf(file, e.condition.range), e);
     } else if (e.kind === 'case' && readsVariable(file, e.subject)) {
       roles.push(
         e.clauses.map(

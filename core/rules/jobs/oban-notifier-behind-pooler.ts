@@ -4,10 +4,11 @@ import { coverageOf } from '../../lint/coverage';
 import { addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
+import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import { discoveryStartsIn } from '../../project/topologies';
 import { hasCrontab, moduleIn } from './analysis/oban';
-import { inProduction, poolerOf } from './analysis/oban-pooler';
+import { poolerOf } from './analysis/oban-pooler';
 
 const title = 'Use `Oban.Notifiers.PG` (check that every deployment connects all its Oban nodes)';
 
@@ -22,9 +23,11 @@ export default {
 
   *check(file, { project }) {
     if (!project?.dependencies.has('oban') || coverageOf(project, 'oban') === 'incompatible') return;
-    for (const entry of project.config.filter(inProduction)) {
+    for (const entry of project.config.filter(isInProduction)) {
       if (entry.path !== file.path || entry.keys.length !== 2 || entry.keys[1] !== 'repo') continue;
-      const settings = project.config.filter((other) => other.app === entry.app && other.keys[0] === entry.keys[0] && inProduction(other));
+      const settings = project.config.filter(
+        (other) => other.app === entry.app && other.keys[0] === entry.keys[0] && isInProduction(other),
+      );
       const pooled = poolerOf(project, moduleIn(entry.evaluated));
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;

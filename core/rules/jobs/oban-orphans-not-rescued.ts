@@ -1,10 +1,11 @@
 import { textOf, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, groupBy } from '../../elixir/facts';
-import { descendants, type Expr, isAtom, stringValue } from '../../elixir/ir';
+import { descendants, type Expr, isAlias, isAtom, stringValue } from '../../elixir/ir';
 import { otherPlugins } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
+import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
 import { hasCrontab, isDisabled, isProduction, type Worker, workersIn } from './analysis/oban';
@@ -22,7 +23,7 @@ export default {
     // Before 2.11 there is no such plugin. What a package configures is for its own development.
     if (!project || project.package || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
     if (coverageOf(project, 'oban') === 'incompatible') return;
-    const production = project.config.filter(({ environment }) => environment === undefined || environment === 'prod');
+    const production = project.config.filter(isInProduction);
     const seen = new Set<string>();
     for (const { app, keys } of production) {
       const [name, key] = keys;
@@ -58,7 +59,7 @@ export default {
 /** Whether the application relies on its jobs: several kinds of them, or a unique one, do not come again by the crontab. */
 function reliesOn(workers: readonly Worker[], settings: readonly ConfigEntry[]): boolean {
   const named = settings.filter(hasCrontab).flatMap(({ value }) => [...descendants(value)]);
-  const lost = workers.filter(({ name }) => !named.some((e) => e.kind === 'alias' && e.name === name));
+  const lost = workers.filter(({ name }) => !named.some((e) => isAlias(e, name)));
   return lost.length > 1 || lost.some(({ isUnique }) => isUnique);
 }
 
@@ -127,7 +128,7 @@ function tableOf(settings: readonly ConfigEntry[]): string {
 /** Where code names Lifeline, and may add the plugin when Oban starts, or looks for jobs that are `executing` itself. */
 function rescuesIn({ path, exprs }: FileFacts): readonly Range[] {
   if (path.endsWith('.exs') || !isProduction(path)) return [];
-  const isAboutJobs = exprs.some((e) => e.kind === 'alias' && e.name === 'Oban.Job');
+  const isAboutJobs = exprs.some((e) => isAlias(e, 'Oban.Job'));
   const rescues = (e: Expr): boolean => (e.kind === 'alias' ? e.name.endsWith('Lifeline') : isAboutJobs && stringValue(e) === 'executing');
   return exprs.filter(rescues).map(({ range }) => range);
 }

@@ -1,13 +1,14 @@
 import { codeAround } from '../../analysis/summaries/project-code';
+import { isResultUsed, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { type Call, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
 import { basisOf, forVersion } from '../../lint/coverage';
+import { prefixOf } from '../../lint/edits/code';
 import { replace } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startSiteOf, startsIn, startsOf } from '../../project/sites';
-import { usesOfValue } from '../../project/usage/remote';
 import { isUnknownCrdtCall, isUnknownCrdtType } from './analysis/known-mistakes';
 import { addTypeSuggestions, dropOkSuggestions, mapTypeSuggestions, mutateSuggestions, typeCallSuggestions } from './edits/crdt-api';
 
@@ -119,21 +120,16 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
 
 /** `put` and `delete` answer the CRDT where `mutate` answers `:ok`: only where nobody looks at it. */
 function modern(file: FileFacts, call: Call, name: string, args: readonly Expr[]): Fix | undefined {
-  if (call.piped || call.applied || !call.parens || usesOfValue(file, call).some((use) => use.kind !== 'unused')) return undefined;
-  const edits = [replace(call.range, `${prefix(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
+  if (call.piped || call.applied || !call.parens || isResultUsed(file, call)) return undefined;
+  const edits = [replace(call.range, `${prefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
   return { title: `Call \`DeltaCrdt.${name}\``, edits };
-}
-
-/** The module as it is written, with its dot; nothing for an imported function. */
-function prefix(file: FileFacts, call: Call): string {
-  return textOf(file, call.callee).slice(0, -call.name.length);
 }
 
 /** Patterns that only take `:ok`. */
 function* answer(file: FileFacts, call: Call): Iterable<Finding> {
   for (const use of usesOfValue(file, call)) {
     if (use.kind !== 'matched' || use.patterns.some((p) => p.kind === 'variable')) continue;
-    const ok = use.patterns.find((p) => p.kind === 'atom' && p.value === 'ok');
+    const ok = use.patterns.find((p) => isAtom(p, 'ok'));
     if (ok)
       yield {
         range: ok.range,

@@ -1,14 +1,14 @@
 import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../analysis/values/data-flow';
+import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { forVersion } from '../../lint/coverage';
 import { codeOf, replaceCode } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import { insertAt } from '../../lint/fix';
 import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
-import { usesOfValue } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
 import { callsWithoutSystem, isMachineConfig } from './analysis/known-mistakes';
 
@@ -82,10 +82,10 @@ function areNodeNames(file: FileFacts, members: Expr): boolean {
 function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {
   // Further away a pattern may be for the value of another branch.
   const parent = parentOf(file, call);
-  const patterns = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
+  const patterns = patternsMatching(file, call);
   for (const pattern of patterns.filter(({ range }) => parent && contains(parent.range, range))) {
-    const [tag, started] = pattern.kind === 'tuple' ? pattern.items : [];
-    if (pattern.kind !== 'tuple' || pattern.items.length !== 2 || tag?.kind !== 'atom' || tag.value !== 'ok' || !started) continue;
+    const [tag, started] = tupleItems(pattern);
+    if (pattern.kind !== 'tuple' || pattern.items.length !== 2 || !isAtom(tag, 'ok') || !started) continue;
     yield {
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, started, not_started}\`. Match three elements.`,

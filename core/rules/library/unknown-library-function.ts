@@ -1,6 +1,6 @@
-import type { FileFacts } from '../../elixir/facts';
+import { type FileFacts, textOf } from '../../elixir/facts';
 import { qualified } from '../../lint/coverage';
-import { replace } from '../../lint/fix';
+import { renameCall } from '../../lint/edits/code';
 import type { Fix, Rule } from '../../lint/rule';
 import { instead, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './analysis/exports';
 import { callsWithoutSystem, isUnknownCrdtCall } from './analysis/known-mistakes';
@@ -54,7 +54,5 @@ function rename(file: FileFacts, unknown: UnknownFunction): Fix | undefined {
   const { at, name, arity, exports } = unknown;
   const meant = exports.has(name) || instead[`${unknown.module}.${name}`] ? undefined : meantFunction(unknown);
   if (meant === undefined || at.kind !== 'call' || at.applied || !exports.get(meant)?.includes(arity)) return undefined;
-  const range = { start: at.callee.end - name.length, end: at.callee.end };
-  if (file.text.slice(range.start, range.end) !== name) return undefined;
-  return { title: `Call \`${meant}\``, edits: [replace(range, meant)] };
+  return textOf(file, at.callee).endsWith(name) ? { title: `Call \`${meant}\``, edits: [renameCall(at, meant)] } : undefined;
 }

@@ -3,7 +3,7 @@ import { hasEffect } from '../../analysis/calls/external-effects';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, precedes } from '../../analysis/values/data-flow';
 import { hasRealRequester } from '../../analysis/values/lock-arguments';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -37,7 +37,7 @@ const effects = searchFor(/./, (_, step) => hasEffect(step) || onMachine.test(st
 /** No nodes are given, or those that are visible. */
 function asksAllVisible(file: FileFacts, call: Call): boolean {
   const nodes = call.args[call.name === 'trans' ? 2 : 1];
-  return !nodes || originsOf(file, nodes).some((o) => o.kind === 'nodes');
+  return !nodes || mayComeFrom(file, nodes, 'nodes');
 }
 
 /** What runs while the lock is held: the function that it is given, or what follows in the same function. */

@@ -1,7 +1,7 @@
 import { isInTask } from '../../analysis/processes/entry-points';
 import { isLocalLock } from '../../analysis/values/lock-arguments';
 import { callsTo, type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { type Call, conditionOf } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
 import { releaseSuggestions } from './edits/global-lock';
 
@@ -34,8 +34,7 @@ function isReleased(file: FileFacts, { project }: Context): boolean {
 /** Whether what is done with the lock is done here: in a `case` or `if` on the answer. */
 function decidesHere(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
-  if (parent?.kind === 'case') return parent.subject === call;
-  return parent?.kind === 'if' && parent.condition === call;
+  return parent !== undefined && conditionOf(parent) === call;
 }
 
 /** The code of a process, which may hold the lock on purpose as long as it lives. */

@@ -2,8 +2,9 @@ import { numberOf } from '../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../analysis/values/lock-arguments';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
-import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { isStatement } from '../../analysis/values/result-branches';
+import { callsTo, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { type Call, statementsOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { refusalSuggestions } from './edits/global-lock';
 
@@ -43,9 +44,7 @@ function unnoticed(file: FileFacts, call: Call): string | undefined {
   if (call.name === 'set_lock' && isOnlyLogged(file, call)) return ', but the work still runs';
   const refusal = call.name === 'trans' ? 'aborted' : 'false';
   const parent = parentOf(file, call);
-  if (parent?.kind === 'block' && parent.body.at(-1) !== call) {
-    return call.name === 'trans' && skipsOnPurpose(file, call) ? undefined : '';
-  }
+  if (isStatement(file, call)) return call.name === 'trans' && skipsOnPurpose(file, call) ? undefined : '';
   if (parent?.kind !== 'case' || parent.subject !== call) return undefined;
   if (parent.clauses.some(({ patterns: [pattern] }) => mayMatch(pattern, refusal))) return undefined;
   return ', which no clause matches';
@@ -54,13 +53,9 @@ function unnoticed(file: FileFacts, call: Call): string | undefined {
 /** Whether the branch for a refusal only writes to the log, and what stands after the branches runs all the same. */
 function isOnlyLogged(file: FileFacts, call: Call): boolean {
   const refused = notFoundBranches(file, { call, absent: 'false' });
-  const branching = refused[0] && [...ancestorsOf(file, refused[0])].find(({ kind }) => kind === 'if' || kind === 'case');
-  const block = branching && parentOf(file, branching);
-  if (block?.kind !== 'block' || block.body.at(-1) === branching) return false;
-  return refused.every((branch) => {
-    const statements = branch.kind === 'block' ? branch.body : [branch];
-    return statements.every((e) => e.kind === 'call' && e.module === 'Logger');
-  });
+  const branching = refused[0] && enclosing(file, refused[0], 'if', 'case');
+  if (!branching || !isStatement(file, branching)) return false;
+  return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger');
 }
 
 /** A recurring task that tries once and leaves the work to whoever holds the lock: nobody waits for its result. */

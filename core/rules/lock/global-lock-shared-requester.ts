@@ -1,8 +1,8 @@
-import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../analysis/values/lock-arguments';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
+import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, type Tuple } from '../../elixir/ir';
 import { codeOf, suggest } from '../../lint/edits/code';
@@ -39,7 +39,7 @@ export default {
           'No mutual exclusion: all callers share one requester, so they can all hold this `:global` lock at once. ' +
           'Use `{resource, self()}` as the lock id.',
         // Of what is no constant, only the name says that callers share it.
-        ...(!allOrigins(originsOf(file, requester), ({ kind }) => kind === 'constant') && { severity: 'warning' }),
+        ...(!comesOnlyFrom(file, requester, 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester in this lock id is the same for every caller.', range: requester.range }] }),
         ...(fix ? { fix } : { suggestions: () => requesterSuggestions(file, pair, project) }),
       };
@@ -75,8 +75,7 @@ function fixOf(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined):
       if (mayEqual(resourceOf(file, other), resource)) return undefined;
       continue;
     }
-    const binding = id?.kind === 'variable' ? bindingOf(file, id) : undefined;
-    const isOwn = id === other || (binding !== undefined && usesOf(file, binding).length === 1);
+    const isOwn = id === other || isOnlyUse(file, id);
     if (name !== 'trans' || args.length > 3 || !isOwn) return undefined;
     edits.push(replace(other.range, `{${written}, self()}`));
   }

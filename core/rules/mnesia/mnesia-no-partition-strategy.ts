@@ -1,5 +1,6 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
+import { isAtom } from '../../elixir/ir';
 import { healers } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -71,13 +72,13 @@ function unprotectedTables(file: FileFacts): readonly MnesiaTable[] {
 
 function replicatedTable(file: FileFacts): Replicated | undefined {
   const copies = unprotectedTables(file)[0]?.copies.find(({ value }) => areSeveralNodes(file, value));
-  return copies && { range: copies.range, kept: !(copies.key.kind === 'atom' && copies.key.value === 'ram_copies') };
+  return copies && { range: copies.range, kept: !isAtom(copies.key, 'ram_copies') };
 }
 
 function addedCopy(file: FileFacts): Replicated | undefined {
   for (const call of callsTo(file, [':mnesia.add_table_copy/3'])) {
     const [table] = call.args;
-    if (table && !(table.kind === 'atom' && table.value === 'schema')) return { range: call.callee, kept: false };
+    if (table && !isAtom(table, 'schema')) return { range: call.callee, kept: false };
   }
   return undefined;
 }

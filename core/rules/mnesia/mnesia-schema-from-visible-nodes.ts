@@ -1,7 +1,7 @@
 import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
 import { precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
 import { tablesIn } from './analysis/mnesia';
@@ -52,7 +52,7 @@ export default {
     }
     for (const join of callsTo(file, [':mnesia.change_config/2', 'Memento.add_nodes/1'])) {
       const [what] = join.args;
-      if (join.module === ':mnesia' && !(what?.kind === 'atom' && what.value === 'extra_db_nodes')) continue;
+      if (join.module === ':mnesia' && !isAtom(what, 'extra_db_nodes')) continue;
       const finding = fromVisible(
         file,
         context,
@@ -103,5 +103,5 @@ const startsAndStops = onceFor((clause: FunctionClause, file: FileFacts) => {
 });
 
 function isMnesia({ module, args: [first] }: Call): boolean {
-  return module === ':mnesia' || module === 'Memento' || (first?.kind === 'atom' && first.value === 'mnesia');
+  return module === ':mnesia' || module === 'Memento' || isAtom(first, 'mnesia');
 }

@@ -1,8 +1,9 @@
+import { statementOf } from '../../analysis/values/result-branches';
 import { atomsIn, callsTo, type FileFacts, isProcess, type ModuleDef, textOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { type Call, statementsOf } from '../../elixir/ir';
 import { elixir, suggest } from '../../lint/edits/code';
 import { addCallbackClause } from '../../lint/edits/definitions';
-import { insertBefore, statementOf } from '../../lint/edits/statements';
+import { insertBefore } from '../../lint/edits/statements';
 import type { Rule, Suggestion } from '../../lint/rule';
 
 export default {
@@ -35,7 +36,7 @@ function stopWithChannel(file: FileFacts, module: ModuleDef, consume: Call): rea
   if ((channel?.kind !== 'variable' && channel?.kind !== 'field') || !module.behaviours.includes('GenServer')) return [];
   // In a `with`, the channel exists only in the body.
   const statement = statementOf(file, consume);
-  const next = statement.kind !== 'with' ? consume : statement.body.kind === 'block' ? statement.body.body[0] : statement.body;
+  const next = statement.kind !== 'with' ? consume : statementsOf(statement.body)[0];
   const clause = elixir`
     def handle_info({:DOWN, _ref, :process, _pid, reason}, state) do
       {:stop, {:channel_down, reason}, state}

@@ -7,16 +7,18 @@ import {
   type Spot,
   searchFor,
   spotOf,
+  spotsOf,
   stepAt,
 } from '../../analysis/calls/call-graph';
 import { acrossFiles, makeupOf } from '../../analysis/calls/value-composition';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, onceInCode } from '../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../analysis/summaries/summary';
-import { bindingOf } from '../../analysis/values/bindings';
+import { type Binding, bindingsUsedIn } from '../../analysis/values/bindings';
 import { definitionOf, precedes } from '../../analysis/values/data-flow';
+import { namesThisNode } from '../../analysis/values/known-functions';
 import { callsTo, collect, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { type Call, type Expr, isEnumeration } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf, packageOf, splitName } from '../../libraries/functions';
 import { codeOf, replaceCode, spliceArguments, suggest } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
@@ -65,10 +67,7 @@ export default {
 
 function setsDefault(file: FileFacts, { args }: Call): boolean {
   const node = args.length === 2 ? definitionOf(file, args[0] as Expr) : undefined;
-  if (!node) return args.length === 1;
-  return (
-    node.kind === 'call' && node.args.length === 0 && /^(?:Kernel\.node|Node\.self|:erlang\.node)$/.test(`${node.module}.${node.name}`)
-  );
+  return node ? namesThisNode(node) : args.length === 1;
 }
 
 /** Whether something else than this file connects the project's own nodes. */
@@ -127,16 +126,12 @@ function laterCalls(file: FileFacts, call: Call): readonly Call[] {
 
 /** A connection that a caller makes afterwards, or that another function of the module makes. */
 function dialElsewhere(code: Code, spot: Spot): Spot | undefined {
-  const after = callersOf(code, spot).flatMap(({ by, at }) => by.steps.flatMap((_, next) => (next > at ? { by, at: next } : [])));
-  const siblings = code.functionsOf(spot.by.module).flatMap((by) => (by === spot.by ? [] : by.steps.map((_, at) => ({ by, at }))));
+  const after = callersOf(code, spot).flatMap(({ by, at }) => spotsOf(by).slice(at + 1));
+  const siblings = code.functionsOf(spot.by.module).flatMap((by) => (by === spot.by ? [] : spotsOf(by)));
   return after.map((each) => dials(code, each)).find(Boolean) ?? siblings.map((each) => dials(code, each, 0)).find(Boolean);
 }
 
-const loopsIn = (file: FileFacts) =>
-  collect(file.exprs, (e) => {
-    const isLoop = e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? ''));
-    return isLoop ? [e.range] : [];
-  });
+const loopsIn = (file: FileFacts) => file.exprs.filter(isEnumeration).map(({ range }) => range);
 
 /** False where one cookie is set for a list of nodes: that is how a node joins its own cluster. */
 function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: Call | undefined, dial: Spot): boolean {
@@ -157,11 +152,10 @@ function targetOf(direct: Call, dial: Spot): Expr | undefined {
 
 /** The code for a value at an earlier place; undefined if it needs a variable that is bound later. */
 function codeAt(file: FileFacts, value: Expr, place: Call): string | undefined {
-  const isBound = (e: Expr): boolean => {
-    const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
-    return !binding || binding.at.range.end <= place.range.start;
-  };
-  const usable = [value, definitionOf(file, value, 1)].find((e) => [...descendants(e)].every(isBound) && !contains(e.range, place.range));
+  const isBound = ({ at }: Binding): boolean => at.range.end <= place.range.start;
+  const usable = [value, definitionOf(file, value, 1)].find(
+    (e) => bindingsUsedIn(file, e).every(isBound) && !contains(e.range, place.range),
+  );
   return usable && !textOf(file, usable.range).includes('\n') ? codeOf(file, usable.range) : undefined;
 }
 

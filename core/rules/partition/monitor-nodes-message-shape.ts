@@ -1,5 +1,5 @@
 import { type FileFacts, textOf } from '../../elixir/facts';
-import { children, type Expr } from '../../elixir/ir';
+import { children, type Expr, isUnderscored } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from './analysis/node-events';
@@ -61,7 +61,7 @@ function resize(tuple: EventPattern['tuple'], size: 2 | 3): Fix | undefined {
 function subscribeAsMatched(file: FileFacts, { call, info }: Subscription, patterns: readonly EventPattern[]): readonly Suggestion[] {
   const [on, options] = call.args;
   const thirds = patterns.map(({ tuple }) => tuple.items[2]);
-  const kinds = new Set(thirds.flatMap((e) => (e?.kind === 'variable' && e.name.startsWith('_') ? [] : (e?.kind ?? 'none'))));
+  const kinds = new Set(thirds.flatMap((e) => (isUnderscored(e) ? [] : (e?.kind ?? 'none'))));
   const wanted = kinds.has('map') ? 'map' : 'list';
   // A variable is used as what the subscription sends today.
   if (!on || kinds.has('none') || wanted === info || (kinds.size > 1 && (info !== undefined || wanted === 'map'))) return [];

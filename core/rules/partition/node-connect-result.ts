@@ -1,10 +1,9 @@
-import { isTruthTest, isUnread } from '../../analysis/values/result-branches';
+import { isTruthTest, isUnread, statementOf } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
-import type { Call, Capture } from '../../elixir/ir';
+import { type Call, type Capture, isVariable } from '../../elixir/ir';
 import { codeOf, elixir, replaceCode, suggest } from '../../lint/edits/code';
 import { requireLogger } from '../../lint/edits/definitions';
 import { freshName } from '../../lint/edits/names';
-import { statementOf } from '../../lint/edits/statements';
 import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 
@@ -55,8 +54,7 @@ function dropped(file: FileFacts, at: Call | Capture): Finding {
 /** Logging comes first: a node that is down at the moment is usually no reason to crash. */
 function checkResult(file: FileFacts, at: Call | Capture): readonly Suggestion[] {
   const [node] = at.kind === 'call' ? at.args : [];
-  const fn =
-    at.kind === 'capture' ? at : node?.kind === 'variable' && node.name === '&1' ? parentOf(file, parentOf(file, at) ?? at) : undefined;
+  const fn = at.kind === 'capture' ? at : isVariable(node, '&1') ? parentOf(file, parentOf(file, at) ?? at) : undefined;
   if (fn ? fn.kind !== 'capture' && fn.kind !== 'fn' : statementOf(file, at) !== at || textOf(file, at.range).includes('&')) return [];
   const isPlain = node !== undefined && /^(?:variable|attribute|field|atom)$/.test(node.kind);
   const name = isPlain && !fn ? textOf(file, node.range) : freshName(file, at, 'node');

@@ -1,4 +1,5 @@
 import { callsTo, type FileFacts, moduleOf, onceFor } from '../../elixir/facts';
+import { isAtom } from '../../elixir/ir';
 import { strategyBehaviour } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -28,9 +29,8 @@ export default {
 function allowsOverlap(project: ProjectFacts): boolean {
   const setting = 'prevent_overlapping_partitions';
   return (
-    project.config.some(
-      ({ app, keys, value }) => app === 'kernel' && keys[0] === setting && value.kind === 'atom' && value.value === 'false',
-    ) || project.release.some(({ name, value }) => (name.includes(setting) && /false/.test(value)) || /connect_all$|^-hidden$/.test(name))
+    project.config.some(({ app, keys, value }) => app === 'kernel' && keys[0] === setting && isAtom(value, 'false')) ||
+    project.release.some(({ name, value }) => (name.includes(setting) && /false/.test(value)) || /connect_all$|^-hidden$/.test(name))
   );
 }
 

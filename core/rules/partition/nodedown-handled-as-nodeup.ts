@@ -1,5 +1,5 @@
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
-import { type Clause, children, descendants, type Expr, type Variable } from '../../elixir/ir';
+import { type Clause, children, descendants, type Expr, isVariable, type Variable } from '../../elixir/ir';
 import { replaceCode, suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf } from './analysis/node-events';
@@ -60,7 +60,7 @@ function sameFunction(file: FileFacts, a: Clause, b: Clause): boolean {
 /** What is given the node: the calls, tuples, lists, … that directly hold it, without those that only look at it. */
 function takersOf(file: FileFacts, clause: Clause, node: Variable): readonly Expr[] {
   return [...descendants(clause.body)].flatMap((e) => {
-    const parent = e.kind === 'variable' && e.name === node.name ? parentOf(file, e) : undefined;
+    const parent = isVariable(e, node.name) ? parentOf(file, e) : undefined;
     if (!parent || looks(parent)) return [];
     const sum = parent.kind === 'list' ? parentOf(file, parent) : undefined;
     return sum?.kind === 'binary' && sum.operator === '++' ? [sum] : [parent];
@@ -76,7 +76,7 @@ function looks(e: Expr): boolean {
 
 /** Whether it adds the node to a ring, or to `nodes`: another list may be of those that are gone. */
 function addsTo(e: Expr, node: string): boolean {
-  const isNode = (item: Expr | undefined): boolean => item?.kind === 'variable' && item.name === node;
+  const isNode = (item: Expr | undefined): boolean => isVariable(item, node);
   if (e.kind === 'list') return e.tail !== undefined && e.items.length === 1 && isNode(e.items[0]) && isKept(e.tail);
   if (e.kind === 'binary') {
     const [list, rest] = e.left.kind === 'list' ? [e.left, e.right] : [e.right, e.left];

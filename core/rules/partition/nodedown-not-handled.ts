@@ -1,7 +1,7 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isVariable, tupleItems } from '../../elixir/ir';
 import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { unhandledEventsOf } from './analysis/event-clauses';
@@ -39,13 +39,12 @@ function keepsNothing(file: FileFacts, { tuple, clause }: EventPattern): boolean
   const states = functionClauseOf(file, tuple)?.clause.patterns.slice(1) ?? [];
   const node = tuple.items[1];
   if (node?.kind !== 'variable') return false;
-  const isState = (e: Expr | undefined): boolean =>
-    e?.kind === 'variable' && states.some((state) => state.kind === 'variable' && state.name === e.name);
+  const isState = (e: Expr | undefined): boolean => e?.kind === 'variable' && states.some((state) => isVariable(state, e.name));
   const isUnchanged = resultsOf(clause.body).every((e) => e.kind === 'tuple' && e.items.length === 2 && isState(e.items[1]));
   const greets = (call: Call): boolean => {
     const [to] = call.args;
-    const host = to?.kind === 'tuple' ? to.items[1] : undefined;
-    return /^(?:send|cast)$/.test(call.name) && host?.kind === 'variable' && host.name === node.name;
+    const host = tupleItems(to)[1];
+    return /^(?:send|cast)$/.test(call.name) && isVariable(host, node.name);
   };
   return (
     isUnchanged && [...descendants(clause.body)].every((e) => e.kind !== 'call' || reads.test(`${e.module ?? ''}.${e.name}`) || greets(e))

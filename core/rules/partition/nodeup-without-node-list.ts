@@ -3,16 +3,15 @@ import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
 import { calledFunction, dependsOn, precedes, resultsOf } from '../../analysis/values/data-flow';
 import {
-  callsTo,
   type FileFacts,
   type FunctionClause,
   findFunction,
   functionClauseOf,
   type ModuleDef,
-  moduleOf,
+  ownCallsTo,
   parentOf,
 } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import { suggest } from '../../lint/edits/code';
 import { replace } from '../../lint/fix';
@@ -63,7 +62,7 @@ function startWithNodes(file: FileFacts, subscription: Call, { at }: Kept, start
 
 function asksForNodes(file: FileFacts, module: ModuleDef): boolean {
   const asking = [...nodeLists, ':net_kernel.nodes_info', ':pg.monitor'];
-  return callsTo(file, asking).some((call) => moduleOf(file, call) === module);
+  return ownCallsTo(file, asking, module).length > 0;
 }
 
 interface Kept {
@@ -75,13 +74,13 @@ interface Kept {
 function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
   for (const { tuple, clause, event } of eventPatternsOf(file, module)) {
     const node = tuple.items[1];
-    const binding = event === 'nodeup' && node?.kind === 'variable' ? bindingAt(file, node) : undefined;
+    const binding = event === 'nodeup' ? bindingAt(file, node) : undefined;
     const owner = binding && functionClauseOf(file, clause.body)?.def;
     if (!binding || owner?.name !== 'handle_info') continue;
     const isNode = (e: Expr): boolean => usesOf(file, binding).some((use) => dependsOn(file, e, use));
     for (const result of resultsOf(clause.body)) {
-      const [tag, state] = result.kind === 'tuple' ? result.items : [];
-      if (tag?.kind !== 'atom' || tag.value !== 'noreply' || !state) continue;
+      const [tag, state] = tupleItems(result);
+      if (!isAtom(tag, 'noreply') || !state) continue;
       if (state.kind === 'list' || (state.kind === 'call' && isAdding(state))) return isNode(state) ? { at: state } : undefined;
       const pair = state.kind === 'map' && state.base ? state.pairs.find(({ value }) => isNode(value) && isCollection(value)) : undefined;
       if (pair?.key.kind === 'atom') return { at: pair, field: pair.key.value };
@@ -103,7 +102,7 @@ function startOf(file: FileFacts, init: FunctionClause, field: string | undefine
   const parts = containedIn(file, state);
   if (parts.some((part) => part.kind === 'call' && calledFunction(file, part))) return undefined;
   const given = field === undefined ? state : keywordValue(state, field);
-  const isEmpty = given?.kind === 'list' ? given.items.length === 0 && !given.tail : given?.kind === 'call' && isNewSet(given);
+  const isEmpty = isEmptyList(given) || (given?.kind === 'call' && isNewSet(given));
   return isEmpty && given && parentOf(file, given) ? given : undefined;
 }
 

@@ -4,7 +4,7 @@ import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/
 import { namesProcess } from '../../analysis/values/name-words';
 import { type Origin, originsOf } from '../../analysis/values/origins';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
-import { type Call, descendants, type Expr, pairsOf, tagOf } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -101,7 +101,7 @@ const serverRemovalsIn = (file: FileFacts) =>
   perFunction(file, ({ name, clauses }) =>
     clauses.flatMap((clause) => {
       const [taken, from] = clause.clause.patterns;
-      const isAnonymous = name === 'handle_cast' || (name === 'handle_call' && from?.kind === 'variable' && from.name.startsWith('_'));
+      const isAnonymous = name === 'handle_cast' || (name === 'handle_call' && isUnderscored(from));
       const removal = isAnonymous && removalIn(file, clause);
       return removal ? { tag: tagOf(taken), removal } : [];
     }),
@@ -123,7 +123,7 @@ function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefin
 /** Whether it is made of the message, or of what a function is given that the callback calls. */
 const isTold = (file: FileFacts, e: Expr): boolean =>
   [...descendants(e)].some((part) => {
-    const source = part.kind === 'variable' ? bindingOf(file, part)?.source : undefined;
+    const source = bindingOf(file, part)?.source;
     return source?.from === 'parameter' && (source.clause.def.callback === undefined || source.index === 0);
   });
 

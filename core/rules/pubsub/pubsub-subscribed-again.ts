@@ -1,9 +1,9 @@
 import { calleesOf, does, findIn, isCall, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/calls/call-graph';
-import { messagesToItself } from '../../analysis/stores/local-caches';
+import { messagesToItself, rowsRead } from '../../analysis/stores/local-caches';
 import type { Code } from '../../analysis/summaries/project-code';
 import { branchesAround } from '../../analysis/values/data-flow';
 import { callsIn, collect, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { functionsThat, knownBehaviours, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Rule } from '../../lint/rule';
@@ -13,7 +13,6 @@ import { subscribeOnceSuggestions } from './edits/pubsub-subscriber';
 
 const leaving = namesOf(functionsThat('stops listening'));
 const unsubscribes = searchFor(new RegExp(leaving.join('|')), (_, { calls }) => leaving.some((name) => calls.includes(`.${name}`)));
-const readsRows: ReadonlySet<Doing> = new Set(['reads rows']);
 const makesRows: ReadonlySet<Doing> = new Set(['inserts rows']);
 
 const repeated = ['handle_params', 'handle_event', 'handle_async', 'handle_info', 'update'];
@@ -89,13 +88,13 @@ function subscribingBy(project: ProjectFacts, spot: Spot, hops = 3): Spot | unde
 function isNew(code: Code, callback: string, source: number | string): boolean {
   if (typeof source === 'number') return source === 0 && callback === 'handle_info';
   if (does(code, { calls: source }, makesRows)) return true;
-  return callback === 'handle_event' && !does(code, { calls: source }, readsRows);
+  return callback === 'handle_event' && !does(code, { calls: source }, rowsRead);
 }
 
 /** Whether the module sends itself the message that a clause takes. */
 function sendsItself(code: Code, module: string, message: Expr | undefined): boolean {
-  const tag = message?.kind === 'tuple' ? message.items[0] : message;
-  return tag?.kind === 'atom' && messagesToItself(code, module).has(`:${tag.value}`);
+  const tag = atomOrTagOf(message);
+  return tag !== undefined && messagesToItself(code, module).has(`:${tag}`);
 }
 
 /** The page ends with it. */

@@ -3,7 +3,7 @@ import { namesThisNode } from '../../analysis/values/known-functions';
 import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
-import { replace } from '../../lint/fix';
+import { renameCall } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
 import type { TextEdit } from '../../text/positions';
 import { diffCallbacks } from './analysis/tracker';
@@ -51,6 +51,5 @@ function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: re
 /** The local functions cannot fail, and have no name with `!`. */
 function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {
   const local = libraryFunctionOf(call)?.locally;
-  const { end } = call.callee;
-  return local && textOf(file, call.callee).endsWith(call.name) ? replace({ start: end - call.name.length, end }, local) : undefined;
+  return local && textOf(file, call.callee).endsWith(call.name) ? renameCall(call, local) : undefined;
 }

@@ -1,12 +1,12 @@
 import { protectionOf } from '../../analysis/processes/mutual-exclusion';
 import { branchesAround } from '../../analysis/values/data-flow';
+import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
 import { type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, statementsOf } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import { codeOf, elixir, replaceCode, suggest } from '../../lint/edits/code';
 import { requireLogger } from '../../lint/edits/definitions';
 import { appAtomOf } from '../../lint/edits/settings';
-import { statementOf, statementsAfter } from '../../lint/edits/statements';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import type { ProjectFacts } from '../../project/project';
@@ -45,7 +45,7 @@ function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, project: Pro
   const { branch, within } = [...branchesAround(file, forms)].find((around) => around.branch === parentOf(file, asked)) ?? {};
   if (!branch || !within) return [];
   const body = within.kind === 'clause' ? within.body : within;
-  const statements = body.kind === 'block' ? body.body : [body];
+  const statements = statementsOf(body);
   const range = { start: (statements[0] ?? body).range.start, end: (statements.at(-1) ?? body).range.end };
   const isReturned = statementsAfter(file, statementOf(file, branch)).length === 0;
   const code = elixir`

@@ -1,10 +1,10 @@
 import { namedValuesIn, namesQuorum } from '../../analysis/nodes/quorum';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
-import { callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
+import { callingClausesOf, callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
+import { comesOnlyFrom } from '../../analysis/values/origins';
 import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, onceFor } from '../../elixir/facts';
-import { type Binary, descendants, type Expr } from '../../elixir/ir';
+import { type Binary, bothOrders, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
@@ -63,14 +63,11 @@ const message =
   'Leader picked from the visible nodes: each side of a partition picks its own. Require a majority of the configured nodes, or elect by consensus.';
 
 /** The pick with which this node, or this process, is compared. */
-function comparedPick(file: FileFacts, { operator, left, right }: Binary): Pick | undefined {
-  if (!/^[!=]==?$/.test(operator)) return undefined;
-  for (const [one, other] of [
-    [left, right],
-    [right, left],
-  ] as const) {
+function comparedPick(file: FileFacts, e: Binary): Pick | undefined {
+  if (!/^[!=]==?$/.test(e.operator)) return undefined;
+  for (const [one, other] of bothOrders(e)) {
     if (asksForPlace(file, other)) continue;
-    if (isThisNode(file, one) || allOrigins(originsOf(file, one), (o) => o.kind === 'self')) return pickOf(file, other);
+    if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other);
   }
   return undefined;
 }
@@ -79,15 +76,14 @@ function comparedPick(file: FileFacts, { operator, left, right }: Binary): Pick 
 function asksForPlace(file: FileFacts, e: Expr): boolean {
   const value = definitionOf(file, e);
   const pid = value.kind === 'call' && value.name === 'node' ? value.args[0] : undefined;
-  const binding = pid?.kind === 'variable' ? bindingOf(file, pid) : undefined;
+  const binding = bindingOf(file, pid);
   return binding !== undefined && usesOf(file, binding).length > 1;
 }
 
 /** Whether the function, its module or a caller names the role. */
 function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
   const own = functionClauseOf(file, e);
-  const callers = own ? callSitesOf(file, own.def).flatMap((call) => functionClauseOf(file, call) ?? []) : [];
-  return [...(own ? [own] : []), ...callers].some(namesRole);
+  return own !== undefined && [own, ...callingClausesOf(file, own.def)].some(namesRole);
 }
 
 const namesRole = onceFor(

@@ -1,7 +1,7 @@
 import { countOf } from '../../analysis/nodes/visible-nodes';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
+import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { quorumStrategy } from '../../libraries/horde';
 import { copyTypes, tableCreations } from '../../libraries/mnesia';
@@ -64,7 +64,7 @@ function electoratesIn(file: FileFacts): readonly Electorate[] {
     if (!majority || constantOf(file, majority) !== ':true') continue;
     const counts = copies.map((copy) => countOf(file, copy));
     const count = counts.reduce<number | undefined>((sum, n) => (sum === undefined || n === undefined ? undefined : sum + n), 0);
-    const isOfAll = copies.some((value) => allOrigins(originsOf(file, value), (o) => o.kind === 'nodes'));
+    const isOfAll = copies.some((value) => comesOnlyFrom(file, value, 'nodes'));
     if (count !== undefined || isOfAll) add((parentOf(file, majority) ?? majority).range, count);
   }
   for (const e of file.exprs) {

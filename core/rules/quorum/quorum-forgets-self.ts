@@ -8,11 +8,11 @@ import {
   quorumComparisonsIn,
 } from '../../analysis/nodes/quorum';
 import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../../analysis/nodes/visible-nodes';
-import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { operationOf } from '../../analysis/values/evaluation/functions';
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import type { Binary, Expr } from '../../elixir/ir';
+import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
 import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
 import { insertAt, replace } from '../../lint/fix';
@@ -71,8 +71,7 @@ function fixOf(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix |
   const [nodes] = visibleNodesOf(file, count);
   const counted = count.kind === 'call' ? count : definitionOf(file, count, 1);
   if (!nodes || nodes.part || nodes.at.args.length > 0 || counted.kind !== 'call') return undefined;
-  const binding = count.kind === 'variable' ? bindingOf(file, count) : undefined;
-  const alone = count === counted || (binding !== undefined && usesOf(file, binding).length === 1);
+  const alone = count === counted || isOnlyUse(file, count);
   const parent = parentOf(file, counted);
   const isFactor = parent?.kind === 'binary' && /^[*/]$/.test(parent.operator);
   const inList = counted.piped || isFactor || !/^(?:length|count)$/.test(counted.name);
@@ -118,10 +117,7 @@ function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefi
     return needsOnly(comparison, 'half') && !isWhole(comparison.bound) && operator !== undefined ? { count, operator } : undefined;
   }
   if (!/^(?:[<>]=?|[!=]==?)$/.test(e.operator)) return undefined;
-  for (const [count, size] of [
-    [e.left, e.right],
-    [e.right, e.left],
-  ] as const) {
+  for (const [count, size] of bothOrders(e)) {
     if (countsNodesWithoutSelf(file, count) && namesSize(nameOf(size)) && definitionOf(file, size).kind !== 'binary') return { count };
   }
   return undefined;

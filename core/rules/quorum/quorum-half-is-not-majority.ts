@@ -15,8 +15,8 @@ import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
 import { callSitesOf, resultsOf } from '../../analysis/values/data-flow';
 import { wordsOf } from '../../analysis/values/name-words';
 import { type Origin, originsOf } from '../../analysis/values/origins';
-import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../elixir/facts';
+import { type Expr, isAtom } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
 import { definitionFix, isOperand, majoritySuggestions } from './edits/majority';
@@ -86,7 +86,7 @@ function halfIsRefused(file: FileFacts, { expr, refuses }: QuorumComparison): bo
 
 function fails(branch: Expr | undefined): boolean {
   const ends = branch ? resultsOf(branch).map((end) => (end.kind === 'tuple' ? end.items[0] : end)) : [undefined];
-  return ends.every((end) => (end?.kind === 'atom' && end.value === 'error') || (end?.kind === 'call' && end.name === 'raise'));
+  return ends.every((end) => isAtom(end, 'error') || (end?.kind === 'call' && end.name === 'raise'));
 }
 
 /** Whether somebody may need the answer for exactly half: he asks something else of the votes as well, or chooses among several cases. */
@@ -98,7 +98,7 @@ function tellsCasesApart(file: FileFacts, comparison: QuorumComparison, { projec
     if (!isAlike && (countsTheSame(file, other, comparison) || askedByOne(file, other, comparison))) return true;
   }
   const def = functionClauseOf(file, expr)?.def;
-  const name = def ? `${def.module.name}.${def.name}` : '';
+  const name = def ? fullNameOf(def) : '';
   if ([expr, ...callsTo(file, [name])].some((answer) => choosesCase(file, answer))) return true;
   return project?.code.gatherCalling(name, weighedIn).some(({ path, names }) => path !== file.path && names.includes(name)) ?? false;
 }
@@ -112,11 +112,9 @@ function weighedIn(file: FileFacts) {
 
 /** Whether an answer is a condition of a `cond`, or what a `case` looks at. */
 function choosesCase(file: FileFacts, answer: Expr): boolean {
-  let below = answer;
-  for (const e of ancestorsOf(file, below)) {
+  for (const [e, below] of stepsUpFrom(file, answer)) {
     if (e.kind === 'clause' && e.body === below) return false;
     if (e.kind === 'cond' || e.kind === 'case') return true;
-    below = e;
   }
   return false;
 }

@@ -1,13 +1,13 @@
 import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
+import { isWholeOf, statementOf } from '../../analysis/values/result-branches';
 import { type FileFacts, onceFor } from '../../elixir/facts';
-import { descendants } from '../../elixir/ir';
-import { argumentCodeOf, suggest } from '../../lint/edits/code';
-import { insertBefore, statementOf } from '../../lint/edits/statements';
+import { hasPart } from '../../elixir/ir';
+import { argumentCodeOf, suggest, writtenModuleOf } from '../../lint/edits/code';
+import { insertBefore } from '../../lint/edits/statements';
 import type { Rule, Suggestion } from '../../lint/rule';
 import type { Range } from '../../text/positions';
 import { hasTableOption, tableOf } from './analysis/stores';
-import { prefixOf } from './edits/critical-section';
 
 export default {
   id: 'cache-cleared-on-one-node',
@@ -53,10 +53,9 @@ function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
   if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];
   const statement = statementOf(file, call);
   // The arguments are evaluated twice.
-  const isRepeatable = call.args.every((arg) => [...descendants(arg)].every(({ kind }) => kind !== 'call' && kind !== 'fn'));
-  if (!isRepeatable || /fetch|store/.test(call.name) || (statement !== call && !(statement.kind === 'match' && statement.value === call)))
-    return [];
+  const isRepeatable = call.args.every((arg) => !hasPart(arg, 'call', 'fn'));
+  if (!isRepeatable || /fetch|store/.test(call.name) || !isWholeOf(statement, call)) return [];
   const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
-  const remote = `:erpc.multicast(Node.list(), ${prefixOf(file, call).slice(0, -1)}, :${call.name}, [${args}])`;
+  const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
   return suggest('Make the same change on the other nodes (one that is disconnected misses it)', insertBefore(file, call, remote));
 }

@@ -63,7 +63,7 @@ function widerKey(
     make?.kind === 'fn' && make.clauses.some(({ patterns }) => patterns.some((e) => e.kind !== 'variable' || !e.name.startsWith('_')));
   const inputs = code.flatMap(askedFor).flatMap((asked) => [...dependenciesOf(file, asked)]);
   const missing = inputs.flatMap((e) => {
-    if (e.kind !== 'variable' || bindingOf(file, e)?.source.from !== 'parameter') return [];
+    if (bindingOf(file, e)?.source.from !== 'parameter') return [];
     const field = inputs.find((each) => each.kind === 'field' && each.subject === e);
     return [...argumentsBehind(file, clause, e)].some((name) => !known.has(name)) ? codeOf(file, (field ?? e).range) : [];
   });

@@ -1,4 +1,4 @@
-import { calleesOf, libraryOf, placeOf, type Spot, someWayTo } from '../../analysis/calls/call-graph';
+import { calleesOf, libraryOf, placeOf, type Spot, someWayTo, stepsIn } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
@@ -138,7 +138,8 @@ const tables = onceInCode<string, ReadonlySet<string>>();
 
 /** The named tables that a module makes. */
 const tablesOf = (code: Code, module: string): ReadonlySet<string> =>
-  tables(code, module, () => {
-    const steps = code.functionsOf(module).flatMap((by) => by.steps);
-    return new Set(steps.flatMap(({ calls, args }) => (calls === ':ets.new' ? (args[0]?.constant ?? []) : [])));
-  });
+  tables(
+    code,
+    module,
+    () => new Set(stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' ? (args[0]?.constant ?? []) : []))),
+  );

@@ -2,7 +2,7 @@ import { described } from '../../analysis/summaries/descriptions';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { type Branch, branchesFor, takesError } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, readsOneRow } from './analysis/commits';
 import { schemaOf, schemasDefinedIn } from './analysis/schemas';
@@ -47,22 +47,17 @@ export default {
 
 function isIgnoring(insert: Call): boolean {
   const conflict = keywordValue(insert.args[1], 'on_conflict');
-  return isRepo(insert) && /^insert!?$/.test(insert.name) && conflict?.kind === 'atom' && conflict.value === 'nothing';
+  return isRepo(insert) && /^insert!?$/.test(insert.name) && isAtom(conflict, 'nothing');
 }
 
 /** Where the key of the row is compared with nil: `%{id: nil}`, `when is_nil(id)`. */
 function nilTests({ pattern, guard }: Branch, key: string): readonly Expr[] {
   return [...descendants(pattern)].flatMap((pair) => {
-    if (pair.kind !== 'pair' || pair.key.kind !== 'atom' || pair.key.value !== key) return [];
-    const { value } = pair;
+    const value = valueOfPair(pair, key);
+    if (!value) return [];
     if (value.kind === 'atom') return value.value === 'nil' ? [pair] : [];
     return [...(guard ? descendants(guard) : [])].filter(
-      (e) =>
-        e.kind === 'call' &&
-        e.name === 'is_nil' &&
-        e.args[0]?.kind === 'variable' &&
-        value.kind === 'variable' &&
-        e.args[0].name === value.name,
+      (e) => e.kind === 'call' && e.name === 'is_nil' && value.kind === 'variable' && isVariable(e.args[0], value.name),
     );
   });
 }

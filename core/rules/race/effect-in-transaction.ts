@@ -2,7 +2,7 @@ import { findIn, isCall, placeOf } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
-import { descendants } from '../../elixir/ir';
+import { descendants, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
 import { holdsRowLock } from './analysis/repo';
@@ -31,9 +31,7 @@ export default {
         if (!does) continue;
         const later = statements.slice(statements.indexOf(at) + 1);
         const mayFailAfter = hasMore || later.some((other) => findIn(writes, code, file, other));
-        const isRepeated = [...ancestorsOf(file, at)].some(
-          (e) => e.kind === 'for' || (e.kind === 'call' && /^(?:Enum|Stream)$/.test(e.module ?? '')),
-        );
+        const isRepeated = [...ancestorsOf(file, at)].some(isEnumeration);
         yield {
           range: at.callee,
           // As the last step it fails with the transaction, but for the commit itself.

@@ -2,14 +2,14 @@ import { mayBeCallback } from '../../analysis/processes/entry-points';
 import { protectionOf } from '../../analysis/processes/mutual-exclusion';
 import { isOwnKey } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { bindingOf } from '../../analysis/values/bindings';
+import { usesVariableBoundIn } from '../../analysis/values/bindings';
 import { clockOf } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { descendants } from '../../elixir/ir';
+import { descendants, type Expr, isAtom } from '../../elixir/ir';
+import { wholeLines } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { contains, type Range, type TextEdit } from '../../text/positions';
+import { contains, type TextEdit } from '../../text/positions';
 import { type ConditionalInsert, conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
 import { hasTableOption, isWritableByMany } from './analysis/stores';
 import { unlessOneWriter } from './analysis/writers';
@@ -68,8 +68,8 @@ function insertFirst(file: FileFacts, { asked, insert, branch }: ConditionalInse
   const { absent } = branch;
   if (!table || !row || absent.kind !== 'block' || absent.body[0] !== insert || absent.body.length < 2 || asked.piped || insert.piped)
     return undefined;
-  const line = wholeLines(file, insert.range);
-  if (!line || !isPlain(row) || !isPlain(table) || bindsWithin(file, row, branch.at)) return undefined;
+  const line = wholeLines(file.text, insert.range);
+  if (!line || !isPlain(row) || !isPlain(table) || usesVariableBoundIn(file, row, branch.at.range)) return undefined;
   const insertNew = `:ets.insert_new(${textOf(file, table.range)}, ${textOf(file, row.range)})`;
   const question =
     branch.kind === 'if'
@@ -113,22 +113,6 @@ function caseQuestion(
   const [first, second, ...more] = clauses;
   const [a, b] = [first?.patterns[0], second?.patterns[0]];
   if (!a || !b || more.length > 0 || a.kind !== 'atom' || b.kind !== 'atom' || first?.guard || second?.guard) return undefined;
-  const turned = (pattern: Expr): TextEdit =>
-    replace(pattern.range, pattern.kind === 'atom' && pattern.value === 'false' ? 'true' : 'false');
+  const turned = (pattern: Expr): TextEdit => replace(pattern.range, isAtom(pattern, 'false') ? 'true' : 'false');
   return [replace(asked.range, insertNew), turned(a), turned(b), withoutInsert];
-}
-
-function bindsWithin(file: FileFacts, row: Expr, at: Expr): boolean {
-  return [...descendants(row)].some((e) => {
-    const made = e.kind === 'variable' ? bindingOf(file, e)?.at : undefined;
-    return made !== undefined && made.range.start >= at.range.start && made.range.end <= at.range.end;
-  });
-}
-
-/** The lines of a statement that has them for itself. */
-function wholeLines(file: FileFacts, { start, end }: Range): Range | undefined {
-  const from = file.text.lastIndexOf('\n', start - 1) + 1;
-  const next = file.text.indexOf('\n', end);
-  if (next < 0 || file.text.slice(from, start).trim() !== '' || file.text.slice(end, next).trim() !== '') return undefined;
-  return { start: from, end: next + 1 };
 }

@@ -1,11 +1,12 @@
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../analysis/values/bindings';
+import { isResultUsed } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, tupleItems } from '../../elixir/ir';
+import { wholeLines } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
-import { usesOfValue } from '../../project/usage/remote';
 import type { TextEdit } from '../../text/positions';
 import { isCounter, isRate } from './analysis/ets-counters';
 import { etsApi, isWritableByMany } from './analysis/stores';
@@ -67,27 +68,19 @@ function additionOf(value: Expr): { readonly counter: Extract<Expr, { kind: 'var
   return right.kind === 'variable' && left.kind === 'integer' && value.operator === '+' ? { counter: right, by: left.value } : undefined;
 }
 
-/** Whether somebody sees the value: `:ets.insert` answers `true`, `:ets.update_counter` the new count. */
-function isAnswer(file: FileFacts, e: Expr): boolean {
-  return usesOfValue(file, e).some((use) => use.kind !== 'unused');
-}
-
 /** `[{_, n}] = :ets.lookup(…)` on a line of its own, then the insert. */
 function matchedShape(file: FileFacts, binding: Binding, read: Expr, insert: Expr, place: string): readonly TextEdit[] | undefined {
   const match = parentOf(file, read);
-  if (isAnswer(file, insert)) return undefined;
+  if (isResultUsed(file, insert)) return undefined;
   if (match?.kind !== 'match' || match.value !== read || parentOf(file, match)?.kind !== 'block' || binding.clause) return undefined;
-  const start = file.text.lastIndexOf('\n', match.range.start - 1) + 1;
-  const end = file.text.indexOf('\n', match.range.end) + 1;
-  if (end === 0 || file.text.slice(start, match.range.start).trim() !== '' || file.text.slice(match.range.end, end).trim() !== '')
-    return undefined;
-  return [replace({ start, end }, ''), replace(insert.range, `:ets.update_counter(${place})`)];
+  const lines = wholeLines(file.text, match.range);
+  return lines && [replace(lines, ''), replace(insert.range, `:ets.update_counter(${place})`)];
 }
 
 /** `case :ets.lookup(…) do [{_, n}] -> insert n + 1; [] -> insert 1 end`. */
 function caseShape(file: FileFacts, read: Expr, write: LostUpdate['write'], by: number, place: string): readonly TextEdit[] | undefined {
   const branch = parentOf(file, read);
-  if (branch?.kind !== 'case' || branch.subject !== read || branch.clauses.length !== 2 || isAnswer(file, branch)) return undefined;
+  if (branch?.kind !== 'case' || branch.subject !== read || branch.clauses.length !== 2 || isResultUsed(file, branch)) return undefined;
   const other = branch.clauses.find((c) => c.body !== write.call);
   const first = other?.body;
   const [pattern] = other?.patterns ?? [];
@@ -100,7 +93,7 @@ function caseShape(file: FileFacts, read: Expr, write: LostUpdate['write'], by: 
     return undefined;
   if (first?.kind !== 'call' || `${first.module}.${first.name}` !== ':ets.insert') return undefined;
   const row = first.args[1];
-  const initial = row?.kind === 'tuple' && row.items.length === 2 ? row.items[1] : undefined;
+  const initial = tupleItems(row, 2)[1];
   if (initial?.kind !== 'integer' || !write.key || functionClauseOf(file, branch) === undefined) return undefined;
   const key = textOf(file, write.key.range);
   return [replace(branch.range, `:ets.update_counter(${place}, {${key}, ${initial.value - by}})`)];

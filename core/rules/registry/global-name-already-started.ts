@@ -1,13 +1,13 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { described, perModule } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { calledFunction, definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { calledFunction, definitionOf, resultsOfFunction } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
 import { singletonWrapper } from '../../libraries/highlander';
-import { suggest } from '../../lint/edits/code';
+import { placedIn, suggest } from '../../lint/edits/code';
 import type { Context, Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { runsAlone, runsSeveral } from '../../project/evidence';
@@ -150,8 +150,7 @@ function onDemandSuggestions(
 /** The suggestion for a `start_link` that passes on the name that it is given. */
 const standbyIn = (file: FileFacts) =>
   perModule(file, (module) => {
-    const results = findFunction(module, 'start_link', 1)?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
-    const [start, other] = results.filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
+    const [start, other] = startsWithGivenName(file, module);
     const [found] = start && !other ? standbySuggestions(file, module, start, start) : [];
     return found && { path: file.path, ...found };
   });
@@ -194,7 +193,7 @@ const serversIn = (file: FileFacts) =>
     restart: restartOf(module),
     trapsExits: atomsIn(module, file).has('trap_exit'),
     takesConflict: atomsIn(module, file).has('name_conflict'),
-    passesName: passesName(file, module),
+    passesName: startsWithGivenName(file, module).length > 0,
   }));
 
 /** The function clauses that expect that somebody else may have started a process, or whose callers do. */
@@ -243,7 +242,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     // Where the module is started in other ways too, those callers would get the task.
     const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
     const standby = isOnlyStart ? described(file, project.code, module.name, standbyIn) : undefined;
-    const edits = standby?.edits.map((edit) => (standby.path === file.path ? edit : { ...edit, path: standby.path })) ?? [];
+    const edits = standby?.edits.map((edit) => placedIn(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
       severity: weightOf(name.registry, true, project),
@@ -254,18 +253,17 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
   }
 }
 
-/** Whether `start_link` of the module starts a process with the name that it is given, and answers what that answers. */
-function passesName(file: FileFacts, module: ModuleDef): boolean {
-  const start = findFunction(module, 'start_link', 1);
-  return start?.clauses.some(({ clause }) => resultsOf(clause.body).some((r) => r.kind === 'call' && isGivenName(file, r))) ?? false;
-}
+/** The results of `start_link` that start a process with the name that it is given. */
+const startsWithGivenName = (file: FileFacts, module: ModuleDef): readonly Call[] =>
+  resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
 
 function isGivenName(file: FileFacts, call: Call): boolean {
   const last = call.name === 'start_link' ? call.args.at(-1) : undefined;
   if (!last || last.kind === 'variable') return last !== undefined;
   const name = optionsIn(file, last).get('name');
   const given = name && definitionOf(file, name);
-  if (given?.kind === 'access') return given.key.kind === 'atom' && given.key.value === 'name';
-  const [, key] = given?.kind === 'call' && given.module === 'Keyword' ? given.args : [];
-  return key?.kind === 'atom' && key.value === 'name';
+  return isAtom(
+    given?.kind === 'access' ? given.key : given?.kind === 'call' && given.module === 'Keyword' ? given.args[1] : undefined,
+    'name',
+  );
 }

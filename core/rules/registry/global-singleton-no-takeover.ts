@@ -1,7 +1,7 @@
 import { takesMessage } from '../../analysis/processes/received-messages';
 import { branchesFor } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../elixir/facts';
-import { descendants, type Expr } from '../../elixir/ir';
+import { type FileFacts, type ModuleDef, onceFor, ownCallsTo } from '../../elixir/facts';
+import { descendants, type Expr, isAtom, statementsOf } from '../../elixir/ir';
 import { takesOver } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOnOneNode } from '../../project/single';
@@ -44,17 +44,17 @@ export default {
 /** What the clause for `{:error, {:already_started, _}}` answers, where it is `:ignore`. */
 function ignoring(file: FileFacts, { call }: NamedStart): Expr | undefined {
   const body = branchesFor(file, call).find(({ pattern }) => namesStarted(pattern))?.body;
-  const last = body?.kind === 'block' ? body.body.at(-1) : body;
-  return last?.kind === 'atom' && last.value === 'ignore' ? last : undefined;
+  const last = body && statementsOf(body).at(-1);
+  return isAtom(last, 'ignore') ? last : undefined;
 }
 
 function namesStarted(pattern: Expr): boolean {
-  return [...descendants(pattern)].some((e) => e.kind === 'atom' && e.value === 'already_started');
+  return [...descendants(pattern)].some((e) => isAtom(e, 'already_started'));
 }
 
 const watches = onceFor((module: ModuleDef, file: FileFacts): boolean => {
   if (['DOWN', 'nodedown', 'EXIT'].some((tag) => [2, 3, 5].some((size) => takesMessage(file, module, tag, size)))) return true;
-  return callsTo(file, ['Process.monitor', 'Process.link', 'Node.monitor', ':net_kernel.monitor_nodes', ':erlang.monitor'], module).some(
-    (call) => moduleOf(file, call) === module,
+  return (
+    ownCallsTo(file, ['Process.monitor', 'Process.link', 'Node.monitor', ':net_kernel.monitor_nodes', ':erlang.monitor'], module).length > 0
   );
 });

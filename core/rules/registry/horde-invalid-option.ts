@@ -1,6 +1,6 @@
 import { codeAround } from '../../analysis/summaries/project-code';
 import { collect, type FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { suggest } from '../../lint/edits/code';
@@ -85,7 +85,7 @@ function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: r
 function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
   if (codeAround(file, project).moduleNamed(old)) return;
-  const places: Range[] = file.exprs.filter((e) => e.kind === 'alias' && e.name === old).map((e) => e.range);
+  const places: Range[] = file.exprs.filter((e) => isAlias(e, old)).map((e) => e.range);
   places.push(...collect(file.exprs, (e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);
   for (const range of places.sort((a, b) => a.start - b.start)) {

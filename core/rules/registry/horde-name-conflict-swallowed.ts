@@ -1,9 +1,9 @@
 import { exitTrapOf } from '../../analysis/processes/entry-points';
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { resultsOf } from '../../analysis/values/data-flow';
-import { mayMatch } from '../../analysis/values/pattern-matching';
+import { clauseMatching } from '../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
-import { type Expr, tagOf } from '../../elixir/ir';
+import { type Expr, tagOf, tupleItems } from '../../elixir/ir';
 import { elixir, suggest } from '../../lint/edits/code';
 import { addCallbackClause } from '../../lint/edits/definitions';
 import type { Related, Rule } from '../../lint/rule';
@@ -54,8 +54,7 @@ function relatedTo(registration: Expr, taker: FunctionClause | undefined): reado
 /** The first clause that takes the message; undefined where there is none at all and it is logged, `crash` where there are only others. */
 function takerOf(module: ModuleDef): FunctionClause | 'crash' | undefined {
   const handler = findFunction(module, 'handle_info', 2);
-  if (!handler) return undefined;
-  return handler.clauses.find(({ clause }) => mayMatch(clause.patterns[0], conflict)) ?? 'crash';
+  return handler && (clauseMatching(handler, conflict) ?? 'crash');
 }
 
 /** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */
@@ -69,7 +68,7 @@ const stop = elixir`
 /** It has a guard, names the conflict, stops, or does something else than to go on. */
 function isHandled({ clause }: FunctionClause): boolean {
   const [message] = clause.patterns;
-  const reason = message?.kind === 'tuple' ? message.items[2] : undefined;
+  const reason = tupleItems(message)[2];
   if (clause.guard || (reason?.kind === 'tuple' && reason.items[0]?.kind === 'atom')) return true;
   return !resultsOf(clause.body).every((result) => tagOf(result) === 'noreply');
 }

@@ -1,6 +1,6 @@
 import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { isStatement, isUnread } from '../../analysis/values/result-branches';
-import { type FileFacts, parentOf } from '../../elixir/facts';
+import { type FileFacts, parentOf, stepsUpFrom } from '../../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
@@ -44,19 +44,13 @@ function isDropped(file: FileFacts, call: Call): boolean {
 
 /** The answer is the result of one branch, and another branch results in `:error` or `{:error, …}`. */
 function isBesideError(file: FileFacts, call: Call): boolean {
-  let at: Expr = call;
-  for (let parent = parentOf(file, at); parent; parent = parentOf(file, parent)) {
+  for (const [parent, at] of stepsUpFrom(file, call)) {
     if (parent.kind === 'case' || parent.kind === 'if' || parent.kind === 'cond') {
       const results = resultsOf(parent);
-      return results.includes(call) && results.some((result) => result !== call && isError(result));
+      return results.includes(call) && results.some((result) => result !== call && atomOrTagOf(result) === 'error');
     }
     if (parent.kind === 'block' && parent.body.at(-1) !== at) return false;
     if (parent.kind !== 'block' && parent.kind !== 'clause') return false;
-    at = parent;
   }
   return false;
-}
-
-function isError(e: Expr): boolean {
-  return atomOrTagOf(e) === 'error';
 }

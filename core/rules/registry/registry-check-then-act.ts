@@ -3,7 +3,7 @@ import { definitionsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { answersOf, branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, isUnderscored } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups, registrationsIn } from '../../project/usage/cluster-names';
@@ -100,7 +100,7 @@ function isSuccess(pattern: Expr): boolean {
 function isDropped(file: FileFacts, start: Call): boolean {
   const parent = parentOf(file, start);
   if (parent?.kind === 'block') return parent.body.at(-1) !== start;
-  return parent?.kind === 'match' && parent.pattern.kind === 'variable' && parent.pattern.name.startsWith('_');
+  return parent?.kind === 'match' && isUnderscored(parent.pattern);
 }
 
 /** Calls in the code that start a process or register one: directly, or through a function of the module that only does so. */

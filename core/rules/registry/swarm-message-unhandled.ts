@@ -2,10 +2,10 @@ import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages
 import { described, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
-import { mayMatch } from '../../analysis/values/pattern-matching';
+import { clauseMatching } from '../../analysis/values/pattern-matching';
 import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../elixir/ir';
-import { elixir, suggest } from '../../lint/edits/code';
+import { type Call, type Expr, tagOf, tupleItems } from '../../elixir/ir';
+import { elixir, placedIn, suggest } from '../../lint/edits/code';
 import { addCallbackClause } from '../../lint/edits/definitions';
 import type { Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
@@ -26,7 +26,7 @@ export default {
     for (const call of callsTo(file, starting)) {
       const server = call.args.length >= 4 ? startedBy(file, call, codeAround(file, project)) : undefined;
       if (!server?.message) continue;
-      const edits = server.edits.map((edit) => (server.place.path === file.path ? edit : { ...edit, path: server.place.path }));
+      const edits = server.edits.map((edit) => placedIn(file, server.place.path, edit));
       yield {
         range: call.callee,
         message: server.message,
@@ -97,14 +97,12 @@ function missingClauses(file: FileFacts, module: ModuleDef): readonly TextEdit[]
 
 /** The first clause of the callback that takes a tuple of these atoms. */
 function takerOf(module: ModuleDef, name: string, arity: number, message: readonly (string | undefined)[]) {
-  const clauses = findFunction(module, name, arity)?.clauses ?? [];
-  return clauses.find(({ clause: { patterns } }) => mayMatch(patterns[0], message))?.clause;
+  return clauseMatching(findFunction(module, name, arity), message)?.clause;
 }
 
 const goesOn = (body: Expr): boolean => resultsOf(body).every((result) => tagOf(result) === 'noreply');
 
 /** `{:reply, {tag, …}, state}`. */
 function answersWith(result: Expr, tag: string): boolean {
-  const reply = result.kind === 'tuple' ? result.items[1] : undefined;
-  return tagOf(reply) === tag;
+  return tagOf(tupleItems(result)[1]) === tag;
 }

@@ -2,7 +2,7 @@ import { bindingOf } from '../../analysis/values/bindings';
 import { calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, valueOfPair } from '../../elixir/ir';
 import { registries } from '../../libraries/functions';
 import { compareVersions } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
@@ -53,13 +53,9 @@ function registration(file: FileFacts): Expr | undefined {
     }
   }
   return file.exprs.find(
-    (e) => e.kind === 'tuple' && e.items.length === 3 && clusterNameOf(file, e)?.registry === ':syn' && isNameOption(file, e),
+    (e) =>
+      e.kind === 'tuple' && e.items.length === 3 && clusterNameOf(file, e)?.registry === ':syn' && valueOfPair(parentOf(file, e), 'name'),
   );
-}
-
-function isNameOption(file: FileFacts, e: Expr): boolean {
-  const parent = parentOf(file, e);
-  return parent?.kind === 'pair' && parent.key.kind === 'atom' && parent.key.value === 'name';
 }
 
 function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {

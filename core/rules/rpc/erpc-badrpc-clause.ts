@@ -1,8 +1,7 @@
 import { namesTag } from '../../analysis/values/pattern-matching';
-import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { patternsMatching } from '../../analysis/values/result-branches';
+import { callsTo } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { usesOfValue } from '../../project/usage/remote';
 import { erpcSuggestions } from './edits/badrpc';
 
 export default {
@@ -15,7 +14,7 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, [':erpc.call'])) {
-      for (const pattern of patternsOf(file, call)) {
+      for (const pattern of patternsMatching(file, call)) {
         if (!namesTag(pattern, 'badrpc')) continue;
         yield {
           range: pattern.range,
@@ -28,7 +27,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-function patternsOf(file: FileFacts, call: Call): readonly Expr[] {
-  return usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
-}

@@ -1,8 +1,8 @@
-import { bindingOf } from '../../analysis/values/bindings';
+import { collectionOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
 import { suggest } from '../../lint/edits/code';
@@ -86,8 +86,7 @@ function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | und
 function collectionFor(file: FileFacts, target: Expr | undefined): Expr | undefined {
   const written = target && definitionOf(file, target);
   const node = written?.kind === 'tuple' && written.items.length === 2 ? written.items[1] : target;
-  const source = node?.kind === 'variable' ? bindingOf(file, node)?.source : undefined;
-  return source?.from === 'element' ? source.expr : undefined;
+  return collectionOf(file, node);
 }
 
 /** The call that answers with hidden nodes too, where all of them are among the nodes. */
@@ -104,6 +103,6 @@ function isHidden({ module, name, args: [kinds] }: Call): boolean {
 }
 
 function isOnAnyNode(e: Expr): boolean {
-  const [strategy, nodes] = e.kind === 'tuple' && e.items.length === 2 ? e.items : [];
-  return strategy?.kind === 'alias' && strategy.name === randomStrategy && nodes?.kind === 'atom' && nodes.value === 'cluster';
+  const [strategy, nodes] = tupleItems(e, 2);
+  return isAlias(strategy, randomStrategy) && isAtom(nodes, 'cluster');
 }

@@ -1,5 +1,6 @@
+import { isStatement } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, type Fn, isAtom } from '../../elixir/ir';
+import { type Call, type Expr, type Fn, isAtom, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
@@ -34,7 +35,7 @@ export default {
 
 function ignoredAt(file: FileFacts, call: Call): Range | undefined {
   const parent = parentOf(file, call);
-  if (parent?.kind === 'block' && parent.body.at(-1) !== call) return call.callee;
+  if (isStatement(file, call)) return call.callee;
   return libraryFunctionOf(call)?.failures === 'pair' ? ignoredPart(parent, call) : ignoredResults(parent, call);
 }
 
@@ -42,7 +43,7 @@ function ignoredAt(file: FileFacts, call: Call): Range | undefined {
 function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
   if (parent?.kind === 'match' && parent.value === call && parent.pattern.kind === 'tuple' && parent.pattern.items.length === 2) {
     const bad = parent.pattern.items[1];
-    return bad?.kind === 'variable' && bad.name.startsWith('_') ? bad.range : undefined;
+    return isUnderscored(bad) ? bad?.range : undefined;
   }
   const [, index] = parent?.kind === 'call' && parent.name === 'elem' ? parent.args : [];
   return parent?.kind === 'call' && index?.kind === 'integer' && index.value === 0 ? parent.callee : undefined;
@@ -64,10 +65,10 @@ function takesOnlyOk(fn: Fn): boolean {
 }
 
 function isOk(pattern: Expr): boolean {
-  return pattern.kind === 'tuple' && pattern.items.length === 2 && isAtom(pattern.items[0], 'ok');
+  return isAtom(tupleItems(pattern, 2)[0], 'ok');
 }
 
 function ignoresTag(pattern: Expr): boolean {
-  const [tag, value] = pattern.kind === 'tuple' && pattern.items.length === 2 ? pattern.items : [];
-  return tag?.kind === 'variable' && tag.name.startsWith('_') && value?.kind === 'variable';
+  const [tag, value] = tupleItems(pattern, 2);
+  return isUnderscored(tag) && value?.kind === 'variable';
 }

@@ -1,7 +1,7 @@
 import { definitionOf } from '../../analysis/values/data-flow';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import type { Call, Capture, Expr, Fn } from '../../elixir/ir';
+import { type Call, type Capture, type Expr, type Fn, isAtom, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { queries } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
@@ -63,7 +63,7 @@ function sentFunctions(file: FileFacts): readonly Sent[] {
     const [code, name, args] = call.args.slice(libraryFunctionOf(call)?.runs ?? 1);
     add(call, code);
     // `:rpc.call(node, :erlang, :apply, [fn …, arguments])`
-    if (name?.kind === 'atom' && name.value === 'apply' && args?.kind === 'list') add(call, args.items[0]);
+    if (isAtom(name, 'apply') && args?.kind === 'list') add(call, args.items[0]);
   }
   return found.sort((a, b) => a.fn.range.start - b.fn.range.start);
 }
@@ -71,8 +71,8 @@ function sentFunctions(file: FileFacts): readonly Sent[] {
 /** `{name, node}`, where the node is not this one. */
 function isElsewhere(file: FileFacts, call: Call): boolean {
   const [supervisor] = call.args;
-  const node = supervisor?.kind === 'tuple' && supervisor.items.length === 2 ? supervisor.items[1] : undefined;
-  return node !== undefined && !originsOf(file, node).some((o) => o.kind === 'this-node');
+  const node = tupleItems(supervisor, 2)[1];
+  return node !== undefined && !mayComeFrom(file, node, 'this-node');
 }
 
 /** Whether the function belongs to one build of its module: written with `fn` or `&`, or a function of the module by its bare name. */

@@ -2,9 +2,9 @@ import { runnersOf } from '../../analysis/calls/call-graph';
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { type Call, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 import { catchExitSuggestions, unlinkTaskSuggestions } from './edits/exit';
@@ -48,8 +48,8 @@ const choosing = /^(?:Enum\.(?:random|at|find|min_by|max_by)|Kernel\.hd|List\.(?
 /** `{name, node}` with a node that comes from `Node.list()`. */
 function asksVisibleNode(file: FileFacts, call: Call): boolean {
   const target = call.args[0] && definitionOf(file, call.args[0]);
-  const node = target?.kind === 'tuple' && target.items.length === 2 ? target.items[1] : undefined;
+  const node = tupleItems(target, 2)[1];
   const chosen = node && definitionOf(file, node);
   const of = chosen?.kind === 'call' && choosing.test(`${chosen.module}.${chosen.name}`) ? chosen.args[0] : node;
-  return of !== undefined && originsOf(file, of).some((origin) => origin.kind === 'nodes');
+  return of !== undefined && mayComeFrom(file, of, 'nodes');
 }

@@ -1,5 +1,5 @@
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, type Try } from '../../elixir/ir';
+import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
@@ -53,7 +53,7 @@ const exits: Readonly<Record<(typeof reasons)[number], string>> = {
 };
 
 function exitClauses({ catch: clauses }: Try): readonly Clause[] {
-  return clauses.filter(({ patterns: [kind, reason] }) => reason && kind?.kind === 'atom' && kind.value === 'exit');
+  return clauses.filter(({ patterns: [kind, reason] }) => reason && isAtom(kind, 'exit'));
 }
 
 /** The reasons that the clauses name; undefined when one of them takes any. */

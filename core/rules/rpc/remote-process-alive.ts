@@ -1,7 +1,7 @@
 import { placeOf, runnersOf } from '../../analysis/calls/call-graph';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, sameValue } from '../../analysis/values/data-flow';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
@@ -141,7 +141,7 @@ function nodesOfRecord(file: FileFacts, pid: Field): Related | undefined {
     const isTest = (test?.kind === 'binary' && /^(?:not )?in$/.test(test.operator)) || (test?.kind === 'call' && test.name === 'member?');
     if (!isTest || !sameValue(file, e.subject, pid.subject)) continue;
     const asked = test.kind === 'binary' ? test.left : test.args[1];
-    if (asked && originsOf(file, asked).some((o) => o.kind === 'this-node'))
+    if (asked && mayComeFrom(file, asked, 'this-node'))
       return { message: 'This check shows that it can belong to another node.', range: e.range };
   }
   return undefined;

@@ -1,8 +1,8 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { usesOfPattern } from '../../analysis/values/bindings';
 import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import type { Call, Expr, Try } from '../../elixir/ir';
+import { type Call, type Expr, soleStatementOf, type Try } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
 import type { Fix, Rule } from '../../lint/rule';
@@ -24,10 +24,10 @@ export default {
         e.rescue.length === 0 ||
         e.catch.length > 0 ||
         e.otherwise.length > 0 ||
-        !e.rescue.every(({ patterns }) => takesAll(patterns[0]))
+        !e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')
       )
         continue;
-      const call = e.body.kind === 'block' && e.body.body.length === 1 ? e.body.body[0] : e.body;
+      const call = soleStatementOf(e.body);
       if (call?.kind !== 'call' || !exits(call)) continue;
       const isProcess = waiterOf(codeAround(file, undefined), file, call)?.kind === 'process';
       const fix = fixOf(file, e);
@@ -40,9 +40,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** `_`, `error`; not `error in ArgumentError`, nor the name of an exception. */
-const takesAll = (pattern: Expr | undefined): boolean => pattern?.kind === 'variable';
 
 /** Whether the process is one that was looked up or handed in, and may be gone; a server with a name of its own mostly runs as long as its callers. */
 const isFound = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
@@ -66,8 +63,7 @@ function fixOf(file: FileFacts, { body, rescue }: Try): Fix | undefined {
   const pattern = clause?.patterns[0];
   if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
   // The reason of an exit is no exception: only what hands it on can do with it.
-  const binding = bindingAt(file, pattern);
-  if (binding && usesOf(file, binding).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
+  if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
   const between = { start: body.range.end, end: pattern.range.start };
   const at = between.start + textOf(file, between).lastIndexOf('rescue');
   if (at < between.start) return undefined;

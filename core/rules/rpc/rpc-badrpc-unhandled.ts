@@ -1,12 +1,12 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { usesOfPattern } from '../../analysis/values/bindings';
 import { mayMatch, namesTag } from '../../analysis/values/pattern-matching';
-import { isTruthTest } from '../../analysis/values/result-branches';
+import { isTruthTest, type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, isAtom, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { isLocal, isWrapper, type Use, usesOfValue } from '../../project/usage/remote';
+import { isLocal, isWrapper } from '../../project/usage/remote';
 import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions } from './edits/badrpc';
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
@@ -59,17 +59,14 @@ export default {
   },
 } satisfies Rule;
 
-const namesBadrpc = onceFor((about: FunctionClause | FileFacts, file: FileFacts) =>
-  exprsIn(file, about).some((e) => e.kind === 'atom' && e.value === 'badrpc'),
-);
+const namesBadrpc = onceFor((about: FunctionClause | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
 
 /** Where the first element of `{results, bad_nodes}` is taken apart or added up, in a function that never mentions `:badrpc`. */
 function resultUse(file: FileFacts, call: Call): Expr | undefined {
   const match = parentOf(file, call);
-  const [results, bad] = match?.kind === 'match' && match.pattern.kind === 'tuple' ? match.pattern.items : [];
-  const binding = results?.kind === 'variable' && bad ? bindingAt(file, results) : undefined;
-  if (!binding || namesBadrpc(functionClauseOf(file, call) ?? file, file)) return undefined;
-  return usesOf(file, binding).find((use) => {
+  const [results, bad] = match?.kind === 'match' ? tupleItems(match.pattern) : [];
+  if (!bad || results?.kind !== 'variable' || namesBadrpc(functionClauseOf(file, call) ?? file, file)) return undefined;
+  return usesOfPattern(file, results).find((use) => {
     const by = parentOf(file, use);
     if (by?.kind === 'match') return by.value === use && by.pattern.kind === 'list';
     return (
@@ -126,8 +123,8 @@ const blindMatch =
 
 /** `{_, value}`: the tag is not looked at. */
 function takesReasonForValue(pattern: Expr): boolean {
-  const [tag, value] = pattern.kind === 'tuple' && pattern.items.length === 2 ? pattern.items : [];
-  return tag?.kind === 'variable' && tag.name.startsWith('_') && value?.kind === 'variable' && !value.name.startsWith('_');
+  const [tag, value] = tupleItems(pattern, 2);
+  return isUnderscored(tag) && value?.kind === 'variable' && !value.name.startsWith('_');
 }
 
 /** Functions of the standard library that take a list, map or number and crash on a tuple. */

@@ -1,8 +1,8 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
 import { bindingOf } from '../../analysis/values/bindings';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom } from '../../analysis/values/origins';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isBounded, isInteractive } from '../../project/usage/remote';
@@ -45,14 +45,14 @@ export default {
 function nodeOf(call: Call): Expr | undefined {
   const [target] = call.args;
   if (call.module !== 'GenServer') return argumentOf(call, 'node');
-  return target?.kind === 'tuple' && target.items.length === 2 ? target.items[1] : undefined;
+  return tupleItems(target, 2)[1];
 }
 
 /** The loop around the call that walks the list of nodes of which this is one, or the processes whose node it is. */
 function loopOver(file: FileFacts, call: Call, node: Expr): Expr | undefined {
   const isOfProcess = node.kind === 'call' && node.name === 'node' && node.args.length === 1;
   const variable = isOfProcess ? node.args[0] : node;
-  const binding = variable?.kind === 'variable' ? bindingOf(file, variable) : undefined;
+  const binding = bindingOf(file, variable);
   const loop = binding && [...ancestorsOf(file, call)].find((a) => isLoop(a) && contains(a.range, binding.at.range));
   if (!binding || !loop) return undefined;
   const { source } = binding;
@@ -66,7 +66,7 @@ function isLoop(e: Expr): boolean {
 }
 
 function areNodes(file: FileFacts, list: Expr): boolean {
-  if (originsOf(file, list).some((o) => o.kind === 'nodes')) return true;
+  if (mayComeFrom(file, list, 'nodes')) return true;
   const name = list.kind === 'variable' || list.kind === 'field' ? list.name : '';
   return /^(?:\w+_)?nodes$/.test(name);
 }

@@ -1,12 +1,13 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
+import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, isAlias, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 import { suggest } from '../../lint/edits/code';
 import { appendArgument, replace } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
-import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper, usesOfValue } from '../../project/usage/remote';
+import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
 import { checksLiveness, timeoutAbove, timeoutSuggestions } from './edits/timeout';
 
@@ -39,7 +40,7 @@ export default {
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
       const timeout = call.args[2];
-      if (timeout?.kind !== 'atom' || timeout.value !== 'infinity' || !isRemoteTarget(call.args[0]) || isBounded(file, call)) continue;
+      if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(call.args[0]) || isBounded(file, call)) continue;
       yield {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${heldUp(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
@@ -78,7 +79,7 @@ function argumentsOf(call: Call): readonly Expr[] {
 /** `:rpc.call(node, GenServer, :call, [server, request])`: over there it waits five seconds. */
 function asksServer(call: Call): boolean {
   const [module, name] = call.args.slice(-3, -1);
-  const isServer = module?.kind === 'alias' && module.name === 'GenServer' && name?.kind === 'atom' && name.value === 'call';
+  const isServer = isAlias(module, 'GenServer') && isAtom(name, 'call');
   return isServer && argumentsOf(call).length === 2;
 }
 
@@ -104,12 +105,11 @@ function isLimit(e: Expr): boolean {
 function limited(file: FileFacts, call: Call): Fix | undefined {
   const [module, name] = call.args.slice(-3, -1);
   const isNamed = name?.kind === 'atom' && (module?.kind === 'alias' || module?.kind === 'atom') && name.value !== 'apply';
-  const isTaken = usesOfValue(file, call).some((use) => use.kind === 'matched' && use.patterns.some(takesEveryFailure));
+  const isTaken = patternsMatching(file, call).some(takesEveryFailure);
   return isNamed && isTaken ? appendArgument(file, call, '5_000', 'Add a 5-second timeout') : undefined;
 }
 
 /** `{:badrpc, reason}`. */
 function takesEveryFailure(pattern: Expr): boolean {
-  const [tag, reason] = pattern.kind === 'tuple' ? pattern.items : [];
-  return tag?.kind === 'atom' && tag.value === 'badrpc' && reason?.kind === 'variable';
+  return tagOf(pattern) === 'badrpc' && tupleItems(pattern)[1]?.kind === 'variable';
 }

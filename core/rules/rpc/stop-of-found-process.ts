@@ -1,5 +1,6 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
-import { bindingOf } from '../../analysis/values/bindings';
+import { callBehind } from '../../analysis/values/bindings';
+import { statementsAfter } from '../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
@@ -31,20 +32,12 @@ export default {
 
 /** Whether the process comes from a look-up. */
 function isFound(file: FileFacts, { args: [target] }: Call): boolean {
-  const source = target?.kind === 'variable' ? bindingOf(file, target)?.source : undefined;
-  return source?.from === 'value' && source.expr.kind === 'call' && /^(?:whereis|lookup)(?:_|$)/.test(source.expr.name);
+  return /^(?:whereis|lookup)(?:_|$)/.test(callBehind(file, target)?.name ?? '');
 }
 
 /** Whether the function has something left to do, and not only to say. */
 function hasMore(file: FileFacts, call: Call): boolean {
-  let below: Expr = call;
-  for (const at of ancestorsOf(file, call)) {
-    if (at.kind === 'block')
-      for (let next = at.body.indexOf(below) + 1; next < at.body.length; next++) if (acts(at.body[next])) return true;
-    below = at;
-  }
-  return false;
+  return [call, ...ancestorsOf(file, call)].some((e) => statementsAfter(file, e).some(acts));
 }
 
-const acts = (e: Expr | undefined): boolean =>
-  e !== undefined && [...descendants(e)].some((part) => part.kind === 'call' && !/^(?:IO|Logger)$/.test(part.module ?? ''));
+const acts = (e: Expr): boolean => [...descendants(e)].some((part) => part.kind === 'call' && !/^(?:IO|Logger)$/.test(part.module ?? ''));

@@ -1,11 +1,20 @@
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { entriesOf, isNil, lookUp, textOf } from '../../analysis/values/evaluation/value';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
+import {
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  onceFor,
+  parentOf,
+  stepsUpFrom,
+} from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { application, gossip, supervisor } from '../../libraries/libcluster';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { environmentsAt, environmentsOfPath } from '../../project/environment';
+import { environmentsAt, environmentsOfPath, isInProduction } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
 import { readMix } from '../../project/mix';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
@@ -103,8 +112,8 @@ function showsDistribution({ project }: Context): boolean {
 }
 
 function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
-  const { strategy, strategyName, environment, config } = topology;
-  if (!strategy || strategyName !== gossip || environment === 'dev' || environment === 'test') return;
+  const { strategy, strategyName, config } = topology;
+  if (!strategy || strategyName !== gossip || !isInProduction(topology)) return;
   const value = config && evaluate(file, config.value);
   if (value ? value.kind !== 'list' || value.open || !entriesOf(value) : topology.open) return;
   const secret = lookUp(value, 'secret');
@@ -123,7 +132,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
 
 /** Whether something else than Mix's environment decides if the expression is reached. */
 function isConditional(file: FileFacts, e: Expr): boolean {
-  for (let at = e, parent = parentOf(file, e); parent; at = parent, parent = parentOf(file, parent)) {
+  for (const [parent, at] of stepsUpFrom(file, e)) {
     const isBranching = parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond';
     if (isBranching && environmentsAt(file, at) === environmentsAt(file, parent)) return true;
   }
@@ -137,12 +146,11 @@ function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
     return entry && parentOf(file, entry);
   };
   return topologiesIn(file).some(
-    ({ options: other, strategyName, environment }) =>
-      strategyName !== undefined &&
-      strategyName !== gossip &&
-      environment !== 'dev' &&
-      environment !== 'test' &&
-      listOf(other) !== listOf(options),
+    (other) =>
+      other.strategyName !== undefined &&
+      other.strategyName !== gossip &&
+      isInProduction(other) &&
+      listOf(other.options) !== listOf(options),
   );
 }
 

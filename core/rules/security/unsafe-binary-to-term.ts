@@ -1,6 +1,6 @@
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, collect, type FileFacts, onceFor } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { arrowValuesOf, type Call, type Expr, isAtom } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import { insertAt, replace } from '../../lint/fix';
 import type { Context, Fix, Rule } from '../../lint/rule';
@@ -19,7 +19,7 @@ export default {
   *check(file, context) {
     for (const call of callsTo(file, [':erlang.binary_to_term/1', ':erlang.binary_to_term/2'])) {
       const [bytes, options] = call.args;
-      const isSafe = options?.kind === 'list' && options.items.some((item) => item.kind === 'atom' && item.value === 'safe');
+      const isSafe = options?.kind === 'list' && options.items.some((item) => isAtom(item, 'safe'));
       const source = bytes && (untrustedSource(file, bytes) ?? (isSafe ? undefined : signedSource(file, bytes)));
       if (!source || (source.from === 'socket' && isClient(file))) continue;
       const fix = decodeSafely(context, call, isSafe);
@@ -39,7 +39,7 @@ export default {
 const runIn = onceFor((file: FileFacts): ReadonlySet<Expr> => {
   const run = collect(file.exprs, (e) => {
     if (e.kind === 'apply') return e.fun;
-    if (e.kind === 'for') return e.steps.flatMap((step) => (step.kind === 'arrow' ? step.value : []));
+    if (e.kind === 'for') return arrowValuesOf(e);
     return e.kind === 'call' && (e.module === 'Enum' || e.module === 'Stream' || e.name === 'apply') ? e.args.slice(0, 1) : [];
   });
   return new Set(run.flatMap((e) => originsOf(file, e).flatMap((origin) => ('at' in origin ? origin.at : []))));

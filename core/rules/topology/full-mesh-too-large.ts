@@ -4,6 +4,7 @@ import type { FileFacts } from '../../elixir/facts';
 import { partisanManagers } from '../../libraries/partisan';
 import type { Finding, Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
+import { isInProduction } from '../../project/environment';
 import { formationOf } from '../../project/formation/formation';
 import { isManifest } from '../../project/manifests';
 import type { ProjectFacts } from '../../project/project';
@@ -42,7 +43,7 @@ export default {
 
 /** The topologies of production that connect every node with every other one. */
 function meshedIn(file: FileFacts): readonly TopologyExpr[] {
-  const topologies = topologiesIn(file).filter(({ environment }) => environment === undefined || environment === 'prod');
+  const topologies = topologiesIn(file).filter(isInProduction);
   return topologies.filter((topology) => !isPartial(file, topology));
 }
 

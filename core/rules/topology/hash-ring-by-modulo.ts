@@ -1,5 +1,5 @@
 import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values/data-flow';
-import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
+import { comesOnlyFrom, mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
@@ -41,7 +41,7 @@ export default {
         message: lacksSelf
           ? 'Inconsistent key ownership: `Node.list/0` excludes the local node, so nodes compute different owners for a key. Use a hash ring that includes `node()`.'
           : 'Hash modulo the node count: almost every key changes its owner when a node joins or leaves. Use rendezvous hashing or a consistent hash ring.',
-        ...(!lacksSelf && !allOrigins(originsOf(file, list), ({ kind }) => kind === 'nodes') && { severity: 'info' as const }),
+        ...(!lacksSelf && !comesOnlyFrom(file, list, 'nodes') && { severity: 'info' as const }),
         suggestions: () => rendezvousSuggestions(file, call, list, modulus.key, lacksSelf),
         related: [{ message: 'The owner is computed here.', range: modulus.at.range }],
       };
@@ -98,5 +98,5 @@ function unordered(file: FileFacts, e: Expr): Expr {
 
 /** Whether the key is something that only spreads load. */
 function isSpread(file: FileFacts, key: Expr): boolean {
-  return originsOf(file, key).some(({ kind }) => kind === 'self' || kind === 'this-node' || kind === 'reference' || kind === 'clock');
+  return mayComeFrom(file, key, 'self', 'this-node', 'reference', 'clock');
 }

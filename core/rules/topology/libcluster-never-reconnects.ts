@@ -8,6 +8,7 @@ import { suggest } from '../../lint/edits/code';
 import { appendItem, replace } from '../../lint/fix';
 import type { Context, Finding, Fix, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
+import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import type { TextEdit } from '../../text/positions';
@@ -25,9 +26,7 @@ export default {
   triggers: { words: ['Epmd', 'ErlangHosts'] },
 
   *check(file, context) {
-    const topologies = topologiesIn(file).filter(
-      (topology) => (topology.environment === undefined || topology.environment === 'prod') && !isUnread(file, topology, context.project),
-    );
+    const topologies = topologiesIn(file).filter((topology) => isInProduction(topology) && !isUnread(file, topology, context.project));
     const once = topologies.filter((topology) => connectsOnce(file, topology));
     if (once.length === 0 || reconnectsOtherwise(file, context)) return;
     const others = topologies.filter((other) => other.strategy && !connectsOnce(file, other));
@@ -81,10 +80,7 @@ const connectsIn = (file: FileFacts) => connects.filter((name) => file.calls.has
 
 function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
   return project.topologies.some(
-    ({ path, environment, strategy }) =>
-      path !== file.path &&
-      (environment === undefined || environment === 'prod') &&
-      !/\.(?:Epmd|ErlangHosts|LocalEpmd)$/.test(strategy ?? ''),
+    (other) => other.path !== file.path && isInProduction(other) && !/\.(?:Epmd|ErlangHosts|LocalEpmd)$/.test(other.strategy ?? ''),
   );
 }
 

@@ -1,6 +1,7 @@
 import { declaredKinds } from '../../libraries/kinds';
 import { pruning } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
+import { isInProduction } from '../../project/environment';
 import { findParts } from '../../project/parts';
 import type { ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
@@ -27,10 +28,8 @@ export default {
   },
 } satisfies Rule;
 
-function isPruning({ environment, strategyName, disconnect }: TopologyExpr): boolean {
-  if (disconnect || environment === 'dev' || environment === 'test') return false;
-  return pruning.test(strategyName ?? '');
-}
+const isPruning = (topology: TopologyExpr): boolean =>
+  !topology.disconnect && isInProduction(topology) && pruning.test(topology.strategyName ?? '');
 
 const single = declaredKinds
   .filter(({ consistency }) => consistency === 'one-per-side')

@@ -1,10 +1,11 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
 import { calleeOf, described, perFunction } from '../../analysis/summaries/descriptions';
-import { bindingOf } from '../../analysis/values/bindings';
-import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { collectionOf } from '../../analysis/values/bindings';
+import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOfFunction } from '../../analysis/values/data-flow';
+import { timers } from '../../analysis/values/known-functions';
 import { type Origin, originsOf } from '../../analysis/values/origins';
-import { atomsIn, callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, tagOf } from '../../elixir/ir';
+import { atomsIn, exprsIn, type FileFacts, type ModuleDef, moduleOf, ownCallsTo, parentOf } from '../../elixir/facts';
+import { arrowValuesOf, type Call, type Clause, calledName, conditionOf, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -32,7 +33,7 @@ export default {
 
 function isStrategy(file: FileFacts, module: ModuleDef): boolean {
   if (module.uses.some((use) => use.module === 'Cluster.Strategy') || module.behaviours.includes('Cluster.Strategy')) return true;
-  return callsTo(file, connecting.slice(0, 2), module).some((call) => moduleOf(file, call) === module);
+  return ownCallsTo(file, connecting.slice(0, 2), module).length > 0;
 }
 
 // --- connects to what is new
@@ -40,10 +41,10 @@ function isStrategy(file: FileFacts, module: ModuleDef): boolean {
 function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const message =
     'No reconnect: only newly discovered nodes are connected, so a known node stays disconnected after a netsplit. Connect to all discovered nodes on each poll.';
-  for (const call of callsTo(file, connecting, module)) {
-    const nodes = call.args.at(-1);
-    if (nodes && moduleOf(file, call) === module && isNewOnly(file, collectionOf(file, nodes))) {
-      yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, collectionOf(file, nodes)) };
+  for (const call of ownCallsTo(file, connecting, module)) {
+    const nodes = collectionOf(file, call.args.at(-1)) ?? call.args.at(-1);
+    if (nodes && isNewOnly(file, nodes)) {
+      yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, nodes) };
     }
   }
   for (const capture of exprsIn(file, module)) {
@@ -54,12 +55,6 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
       yield { range: capture.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
     }
   }
-}
-
-/** The collection of which `e` is one element, or `e` itself. */
-function collectionOf(file: FileFacts, e: Expr): Expr {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  return source?.from === 'element' ? source.expr : e;
 }
 
 /** Whether the nodes are those that were found now, without those that the process remembers. */
@@ -117,14 +112,11 @@ function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined)
   return clients.includes(call.module ?? '') || described(file, project?.code, calleeOf(call), failingIn) === true;
 }
 
-const failingIn = (file: FileFacts) =>
-  perFunction(file, ({ clauses }) => clauses.some(({ clause }) => resultsOf(clause.body).some(isError)));
+const failingIn = (file: FileFacts) => perFunction(file, (def) => resultsOfFunction(def).some(isError));
 
 const isError = (e: Expr): boolean => tagOf(e) === 'error';
 
 // --- looks again only after it went well
-
-const planning = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];
 
 function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const seen = new Set<Expr>();
@@ -133,9 +125,7 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
     for (const { branch, within } of branchesAround(file, call)) {
       const failed = failedBranch(branch, within);
       if (!failed || [...descendants(failed.body)].some((e) => goesOn(file, e))) continue;
-      const asked =
-        branch.kind === 'case' ? branch.subject : branch.kind === 'with' ? branch.steps.find((s) => s.kind === 'arrow') : undefined;
-      const at = asked?.kind === 'arrow' ? asked.value : asked;
+      const at = branch.kind === 'with' ? arrowValuesOf(branch)[0] : conditionOf(branch);
       if (!at || seen.has(at)) continue;
       seen.add(at);
       yield {
@@ -150,7 +140,7 @@ function* lookingOnce(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   }
 }
 
-const isPlanning = (e: Expr): boolean => e.kind === 'call' && planning.includes(`${e.module}.${e.name}`);
+const isPlanning = (e: Expr): boolean => e.kind === 'call' && timers.includes(calledName(e));
 
 /** Whether the call plans a message to its own process, itself or as a function of the module that only does so. */
 const plansLook = (file: FileFacts, call: Call): boolean => isPlanning(call) || definitionsOf(file, call).some(isPlanning);

@@ -3,8 +3,8 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { branchesAround, ingredientsOf, precedes } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
-import { ancestorsOf, callsTo, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
+import { callsTo, enclosing, exprsAt, exprsIn, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
+import { type Call, conditionOf, descendants, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import type { ProjectFacts } from '../../project/project';
@@ -47,7 +47,7 @@ function inConfiguration(file: FileFacts): readonly Finding[] {
   );
   if (reads.length === 0 || callsTo(file, ['Node.connect', 'Node.ping']).length > 0) return [];
   return reads
-    .filter((read) => !functionClauseOf(file, read) && ![...ancestorsOf(file, read)].some(({ kind }) => kind === 'fn'))
+    .filter((read) => !functionClauseOf(file, read) && !enclosing(file, read, 'fn'))
     .map((read) => ({
       range: read.range,
       message:
@@ -111,9 +111,7 @@ function inChildren(file: FileFacts, project: ProjectFacts | undefined, call: Ca
 
 /** The node list in a condition that decides whether the child is started. */
 function deciding(code: Code, file: FileFacts, spec: Expr): Call | undefined {
-  const tested = [...branchesAround(file, spec)].flatMap(({ branch }) =>
-    branch.kind === 'if' ? branch.condition : branch.kind === 'case' ? branch.subject : [],
-  );
+  const tested = [...branchesAround(file, spec)].flatMap(({ branch }) => conditionOf(branch) ?? []);
   return tested.map((value) => nodeListReadFor(code, file, value)).find(Boolean);
 }
 

@@ -6,8 +6,7 @@
  */
 
 import { type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
-import type { Access, Binary, Expr, For, Pair, Variable } from '../../../elixir/ir';
-import { children } from '../../../elixir/ir';
+import { type Access, type Binary, children, type Expr, type For, type Pair, type Variable } from '../../../elixir/ir';
 import { directoryOf } from '../../../text/paths';
 import { contains } from '../../../text/positions';
 import { bindingOf } from '../bindings';

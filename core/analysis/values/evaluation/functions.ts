@@ -1,6 +1,5 @@
 /** The library functions that configuration is put together with, over values. */
-import type { Call, Expr } from '../../../elixir/ir';
-import { children } from '../../../elixir/ir';
+import { type Call, children, type Expr } from '../../../elixir/ir';
 import { directoryOf, normalisePath } from '../../../text/paths';
 import {
   concat,

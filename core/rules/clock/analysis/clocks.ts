@@ -1,11 +1,12 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
-import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { boundTo, usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import { type Clock, clockOf } from '../../../analysis/values/known-functions';
 import { allOrigins, type Origin, originsOf } from '../../../analysis/values/origins';
-import { ancestorsOf, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
-import type { Binary, Call, Expr } from '../../../elixir/ir';
+import { isStatement } from '../../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf, onceFor, parentOf, stepsUpFrom } from '../../../elixir/facts';
+import { type Binary, type Call, calledName, type Expr } from '../../../elixir/ir';
 import { doesAny, modulesThat } from '../../../libraries/functions';
 
 /** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
@@ -16,11 +17,7 @@ export interface Difference {
 }
 
 /** `left < right`, `DateTime.compare(left, right)`, `DateTime.after?(left, right)`. */
-export interface Comparison {
-  readonly expr: Binary | Call;
-  readonly left: Expr;
-  readonly right: Expr;
-}
+export type Comparison = Difference;
 
 const dates = modulesThat('shifts time').join('|');
 const comparisonCalls = new RegExp(String.raw`^(?:${dates})\.(?:compare|after\?|before\?)$`);
@@ -94,41 +91,30 @@ function isPassedReading(file: FileFacts, e: Expr): boolean {
 /** The clock reading that the expression is: written right here, or bound whole to the variable that it is. */
 export function directReading(file: FileFacts, e: Expr): Call | undefined {
   if (e.kind === 'call') return clockOf(e) ? e : undefined;
-  if (e.kind !== 'variable') return undefined;
-  const source = bindingOf(file, e)?.source;
-  if (source?.from !== 'value' || source.path.length > 0 || source.expr.kind !== 'call' || !clockOf(source.expr)) return undefined;
-  return functionClauseOf(file, source.expr) === functionClauseOf(file, e) ? source.expr : undefined;
+  const value = boundTo(file, e);
+  return value?.kind === 'call' && clockOf(value) && functionClauseOf(file, value) === functionClauseOf(file, e) ? value : undefined;
 }
 
 /** Everything that reads the variable to which a clock reading is bound; none when it is used where it stands. */
 export function readersOf(file: FileFacts, reading: Call): readonly Expr[] | undefined {
   const parent = parentOf(file, reading);
   if (parent?.kind !== 'match' || parent.pattern.kind !== 'variable') return [];
-  const holder = parentOf(file, parent);
-  if (holder?.kind !== 'block' || holder.body.at(-1) === parent) return undefined;
-  const binding = bindingAt(file, parent.pattern);
-  return binding ? usesOf(file, binding) : [];
+  return isStatement(file, parent) ? usesOfPattern(file, parent.pattern) : undefined;
 }
 
 /** Whether something else than arithmetic, comparison or logging is done with the value: it is sent, stored, shown. */
 export const leaves = (file: FileFacts, e: Expr): boolean => knownLeaving(e, file);
 
 const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
-  let below = e;
-  for (const parent of ancestorsOf(file, e)) {
-    if ((parent.kind === 'call' && doesAny(parent, 'subtracts time')) || comparisonCalls.test(callName(parent))) return false;
+  for (const [parent, below] of stepsUpFrom(file, e)) {
+    if ((parent.kind === 'call' && doesAny(parent, 'subtracts time')) || comparisonCalls.test(calledName(parent))) return false;
     if (parent.kind === 'binary' && (comparisons.has(parent.operator) || /^[-=!]/.test(parent.operator))) return false;
     if (parent.kind === 'call')
-      return !new RegExp(`^(?:Logger|Kernel|Process|System|${dates}|:telemetry|:erlang)\\.`).test(callName(parent));
+      return !new RegExp(`^(?:Logger|Kernel|Process|System|${dates}|:telemetry|:erlang)\\.`).test(calledName(parent));
     if (parent.kind === 'tuple' || parent.kind === 'list' || parent.kind === 'pair') return true;
     if (parent.kind === 'block' || parent.kind === 'clause' || parent.kind === 'fn')
       return parent.kind === 'block' && parent.body.at(-1) === below;
     if (parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond') return false;
-    below = parent;
   }
   return true;
 });
-
-function callName(e: Expr): string {
-  return e.kind === 'call' ? `${e.module}.${e.name}` : '';
-}

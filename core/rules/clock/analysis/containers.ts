@@ -1,6 +1,6 @@
 /** How the functions of `Map`, `Enum` and their like move values into and out of collections. */
 
-import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { definitionOf, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type FileFacts, findFunction, findModule } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 
@@ -44,7 +44,7 @@ export function returnedBy(file: FileFacts, fun: Expr | undefined): readonly Exp
   if (fun?.kind === 'fn') return fun.clauses.flatMap(({ body }) => resultsOf(body));
   const module = fun?.kind === 'capture' ? findModule(file, fun.module) : undefined;
   const def = module && fun?.kind === 'capture' ? findFunction(module, fun.name, fun.arity) : undefined;
-  return def ? def.clauses.flatMap(({ clause }) => resultsOf(clause.body)) : fun ? [fun] : [];
+  return def ? resultsOfFunction(def) : fun ? [fun] : [];
 }
 
 /** The way to what is stored under a key. */

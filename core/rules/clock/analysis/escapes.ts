@@ -1,5 +1,6 @@
 /** The wall-clock readings that leave their module. Code that is not seen may store them, send them or take them for dates, so they stay wall-clock time. */
 
+import { lastPart } from '../../../analysis/sources/project-sources';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
@@ -14,7 +15,7 @@ import {
   moduleOf,
   onceFor,
 } from '../../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
@@ -83,19 +84,17 @@ const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly Functio
 export const returnedReadings = (file: FileFacts, module: ModuleDef): readonly Call[] =>
   gettersOf(module, file).flatMap((getter) => [...readingsReturnedBy(getter, file)]);
 
-const requestOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : tagOf(e));
-
 /** Whether another module calls the function; for `handle_call`, sends the request or calls a function that does. */
 function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, project: ProjectFacts | undefined): boolean {
   const { module } = def;
   const isNamed = (word: string): boolean =>
-    project?.code.filesWith([module.name.split('.').at(-1) ?? '', word]).some(({ path }) => path !== file.path) ?? false;
+    project?.code.filesWith([lastPart(module.name), word]).some(({ path }) => path !== file.path) ?? false;
   const isCalled = ({ name }: FunctionDef): boolean =>
     isNamed(`.${name}`) || callsTo(file, [`${module.name}.${name}`]).some((call) => moduleOf(file, call) !== module);
   if (def.callback === undefined) return isCalled(def);
-  const request = requestOf(clause.patterns[0]);
+  const request = atomOrTagOf(clause.patterns[0]);
   const asks = (client: FunctionClause): boolean =>
-    callsTo(file, ['GenServer.call'], client).some(({ args }) => requestOf(args[1]) === request);
+    callsTo(file, ['GenServer.call'], client).some(({ args }) => atomOrTagOf(args[1]) === request);
   return isNamed(`:${request}`) || module.functions.some((client) => client.clauses.some(asks) && isCalled(client));
 }
 

@@ -33,7 +33,7 @@ export function isCredential(file: FileFacts, e: Expr): boolean {
 }
 
 /** Whether the value, its function or the last part of its module is named after a lease, a lock or leadership. */
-export function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
+function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
   const clause = functionClauseOf(file, at);
   const module = moduleOf(file, at)?.name.split('.').at(-1) ?? '';
   return [

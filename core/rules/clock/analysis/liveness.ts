@@ -1,9 +1,9 @@
 /** Tells a failure detector from an age or a throttle: events refresh the time, and its expiry removes, stops or marks something down. */
 
-import { branchesAround, callSitesOf } from '../../../analysis/values/data-flow';
+import { branchesAround, callSitesOf, capturesOf } from '../../../analysis/values/data-flow';
 import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr } from '../../../elixir/ir';
 import { decides, namesOf } from './lease-words';
 import type { TimeCheck } from './time-checks';
 
@@ -15,8 +15,7 @@ const expiryWords =
 
 /** The name of a function, and of the message that the clause handles. */
 function headOf(own: FunctionClause | undefined): readonly string[] {
-  const [message] = own?.clause.patterns ?? [];
-  return [own?.def.name ?? '', tagOf(message) ?? (message?.kind === 'atom' ? message.value : '')];
+  return [own?.def.name ?? '', atomOrTagOf(own?.clause.patterns[0]) ?? ''];
 }
 
 const hasWord = (names: readonly string[], words: RegExp): boolean => names.flatMap(wordsIn).some((word) => words.test(word));
@@ -46,8 +45,7 @@ function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): bo
 function consequencesOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
   const around = [expr, ...ancestorsOf(file, expr)];
   const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));
-  const captures = file.captures.get(`${own.def.module.name}.${own.def.name}`) ?? [];
-  const callers = [...callSitesOf(file, own.def), ...captures].flatMap((use) => functionClauseOf(file, use) ?? []);
+  const callers = [...callSitesOf(file, own.def), ...capturesOf(file, own.def)].flatMap((use) => functionClauseOf(file, use) ?? []);
   const branches = branch?.kind === 'if' ? [branch.consequent ?? [], branch.alternative ?? []].flat() : undefined;
   return [...headOf(own), ...wordsOf(...(branches ?? [own, ...callers].map(({ clause }) => clause.body)))];
 }

@@ -1,9 +1,9 @@
 /** How long a field lives: in this run of the program only, or also in a row, a file or a message of somebody else. */
 
 import { writersOf } from '../../../analysis/summaries/field-writes';
-import { originsOf } from '../../../analysis/values/origins';
-import { type FileFacts, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
-import { descendants, type Expr } from '../../../elixir/ir';
+import { mayComeFrom, originsOf } from '../../../analysis/values/origins';
+import { type FileFacts, fullNameOf, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
+import { descendants, type Expr, valueOfPair } from '../../../elixir/ir';
 import { ectoFunctions } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
@@ -16,7 +16,7 @@ import { isStandard } from './time-flow';
 export function livesInThisRun(file: FileFacts, read: Expr, name: string, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, read);
   if (!module || timestamps.has(name)) return false;
-  if (isProcess(module) && !originsOf(file, read).some((o) => o.kind === 'call' || o.kind === 'unknown')) return true;
+  if (isProcess(module) && !mayComeFrom(file, read, 'call', 'unknown')) return true;
   if (!project) return true;
   if (project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name)) return false;
   return writersOf(project.code, name).every((writer) => writer.module === module.name);
@@ -31,7 +31,7 @@ export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly 
   ) {
     return true;
   }
-  const name = `${def.module.name}.${def.name}`;
+  const name = fullNameOf(def);
   return project.code.gatherCalling(name, callsWithExternalValues).includes(name);
 }
 
@@ -61,8 +61,8 @@ function columnsIn(file: FileFacts): readonly string[] {
     }
   }
   for (const e of file.exprs) {
-    if (e.kind !== 'pair' || e.key.kind !== 'atom' || e.key.value !== 'attributes' || e.value.kind !== 'list') continue;
-    for (const item of e.value.items) if (item.kind === 'atom') columns.push(item.value);
+    const attributes = valueOfPair(e, 'attributes');
+    for (const item of attributes?.kind === 'list' ? attributes.items : []) if (item.kind === 'atom') columns.push(item.value);
   }
   return columns;
 }

@@ -2,8 +2,8 @@
 
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
-import { ancestorsOf, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
-import { type Atom, type Call, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { addToGroup, ancestorsOf, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
+import { type Atom, type Call, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 import { accessPathOf, everything, isWildcard, lastFieldIn, type Part, returnedBy, type Selector, underKey, within } from './containers';
 
 /** Returns where a part of the place's content comes from, as far as one write is concerned. */
@@ -22,7 +22,7 @@ const statePositions: Readonly<Record<string, number>> = { ok: 1, noreply: 1, re
 /** The writes of each place: `state`, `.field`, `agent`, `ets NAME`, `message handle_cast TAG`, … */
 export const placesIn = onceFor((module: ModuleDef, file: FileFacts): ReadonlyMap<string, readonly Write[]> => {
   const places = new Map<string, Write[]>();
-  const add = (place: string, write: Write): void => void (places.get(place)?.push(write) ?? places.set(place, [write]));
+  const add = (place: string, write: Write): void => addToGroup(places, place, write);
   const patterns = patternIds(file);
   const names = new Set<string>();
   for (const e of exprsIn(file, module)) {
@@ -142,7 +142,7 @@ export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
   const clauses = definitionOf(file, spec);
   if (clauses.kind !== 'list') return rows();
   return clauses.items.flatMap((clause) => {
-    const [head, , body] = clause.kind === 'tuple' ? clause.items : [];
+    const [head, , body] = tupleItems(clause);
     if (head?.kind !== 'tuple' || !body) return rows();
     return [...descendants(body)].flatMap((e) => {
       if (e.kind !== 'atom' || !e.value.startsWith('$')) return [];
@@ -156,7 +156,7 @@ export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
 export function matchSpecColumn(file: FileFacts, atom: Atom, path: readonly Selector[]): readonly Part[] | undefined {
   if (!/^\$\d+$/.test(atom.value) || isWildcard(path)) return undefined;
   const spec = [...ancestorsOf(file, atom)].find((e) => e.kind === 'tuple' && e.items.length === 3 && e.items[0]?.kind === 'tuple');
-  const head = spec?.kind === 'tuple' ? spec.items[0] : undefined;
+  const head = tupleItems(spec)[0];
   const module = moduleOf(file, atom);
   if (!spec || head?.kind !== 'tuple' || !module) return undefined;
   const call = selectsIn(module, file).find(({ args }) => args[1] && [...descendants(definitionOf(file, args[1]))].includes(spec));

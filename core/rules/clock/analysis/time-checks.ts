@@ -1,15 +1,16 @@
 /** Where a module checks a time against the wall clock, what depends on that, and where else its readings go. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
-import { collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
+import { addToGroup, collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
+import { contains } from '../../../text/positions';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
 import { everything, type Part, resultParts, unnamed } from './containers';
 import { passedOutReadings, returnedReadings } from './escapes';
 import { placeRead, rowsOf, storedBy } from './places';
-import { convertsShiftedDate, isDuration, isRecorded, isStandard, type Trace, traceAll, traceOf } from './time-flow';
+import { convertsShiftedDate, isDuration, isRecorded, isStandard, publicResultsOf, type Trace, traceAll, traceOf } from './time-flow';
 
 /** Two values that are compared or subtracted. */
 export interface Operation {
@@ -70,8 +71,7 @@ const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonl
   const found = new Map<Call, Operation[]>();
   for (const operation of operationsIn(file)) {
     if (operation.expr.kind === 'binary' && operation.expr.operator === '-' && isDuration(file, operation.right)) continue;
-    for (const reading of tracesOf(file, operation).flatMap(readingsOf))
-      found.get(reading)?.push(operation) ?? found.set(reading, [operation]);
+    for (const reading of tracesOf(file, operation).flatMap(readingsOf)) addToGroup(found, reading, operation);
   }
   return found;
 });
@@ -107,10 +107,7 @@ export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): Rea
   const operations = new Set(operationsIn(file).map(({ expr }) => expr));
   const patterns = patternIds(file);
   const uses = exprsIn(file, module).flatMap((e) => (operations.has(e) || patterns.has(e.id) ? [] : exposedBy(file, module, e)));
-  const results = module.functions
-    .filter(({ kind, callback }) => kind === 'def' && callback === undefined)
-    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => resultsOf(clause.body)));
-  const returned = results.flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
+  const returned = publicResultsOf(module).flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
   return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
 });
 
@@ -147,9 +144,7 @@ const updated = (call: Call): readonly Part[] => (call.name.startsWith('update')
 
 function hasGuard(file: FileFacts, { args: [, spec] }: Call): boolean {
   const range = spec && definitionOf(file, spec).range;
-  return operationsIn(file).some(
-    ({ expr }) => range && expr.kind === 'tuple' && range.start <= expr.range.start && expr.range.end <= range.end,
-  );
+  return operationsIn(file).some(({ expr }) => range && expr.kind === 'tuple' && contains(range, expr.range));
 }
 
 const checksByExpr = onceFor((file: FileFacts) => new Map(timeChecksIn(file).map((check) => [check.expr, check])));

@@ -4,10 +4,18 @@
  */
 
 import { bindingOf, type Path } from '../../../analysis/values/bindings';
-import { branchEndsOf, calledFunction, callSitesOf, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import {
+  argumentsPassedTo,
+  branchEndsOf,
+  calledFunction,
+  callSitesOf,
+  capturesOf,
+  definitionOf,
+  resultsOfFunction,
+} from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { allOrigins, originsOf } from '../../../analysis/values/origins';
-import { type FileFacts, type FunctionClause, type FunctionDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { comesOnlyFrom } from '../../../analysis/values/origins';
+import { type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, type Fn, tagOf, type Variable } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import { doesAny } from '../../../libraries/functions';
@@ -106,9 +114,7 @@ export function isDuration(file: FileFacts, e: Expr): boolean {
   if (traceOf(file, e).readings.size > 0) return false;
   if (e.kind === 'binary' && e.operator === '+') return isDuration(file, e.left) && isDuration(file, e.right);
   if (e.kind === 'call' && e.module === ':timer') return true;
-  return (
-    ('name' in e && durationName.test(e.name)) || allOrigins(originsOf(file, e), ({ kind }) => kind === 'constant' || kind === 'setting')
-  );
+  return ('name' in e && durationName.test(e.name)) || comesOnlyFrom(file, e, 'constant', 'setting');
 }
 
 /** `date |> DateTime.add(ttl) |> DateTime.to_unix()`: the conversion counts as a part of the shift. */
@@ -313,8 +319,8 @@ class Tracer {
     }
     if (callSitesOf(file, def).length > this.writers) return this.end('isUnknown');
     const fallback = def.clauses[0]?.defaults.get(index) ?? defaults.get(index);
-    const passed = [...(fallback ? [fallback] : []), ...callSitesOf(file, def).flatMap(({ args }) => args[index] ?? [])];
-    const captures = file.captures.get(`${def.module.name}.${def.name}`) ?? [];
+    const passed = [...(fallback ? [fallback] : []), ...argumentsPassedTo(file, def, index)];
+    const captures = capturesOf(file, def);
     const parts = [...passed.map((e): Part => [e, path]), ...captures.flatMap((capture) => this.ofArgument(capture, index, path))];
     if (def.kind === 'defp') return parts;
     if (path.length === 0 && !fallback) this.trace.publicFunctions.add(def);
@@ -325,15 +331,17 @@ class Tracer {
 }
 
 function isOwnParameter(file: FileFacts, e: Expr, def: FunctionDef): boolean {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
+  const source = bindingOf(file, e)?.source;
   return source?.from === 'parameter' && source.clause.def === def;
 }
 
+/** What the public functions of a module return, without its callbacks. */
+export const publicResultsOf = ({ functions }: ModuleDef): readonly Expr[] =>
+  functions.filter(({ kind, callback }) => kind === 'def' && callback === undefined).flatMap(resultsOfFunction);
+
 /** The results of public functions that put a value into a map or a tuple. */
-const recordingResults = onceFor((module: FunctionDef['module'], file: FileFacts): readonly Expr[] =>
-  module.functions
-    .filter(({ kind, callback }) => kind === 'def' && callback === undefined)
-    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => resultsOf(clause.body)))
+const recordingResults = onceFor((module: ModuleDef, file: FileFacts): readonly Expr[] =>
+  publicResultsOf(module)
     .map((result) => definitionOf(file, result))
     .filter((e) => (e.kind === 'tuple' && tagOf(e) === undefined) || (e.kind === 'call' && e.module === 'Map' && e.name === 'put')),
 );

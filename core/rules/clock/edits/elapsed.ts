@@ -25,7 +25,7 @@ export function elapsedSuggestions(file: FileFacts, difference: Difference, proj
 function measureBeside(file: FileFacts, operation: Operation): Suggestion | undefined {
   const rewrite = new MonotonicRewrite(file, [operation], []);
   for (const side of [operation.left, operation.right]) {
-    const binding = side.kind === 'variable' ? bindingOf(file, side) : undefined;
+    const binding = bindingOf(file, side);
     const reading = binding ? definitionOf(file, side, 1) : side;
     if (reading.kind !== 'call' || !wallReadingIn(file, reading)) return undefined;
     const statement = binding && parentOf(file, binding.at);

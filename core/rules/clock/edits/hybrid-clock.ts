@@ -1,10 +1,11 @@
 /** Turns a last-write-wins timestamp into a hybrid logical clock: a write is always later than the copy that it replaces. */
 
 import type { Step } from '../../../analysis/values/bindings';
-import { callSitesOf, definitionOf } from '../../../analysis/values/data-flow';
+import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
 import { suggest } from '../../../lint/edits/code';
+import { canGetParameter } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
@@ -37,8 +38,7 @@ export function hybridClockSuggestions(
   const [write] = writes;
   const own = write && functionClauseOf(file, write);
   const last = own?.clause.patterns.at(-1);
-  if (!write || !own || !last || writes.length > 1 || own.def.callback || own.def.clauses.length > 1 || own.defaults.size > 0) return [];
-  if (callSitesOf(file, own.def).length > 0 || file.text.includes(`@spec ${own.def.name}(`)) return [];
+  if (!write || !own || !last || writes.length > 1 || !canGetParameter(file, own)) return [];
   const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
   return suggest(
     `${title} (pass the time of the replaced copy to \`${own.def.name}\`)`,

@@ -1,8 +1,10 @@
 /** Suggestions that move a recorded time to the monotonic clock. Changing only the reader would leave a deadline that never passes. */
 
+import { lastPart } from '../../../analysis/sources/project-sources';
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
-import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingOf, isOnlyUse } from '../../../analysis/values/bindings';
 import { calledFunction, callSitesOf, definitionOf } from '../../../analysis/values/data-flow';
+import { statementOf } from '../../../analysis/values/result-branches';
 import {
   exprsIn,
   type FileFacts,
@@ -14,8 +16,7 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { statementOf } from '../../../lint/edits/statements';
+import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -89,23 +90,18 @@ const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
 /** Whether other files pass such a time in, or name a field that holds it. */
 function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
   if (!project) return false;
-  const name = module.name.split('.').at(-1) ?? '';
+  const name = lastPart(module.name);
   const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : trace.fields.keys())];
   return words.some((word) => project.code.filesWith([name, word]).some(({ path }) => path !== file.path));
 }
 
 /** The time that an operand moves by durations, through variables, and the shifts on the way. */
 function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
-  const value = e.kind === 'variable' && soleUse(file, e) ? definitionOf(file, e, 1) : e;
+  const value = isOnlyUse(file, e) ? definitionOf(file, e, 1) : e;
   const time = shiftedTime(file, value);
   if (!time) return value;
   shifts.push(value);
   return baseOf(file, time, shifts);
-}
-
-function soleUse(file: FileFacts, e: Expr): boolean {
-  const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
-  return binding !== undefined && usesOf(file, binding).length === 1;
 }
 
 /**
@@ -122,7 +118,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   const [reading] = readings;
   const isInGuard = statementOf(file, check.expr).kind === 'clause';
   // A parameter that is only used here changes where it is read: in its default, or in the callers.
-  const isParameter = soleUse(file, now);
+  const isParameter = isOnlyUse(file, now);
   if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && isInGuard && !isParameter)) return undefined;
   if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, each, check)))
     return undefined;
@@ -186,7 +182,7 @@ function recordedAs(file: FileFacts, write: Expr): { readonly base?: Expr; reado
   const value = write.kind === 'variable' ? definitionOf(file, write, 1) : write;
   const time = shiftedTime(file, value);
   const base = definitionOf(file, time ?? value);
-  if (!wallReadingIn(file, base) && !(base.kind === 'atom' && base.value === 'nil')) return {};
+  if (!wallReadingIn(file, base) && !isAtom(base, 'nil')) return {};
   return { base, ...(time && { shift: value }) };
 }
 
@@ -194,7 +190,7 @@ function recordedAs(file: FileFacts, write: Expr): { readonly base?: Expr; reado
 function keyOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'access') return e.key;
   if (e.kind === 'call') return e.module === 'Map' && /^(?:get|fetch!)$/.test(e.name) ? e.args[1] : undefined;
-  const bound = e.kind === 'variable' ? bindingOf(file, e)?.at : undefined;
+  const bound = bindingOf(file, e)?.at;
   const pair = bound && parentOf(file, bound);
   return pair?.kind === 'pair' ? pair.key : undefined;
 }
@@ -212,7 +208,7 @@ function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, fiel
     rewrite.set(time, `${textOf(file, holder.range)}.${field}`);
     return holder.kind === 'variable' || holder.kind === 'field';
   }
-  const binding = time.kind === 'variable' && soleUse(file, time) ? bindingOf(file, time) : undefined;
+  const binding = isOnlyUse(file, time) ? bindingOf(file, time) : undefined;
   if (!binding) return false;
   const pair = parentOf(file, binding.at);
   if (pair?.kind === 'pair' && name !== undefined) {
@@ -230,9 +226,7 @@ function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, fiel
 /** The entry of `defstruct` for a field. */
 function declarationOf(file: FileFacts, module: ModuleDef, name: string): Expr | undefined {
   const start = file.text.indexOf('defstruct', module.range.start);
-  const entry = exprsIn(file, module).find(
-    (e) => e.kind === 'atom' && e.value === name && e.range.start > start && !functionClauseOf(file, e),
-  );
+  const entry = exprsIn(file, module).find((e) => isAtom(e, name) && e.range.start > start && !functionClauseOf(file, e));
   const pair = entry && parentOf(file, entry);
   return pair?.kind === 'pair' ? pair : entry;
 }

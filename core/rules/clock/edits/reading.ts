@@ -4,7 +4,7 @@ import { ingredientsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { bothOrders, type Call, type Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
@@ -27,7 +27,7 @@ const usedAsNative = onceFor(
 const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] =>
   operationsIn(file)
     .filter(({ expr }) => moduleOf(file, expr) === module)
-    .flatMap(({ left, right }) => [[left, right] as const, [right, left] as const])
+    .flatMap(bothOrders)
     .flatMap(([now, other]) => {
       const { monotonic, isExternal } = traceOf(file, other);
       return isExternal || (monotonic.size === 0 && !isDuration(file, other)) ? [...traceOf(file, now).monotonic] : [];

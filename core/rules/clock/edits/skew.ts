@@ -1,10 +1,10 @@
 /** A margin for clock skew: the remedy for a lease that several nodes read, and that therefore has to stay in wall-clock time. */
 
 import { functionWords } from '../../../analysis/values/name-words';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';

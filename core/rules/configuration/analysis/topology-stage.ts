@@ -1,10 +1,10 @@
 /** Topologies that the project chooses only outside of production, by a name of its own for the environment. */
 
-import { bindingAt, usesOf } from '../../../analysis/values/bindings';
+import { usesOfPattern } from '../../../analysis/values/bindings';
 import { callSitesOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
-import { exprsIn, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import { exprsIn, type FileFacts, functionClauseOf, moduleOf, stepsUpFrom } from '../../../elixir/facts';
 import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
 import { bitOf, environmentOf, environmentsAt } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
@@ -23,9 +23,7 @@ function stagesAt(file: FileFacts, e: Expr, hops = 3): number {
   let stages = environment ? bitOf(environment) : all;
   const whereUsed = (uses: readonly Expr[]): number =>
     uses.length === 0 || uses.length > maxUses || hops === 0 ? all : uses.reduce((sum, use) => sum | stagesAt(file, use, hops - 1), 0);
-  for (let [child, parent] = [e, parentOf(file, e)]; parent; [child, parent] = [parent, parentOf(file, parent)]) {
-    stages &= selectedBy(file, parent, child) & whereUsed(readsOf(file, parent));
-  }
+  for (const [parent, child] of stepsUpFrom(file, e)) stages &= selectedBy(file, parent, child) & whereUsed(readsOf(file, parent));
   const own = functionClauseOf(file, e);
   if (!own) return stages;
   const clauses = own.def.clauses.map(({ clause }) => clause);
@@ -38,8 +36,7 @@ const maxUses = 8;
 function readsOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (e.kind === 'attribute-write')
     return exprsIn(file, moduleOf(file, e) ?? file).filter((read) => read.kind === 'attribute' && read.name === e.name);
-  const binding = e.kind === 'match' && e.pattern.kind === 'variable' ? bindingAt(file, e.pattern) : undefined;
-  return binding ? usesOf(file, binding) : [];
+  return e.kind === 'match' ? usesOfPattern(file, e.pattern) : [];
 }
 
 const stageOf = (file: FileFacts, e: Expr | undefined): number => (e && e.kind !== 'variable' ? bitOf(textOf(evaluate(file, e)) ?? '') : 0);

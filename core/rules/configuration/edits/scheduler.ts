@@ -5,6 +5,7 @@ import { randomStrategy } from '../../../libraries/quantum';
 import { addDependency, addSettingAfter, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import { insertAt, replace } from '../../../lint/fix';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import { isOnOneNode } from '../../../project/single';
 import type { Place } from '../../../text/positions';
@@ -47,9 +48,7 @@ function runLocally(
   ignored: Place | undefined,
   removal: SuggestedEdit | undefined,
 ): readonly (SuggestedEdit | undefined)[] {
-  const settings = project.config.filter(
-    ({ keys, environment }) => keys.length === 2 && keys[0] === scheduler && (environment ?? 'prod') === 'prod',
-  );
+  const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === scheduler && isInProduction(entry));
   const defaults = settings.filter(({ keys }) => keys[1] === 'run_strategy');
   const jobs = settings.filter(({ keys }) => keys[1] === 'jobs');
   const strategies = [

@@ -7,6 +7,7 @@ import { addConfigAfter, addItemAfter, addItems, editIn, removeItem, suggestionO
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import { addChildren, appAt } from './child';
 
@@ -58,7 +59,7 @@ function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readon
 export function withSharedStoreOfChild(file: FileFacts, project: ProjectFacts, child: string): readonly Suggestion[] {
   if (child !== 'Samly.Provider') return [];
   const setting =
-    project.config.find(({ app, environment }) => app === 'samly' && (environment ?? 'prod') === 'prod') ??
+    project.config.find((entry) => entry.app === 'samly' && isInProduction(entry)) ??
     project.config.find(({ path }) => path === 'config/config.exs');
   const edit = setting && addConfigAfter(project, setting, 'config :samly, Samly.State, store: Samly.State.Session');
   return suggestionOf('Keep the assertion in the Plug session (a cookie holds 4 KB at most)', [edit], file.path);

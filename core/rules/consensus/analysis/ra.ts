@@ -2,7 +2,7 @@
 
 import { definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef } from '../../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
 import { machineTags } from '../../../libraries/ra';
 import type { ProjectContext } from '../../../project/project';
@@ -19,12 +19,15 @@ function startedMachines(file: FileFacts): readonly string[] {
   const names = new Set<string>();
   for (const call of callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server'])) {
     for (const arg of call.args) {
-      const [tag, module] = arg.kind === 'tuple' ? arg.items : [];
-      if (tag?.kind === 'atom' && tag.value === 'module' && module?.kind === 'alias') names.add(module.name);
+      const [tag, module] = tupleItems(arg);
+      if (isAtom(tag, 'module') && module?.kind === 'alias') names.add(module.name);
     }
   }
   return [...names];
 }
+
+/** What starts a member of a cluster on this node. */
+export const serverStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server', ':ra.restart_server'];
 
 /** The calls that each replica runs for `apply/3`, by what is wrong with them, so that one cause is told once. */
 export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
@@ -49,15 +52,11 @@ function raStarts(file: FileFacts): readonly { readonly machine: Expr; readonly 
 /** The last element of `{:module, Machine, config}` wherever a server is given one, with what is written there. */
 export function machineArguments(file: FileFacts): readonly Expr[] {
   const machines = raStarts(file).map(({ machine }) => machine);
-  for (const e of file.exprs) {
-    if (e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === 'machine') machines.push(e.value);
-  }
+  machines.push(...collect(file.exprs, (e) => valueOfPair(e, 'machine') ?? []));
   const found = machines.flatMap((machine) => {
     const value = definitionOf(file, machine);
-    const [tag, module, config] = value.kind === 'tuple' && value.items.length === 3 ? value.items : [];
-    return config && tag?.kind === 'atom' && tag.value === 'module' && (module?.kind === 'alias' || module?.kind === 'atom')
-      ? [config]
-      : [];
+    const [tag, module, config] = tupleItems(value, 3);
+    return config && isAtom(tag, 'module') && (module?.kind === 'alias' || module?.kind === 'atom') ? [config] : [];
   });
   return [...new Set(found)];
 }
@@ -66,10 +65,7 @@ export function machineArguments(file: FileFacts): readonly Expr[] {
 export function firstMembers(file: FileFacts): readonly Expr[] {
   const given = raStarts(file).map(({ members }) => members);
   if (!file.calls.has(':ra.start_server') && !file.calls.has(':ra.start_cluster')) return given;
-  const configured = collect(file.exprs, (e) =>
-    e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === 'initial_members' ? [e.value] : [],
-  );
-  return [...given, ...configured];
+  return [...given, ...collect(file.exprs, (e) => valueOfPair(e, 'initial_members') ?? [])];
 }
 
 export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);

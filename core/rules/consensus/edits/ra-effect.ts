@@ -2,6 +2,7 @@
 
 import { calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import {
   callsIn,
   type FileFacts,
@@ -10,12 +11,19 @@ import {
   findFunction,
   type ModuleDef,
   parentOf,
-  textOf,
 } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { argumentCodeOf, codeOf, replaceCode } from '../../../lint/edits/code';
+import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
+import {
+  argumentCodeOf,
+  assigned,
+  codeOf,
+  removeWithSpaceAfter,
+  renameCall,
+  replaceCode,
+  suggest,
+  writtenModuleOf,
+} from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
@@ -53,7 +61,7 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
   // `:mod_call` needs an exported function.
   for (const { clause } of [...helpers].flatMap(({ clauses }) => clauses))
     edits.push(replace({ start: clause.range.start, end: clause.range.start + 'defp'.length }, 'def'));
-  return edits.length > 0 ? [{ title: 'Return it as an effect, which only the leader runs', edits }] : [];
+  return suggest('Return it as an effect, which only the leader runs', ...edits);
 }
 
 /** What has to happen on each replica, returns a value that matters, or would block the leader on itself. */
@@ -68,8 +76,7 @@ function effectOf(file: FileFacts, { def }: FunctionClause, call: Call): string 
     const takesDown = def.clauses.some(({ clause }) => mayMatch(clause.patterns[1], ['down', undefined, undefined]));
     return takesDown ? `{:monitor, :process, ${args[0]}}` : undefined;
   }
-  const written = textOf(file, call.callee).slice(0, -call.name.length - 1);
-  const module = call.module === def.module.name ? '__MODULE__' : call.local ? call.module : written;
+  const module = call.module === def.module.name ? '__MODULE__' : call.local ? call.module : writtenModuleOf(file, call);
   return module && `{:mod_call, ${module}, :${call.name}, [${args.join(', ')}]}`;
 }
 
@@ -101,13 +108,13 @@ function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: reado
     const isInlined =
       !isList && results[0] === after.at(-1) && after.slice(0, -1).every((next) => sites.some((site) => site.call === next));
     const code = isInlined ? effect : freshName(file, call, (isList ? 'effects' : 'effect') + (index > 0 ? index + 1 : ''));
-    if (isInlined) edits.push(removeLine(file, statement));
+    if (isInlined) edits.push(removeWithSpaceAfter(file, statement.range));
     else edits.push(replaceCode(file, statement.range, bindEffect(file, code, call, effect, statement)));
     const item = { code: statement.kind === 'if' ? `List.wrap(${code})` : code, isList };
     for (const result of results) pending.set(result, [...(pending.get(result) ?? []), item]);
   }
   for (const [result, items] of pending) {
-    const [, reply, given] = result.kind === 'tuple' ? result.items : [];
+    const [, reply, given] = tupleItems(result);
     const code = given ? codeOf(file, given.range) : '';
     const rest =
       given?.kind === 'list' && !given.tail
@@ -124,15 +131,8 @@ function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: reado
 const concatenated = (left: string, right: string): string =>
   left.endsWith(']') && right.startsWith('[') ? `${left.slice(0, -1)}, ${right.slice(1)}` : `${left} ++ ${right}`;
 
-/** Up to what follows, so that the removals of neighbours do not overlap. */
-const removeLine = ({ text }: FileFacts, { range: { start, end } }: Expr): TextEdit =>
-  replace({ start, end: end + text.slice(end).search(/[^\s;]/) }, '');
-
 function bindEffect(file: FileFacts, name: string, call: Call, effect: string, statement: Expr): string {
-  const toMap =
-    statement.kind === 'call' && statement !== call
-      ? [replace({ start: statement.callee.end - 'each'.length, end: statement.callee.end }, 'map')]
-      : [];
+  const toMap = statement.kind === 'call' && statement !== call ? [renameCall(statement, 'map')] : [];
   const code = statement === call ? effect : codeOf(file, statement.range, [replace(call.range, effect), ...toMap]);
-  return code.includes('\n') ? `${name} =\n${code.replace(/^(?=.)/gm, '  ')}` : `${name} = ${code}`;
+  return assigned(name, code);
 }

@@ -1,10 +1,11 @@
 /** Replaces what differs between the replicas of a machine with what the leader decided: a field of `meta`, or a part of the command. */
 
-import { callSitesOf, everyCallSeen, reachedFrom } from '../../../analysis/values/data-flow';
+import { callingClausesOf, callSitesOf, everyCallSeen, reachedFrom } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
-import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr } from '../../../elixir/ir';
+import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, hasPart } from '../../../elixir/ir';
+import { placedIn } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { insertAt, replace } from '../../../lint/fix';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
@@ -23,7 +24,6 @@ export function determinismSuggestions(
 }
 
 const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && def.arity === 3;
-const isRepeated = (file: FileFacts, e: Expr): boolean => [...ancestorsOf(file, e)].some(({ kind }) => kind === 'for' || kind === 'fn');
 
 function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Suggestion | undefined {
   const isClock = calls.every(clockOf);
@@ -48,7 +48,7 @@ function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): 
 
 function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
   const clause = functionClauseOf(file, call);
-  return !!clause && isApply(clause) && !isRepeated(file, call) && isOnlyOne(file, call, calls);
+  return !!clause && isApply(clause) && !enclosing(file, call, 'for', 'fn') && isOnlyOne(file, call, calls);
 }
 
 const isOnlyOne = (file: FileFacts, call: Call, calls: readonly Call[]): boolean =>
@@ -82,8 +82,10 @@ function passMeta(
   machine: ModuleDef,
   calls: readonly Call[],
 ): { edits: readonly TextEdit[]; nameAt(e: Expr): string } | undefined {
-  const clausesOf = (all: readonly Expr[]) => all.flatMap((e) => functionClauseOf(file, e) ?? []);
-  const needing = reachedFrom(clausesOf(calls), (clause) => (isApply(clause) ? [] : clausesOf(callSitesOf(file, clause.def))));
+  const needing = reachedFrom(
+    calls.flatMap((call) => functionClauseOf(file, call) ?? []),
+    (clause) => (isApply(clause) ? [] : callingClausesOf(file, clause.def)),
+  );
   const nameIn = (clause: FunctionClause): string => metaVariable(clause) ?? freshName(file, clause.clause.body, 'meta');
   const nameAt = (e: Expr): string => nameIn(functionClauseOf(file, e) as FunctionClause);
   const edits: TextEdit[] = [];
@@ -154,9 +156,7 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
     const isShared = clause.def.clauses.some(
       (other) => other !== clause && shapeOf(other.clause.patterns[1] ?? command) === shapeOf(command),
     );
-    const isOpen = call.args.some((arg) =>
-      [...descendants(arg)].some(({ kind }) => kind === 'variable' || kind === 'attribute' || kind === 'call'),
-    );
+    const isOpen = call.args.some((arg) => hasPart(arg, 'variable', 'attribute', 'call'));
     if (isShared || isOpen) return undefined;
     const name = freshName(file, call, nameFor(call));
     const own = extension(command);
@@ -164,7 +164,7 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
     const qualified = call.module === 'Kernel' ? '' : `${call.module}.`;
     const code = `${qualified}${call.name}(${call.args.map((arg) => textOf(file, arg.range)).join(', ')})`;
     for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
-      edits.push({ ...replace(range, before + code + after), ...(path !== file.path && { path }) });
+      edits.push(placedIn(file, path, replace(range, before + code + after)));
   }
   return { title: 'Pass the value in the command (check all senders; an existing log needs a new machine version)', edits };
 }

@@ -2,8 +2,8 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { type Call, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { configuredNodes } from '../../../lint/edits/settings';
@@ -31,7 +31,7 @@ function withSystemStart(file: FileFacts, near: Call, title: string, use: (call:
         end
       end`,
   );
-  return helper ? [{ title, edits: [use(`${name}()`), helper] }] : [];
+  return helper ? suggest(title, use(`${name}()`), helper) : [];
 }
 
 export const keepRunningSuggestions = (file: FileFacts, start: Call): readonly Suggestion[] =>
@@ -48,12 +48,12 @@ export function startSystemSuggestions(file: FileFacts, server: Call): readonly 
 export function configuredMembersSuggestions(file: FileFacts, project: ProjectFacts | undefined, members: Expr): readonly Suggestion[] {
   const visible = replaceableNodeList(file, members);
   const edit = visible && replace(visible.range, configuredNodes(file, project, 'ra_nodes'));
-  return edit ? [{ title: 'Take the members from the configuration (set the same nodes on every member)', edits: [edit] }] : [];
+  return suggest('Take the members from the configuration (set the same nodes on every member)', edit);
 }
 
 /** Where a setting for production goes: at the end of `if config_env() == :prod`, else at the end of the file. */
 function productionEndIn({ script, text }: FileFacts) {
-  const statements = script.kind === 'block' ? script.body : [script];
+  const statements = statementsOf(script);
   const branch = statements.find((e) => e.kind === 'if' && /^if config_env\(\) == :prod do\b/.test(text.slice(e.range.start, e.range.end)));
   const isInBranch = branch?.kind === 'if' && !branch.alternative;
   return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
@@ -74,8 +74,10 @@ export function dataDirSuggestions({ code }: ProjectFacts): readonly Suggestion[
   }
   const [end] = code.gatherIn('config/prod.exs', productionEndIn);
   const literal = `\n\nconfig :ra, data_dir: ~c"${tabStop('/var/lib/ra')}"`;
-  const edits = end ? [{ ...insertAt(end.at, literal), path: 'config/prod.exs' }] : [];
-  return end ? [{ title: 'Set `data_dir` in production (name a path on a volume, and move an existing log there)', edits }] : [];
+  return suggest(
+    'Set `data_dir` in production (name a path on a volume, and move an existing log there)',
+    end && { ...insertAt(end.at, literal), path: 'config/prod.exs' },
+  );
 }
 
 /** `given` is the argument, and `value` what it stands for. */

@@ -1,11 +1,12 @@
 /** Suggestions for what a caller does when a `:ra` command times out. */
 
 import { resultsOf } from '../../../analysis/values/data-flow';
+import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Case, type Expr, isAtom } from '../../../elixir/ir';
-import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { atomOrTagOf, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
-import { addCaseClause, endsFunction, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { addCaseClause } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 
@@ -17,14 +18,13 @@ export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonl
     endsFunction(file, branch) &&
     resultsOf(branch).some((result) => atomOrTagOf(result) === 'error');
   const clause = returnsErrors ? '{:timeout, _server} -> {:error, :timeout}' : '{:timeout, server} -> exit({:timeout, server})';
-  const edit = addCaseClause(file, branch, clause);
-  return edit ? [{ title: 'Add a clause for a timeout, after which the outcome is unknown', edits: [edit] }] : [];
+  return suggest('Add a clause for a timeout, after which the outcome is unknown', addCaseClause(file, branch, clause));
 }
 
 /** `results` are the failures or the retries of the timeout's clause. None for `false`, whose callers would take an error tuple for success. */
 export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Expr[]): readonly Suggestion[] {
   const edits = results.flatMap((result) => {
-    const reason = result.kind === 'tuple' ? result.items[1] : undefined;
+    const reason = tupleItems(result)[1];
     if (isAtom(result, 'false')) return [];
     if (!leavesUnusedVariable(file, result))
       return replace({ start: backoffBefore(file, result).range.start, end: result.range.end }, '{:error, :timeout}');

@@ -29,7 +29,7 @@ export function localReplica(file: FileFacts, e: Expr): string | undefined {
   const value = definitionOf(file, e);
   const named = constantOf(file, value);
   if (named !== undefined) return startedNames(file).has(named) ? named : undefined;
-  const source = value.kind === 'variable' ? bindingOf(file, value)?.source : undefined;
+  const source = bindingOf(file, value)?.source;
   if (source?.from !== 'value' || source.expr.kind !== 'call') return undefined;
   const { module, name, id } = source.expr;
   const [step, ...more] = source.path;

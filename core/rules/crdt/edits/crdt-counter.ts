@@ -1,14 +1,15 @@
 /** Turns a counter under one key of a delta CRDT into one key per replica. */
 
-import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
-import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { removeStatement, statementOf } from '../../../lint/edits/statements';
+import { removeStatement } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 
@@ -20,9 +21,8 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
   const old = definitionOf(file, value.left);
   if (old !== withDefault(file, read)) return [];
   // Code that also decides by the old value needs more than a sum that lags.
-  const binding = value.left.kind === 'variable' ? bindingOf(file, value.left) : undefined;
   const assignment = statementOf(file, old);
-  const removal = binding && usesOf(file, binding).length === 1 && assignment === parentOf(file, old) && removeStatement(file, assignment);
+  const removal = isOnlyUse(file, value.left) && assignment === parentOf(file, old) && removeStatement(file, assignment);
   if (value.left.kind === 'variable' && !removal) return [];
 
   const isOtherKey = (other: Expr | undefined): boolean => other?.kind === 'atom' && key.kind === 'atom' && other.value !== key.value;
@@ -46,9 +46,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
     ...others.map((call) => replace(withDefault(file, call).range, `${sum}(${argumentsOf(call)})`)),
     ...(removal ? [removal] : []),
   ];
-  return helpers
-    ? [{ title: `Count under one key per replica (other modules have to read with \`${sum}/2\`)`, edits: [...edits, helpers] }]
-    : [];
+  return suggest(`Count under one key per replica (other modules have to read with \`${sum}/2\`)`, ...edits, helpers);
 }
 
 const accesses = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map((name) => `DeltaCrdt.${name}`);

@@ -1,11 +1,11 @@
 /** Sets all neighbours of a delta CRDT in one call. */
 
-import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingOf, bindingsUsedIn, usesOf } from '../../../analysis/values/bindings';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
-import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -13,13 +13,16 @@ import { contains, type TextEdit } from '../../../text/positions';
 /** `only` is the one element of the list that `call` is given. */
 export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr): readonly Suggestion[] {
   const edits = contains(call.range, only.range) ? (afterLoop(file, call, only) ?? ofAllNodes(file, call, only)) : undefined;
-  return edits ? [{ title: 'Pass all neighbours in one call', edits }] : [];
+  return suggest('Pass all neighbours in one call', ...(edits ?? []));
 }
 
 function setAll(file: FileFacts, call: Call, replaced: Expr, list: string): TextEdit {
   const name = freshName(file, call, 'neighbours');
-  const value = list.includes('\n') ? `\n${list.replace(/^(?=.)/gm, '  ')}` : ` ${list}`;
-  return replaceCode(file, replaced.range, `${name} =${value}\n${codeOf(file, call.range, [replace((call.args[1] as Expr).range, name)])}`);
+  return replaceCode(
+    file,
+    replaced.range,
+    `${assigned(name, list)}\n${codeOf(file, call.range, [replace((call.args[1] as Expr).range, name)])}`,
+  );
 }
 
 /** The loop that ends with the call collects the neighbours instead. */
@@ -33,14 +36,13 @@ function afterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[]
   const { range } = loop;
   const isBoundInLoop = (e: Expr): boolean => e.kind === 'variable' && contains(range, (bindingOf(file, e)?.at ?? e).range);
   if ([...descendants(call.args[0] as Expr)].some(isBoundInLoop)) return undefined;
-  const toMap = loop.kind === 'call' ? [replace({ start: loop.callee.end - loop.name.length, end: loop.callee.end }, 'map')] : [];
+  const toMap = loop.kind === 'call' ? [renameCall(loop, 'map')] : [];
   return [setAll(file, call, loop, codeOf(file, range, [replace(call.range, codeOf(file, only.range)), ...toMap]))];
 }
 
 /** In a clause for `{:nodeup, node}`: the same element for every connected node. */
 function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
-  const bindings = [...descendants(only)].flatMap((e) => (e.kind === 'variable' && bindingOf(file, e)) || []);
-  const node = bindings.find(({ at }) => tagOf(parentOf(file, at)) === 'nodeup');
+  const node = bindingsUsedIn(file, only).find(({ at }) => tagOf(parentOf(file, at)) === 'nodeup');
   if (!node || statementOf(file, call) !== call) return undefined;
   const isUnused = usesOf(file, node).every(({ range }) => contains(only.range, range));
   const list = `for ${node.name} <- Node.list(), do: ${codeOf(file, only.range)}`;

@@ -1,8 +1,10 @@
 /** Which migrations a call of `Ecto.Migrator.run` runs: those of a repo, of a directory, or a list of modules. */
 
 import { makeupOf } from '../../../analysis/calls/value-composition';
+import { lastPart } from '../../../analysis/sources/project-sources';
 import type { FileSummary } from '../../../analysis/summaries/summary';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, moduleOf } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { makeupInProject } from '../../../project/child-arguments';
@@ -31,7 +33,7 @@ export function migrationsRunBy(file: FileFacts, run: Call | undefined, project:
 
 /** A repo's migrations are in `priv/NAME/migrations`, where NAME is the last part of its module name unless `priv:` is set. */
 function ofRepo(repo: string | undefined, { code, config }: ProjectFacts): Selection {
-  const folderOf = (module: string): string => (module.split('.').at(-1) ?? '').replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();
+  const folderOf = (module: string): string => snakeCaseOf(lastPart(module));
   const isKnown = repo !== undefined && !config.some(({ keys }) => keys[0] === repo && keys[1] === 'priv');
   const modules = isKnown ? code.filesWith(['Ecto.Repo']).flatMap((file) => file.modules) : [];
   const others = modules

@@ -1,18 +1,17 @@
 /** Whether a repo connects through a transaction pooler, as far as the project shows it. */
 
-import { type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
+import { entrySetBy, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
 import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { type Expr, isAtom } from '../../../elixir/ir';
+import { type Expr, isAtom, tupleItems } from '../../../elixir/ir';
 import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
 import { makeupInProject } from '../../../project/child-arguments';
+import { isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
-
-export const inProduction = ({ environment }: ConfigEntry): boolean => environment === undefined || environment === 'prod';
 
 /** The repo's `prepare: :unnamed`, unless it is the only sign of a pooler and the application's own `LISTEN` contradicts it. `isNamed`: its address names a pooler. */
 export function poolerOf(project: ProjectFacts, repo: string | undefined): (ConfigEntry & { readonly isNamed: boolean }) | undefined {
-  const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && inProduction(entry));
-  const unnamed = settings.find(({ keys, value }) => keys[1] === 'prepare' && value.kind === 'atom' && value.value === 'unnamed');
+  const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && isInProduction(entry));
+  const unnamed = settings.find(({ keys, value }) => keys[1] === 'prepare' && isAtom(value, 'unnamed'));
   if (!unnamed || repo === undefined) return undefined;
   const isNamed = settings.some((entry) => namesPooler(project, entry));
   return isNamed || !listensThrough(project, repo) ? { ...unnamed, isNamed } : undefined;
@@ -50,14 +49,14 @@ const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string 
 /** Of a call that starts a listener, its child specification, or the `start:` of one. */
 function listenerOptionsOf(e: Expr): readonly Expr[] | undefined {
   if (e.kind === 'call') return listeners.includes(e.module ?? '') && /^(?:start_link|child_spec)$/.test(e.name) ? e.args : undefined;
-  const [module, ...options] = e.kind === 'tuple' ? e.items : [];
+  const [module, ...options] = tupleItems(e);
   return module?.kind === 'alias' && listeners.includes(module.name) ? options : undefined;
 }
 
 /** Whether each value of an option in the file is put together from the settings of a repo, as a URL may be. */
 function isBuiltFromRepo(file: FileFacts, key: string): boolean {
   const values = collect(file.exprs, (e) => {
-    const [name, value] = e.kind === 'pair' ? [e.key, e.value] : e.kind === 'call' && e.name === 'put' ? e.args.slice(1) : [];
+    const [name, value] = entrySetBy(e);
     return isAtom(name, key) && value ? makeupOf(file, [value]) : [];
   });
   const readsRepo = ({ atoms, modules }: Makeup): boolean =>

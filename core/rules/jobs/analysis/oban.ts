@@ -1,10 +1,10 @@
 /** What a project's files say about Oban: its plugins, its queues, and its workers. */
 
-import { resultsOf } from '../../../analysis/values/data-flow';
+import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../../analysis/values/evaluation/value';
 import { collect, type FileFacts, findFunction } from '../../../elixir/facts';
-import { descendants, keywordPair, keywordValue } from '../../../elixir/ir';
+import { descendants, isAtom, keywordPair, keywordValue } from '../../../elixir/ir';
 import { groupsWithExecuting, type Plugin } from '../../../libraries/oban';
 import { environmentsAt, environmentsOfPath } from '../../../project/environment';
 import type { ConfigEntry } from '../../../project/project';
@@ -61,7 +61,7 @@ const production = 4;
 
 /** Whether a setting holds a crontab. */
 export function hasCrontab({ value }: ConfigEntry): boolean {
-  return [...descendants(value)].some((e) => e.kind === 'atom' && e.value === 'crontab');
+  return [...descendants(value)].some((e) => isAtom(e, 'crontab'));
 }
 
 const units: Readonly<Record<string, number>> = { second: 1_000, minute: 60_000, hour: 3_600_000, day: 86_400_000, week: 604_800_000 };
@@ -90,7 +90,7 @@ export function workersIn(file: FileFacts): readonly Worker[] {
     const use = module.uses.find(({ module: used }) => /^Oban(?:\.Pro)?\.Worker$/.test(used));
     if (!use) return [];
     const [attempts, unique] = ['max_attempts', 'unique'].map((key) => keywordValue(use.options, key)).map((e) => e && evaluate(file, e));
-    const results = findFunction(module, 'timeout', 1)?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+    const results = resultsOfFunction(findFunction(module, 'timeout', 1));
     const timeouts = results.map((e) => ({ milliseconds: periodOf(evaluate(file, e)) ?? 0, path: file.path, range: e.range }));
     return {
       name: module.name,

@@ -1,7 +1,7 @@
 /** The suggestion that keeps the migration lock on: Ecto's default lock where that is enough, else a Postgres advisory lock. */
 
 import type { FileFacts } from '../../../elixir/facts';
-import { isAtom, keywordValue } from '../../../elixir/ir';
+import { isAlias, isAtom, keywordValue } from '../../../elixir/ir';
 import { addConfigAfter, addSettingAfter, editIn, removeLines, suggestionOf } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { isBefore, type ProjectFacts } from '../../../project/project';
@@ -15,7 +15,7 @@ function writableReposIn({ modules }: FileFacts) {
     return {
       name,
       app: app?.kind === 'atom' ? app.value : undefined,
-      isPostgres: adapter?.kind === 'alias' && adapter.name === 'Ecto.Adapters.Postgres',
+      isPostgres: isAlias(adapter, 'Ecto.Adapters.Postgres'),
     };
   });
 }

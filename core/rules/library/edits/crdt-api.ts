@@ -1,12 +1,12 @@
 /** The calls of `delta_crdt` that do what an invented type, function or operation was meant to do. */
 
-import { ancestorsOf, type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
-import { argumentCodeOf, codeOf, replaceCode } from '../../../lint/edits/code';
+import { argumentCodeOf, codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -35,7 +35,7 @@ export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
 /** A function of a type, called as if the type were the process. */
 export function typeCallSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   if (call.local || call.applied) return [];
-  const written = textOf(file, call.callee).slice(0, -call.name.length - 1);
+  const written = writtenModuleOf(file, call);
   const isMap = call.module === mapType;
   const args = call.args.map((arg) => codeOf(file, arg.range));
   if (/^(?:start|start_link)$/.test(call.name) && args.length < 2) {
@@ -63,8 +63,7 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
     [/^(?:clear|reset)\/0$/, 'drop', [`Map.keys(DeltaCrdt.to_map(${target}))`, ...args]],
   ];
   const [, name, rest = []] = equivalents.find(([operation]) => operation.test(`${tag.value}/${given.length}`)) ?? [];
-  const edit = name && returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`);
-  return edit ? [{ title: `Call \`DeltaCrdt.${name}\``, edits: [edit] }] : [];
+  return name ? suggest(`Call \`DeltaCrdt.${name}\``, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
 }
 
 /** `given`: nothing, an amount, a key, or a key and an amount. */
@@ -96,8 +95,7 @@ function returningOk(file: FileFacts, call: Call, code: string): TextEdit | unde
   const parent = parentOf(file, call);
   const replaced = parent?.kind === 'match' && isAtom(parent.pattern, 'ok') ? parent : call;
   if (statementOf(file, replaced) === replaced) {
-    const isInCapture = [...ancestorsOf(file, call)].some((e) => e.kind === 'fn' && e.capture);
-    return replaceCode(file, replaced.range, isInCapture || statementsAfter(file, replaced).length > 0 ? code : `${code}\n:ok`);
+    return replaceCode(file, replaced.range, isInCapture(file, call) || statementsAfter(file, replaced).length > 0 ? code : `${code}\n:ok`);
   }
   if (parent?.kind !== 'tuple' || statementOf(file, parent) !== parent) return undefined;
   return replaceCode(file, parent.range, `${code}\n${codeOf(file, parent.range, [replace(call.range, ':ok')])}`);
@@ -113,5 +111,5 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
   else if (holder?.kind === 'match' && holder.value === call) edit = returningOk(file, call, code);
   else if (holder?.kind === 'clause' && branch?.kind === 'case' && branch.subject === call && statementOf(file, branch) === branch)
     edit = replaceCode(file, branch.range, `${code}\n${codeOf(file, holder.body.range).trim()}`);
-  return edit ? [{ title: 'Remove the match on `:ok` (the call exits on failure)', edits: [edit] }] : [];
+  return suggest('Remove the match on `:ok` (the call exits on failure)', edit);
 }

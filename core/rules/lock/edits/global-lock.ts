@@ -1,10 +1,11 @@
 /** Releases a lock of `:global`, and handles its refusal. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
 import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
-import { addCaseClause, caseOn, failureAt, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 

@@ -1,15 +1,15 @@
 /** Makes a lock in Redis atomic, lets it expire, and releases it by its token. */
 
-import { callSitesOf } from '../../../analysis/values/data-flow';
+import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { descendants, type Expr } from '../../../elixir/ir';
+import { descendants, type Expr, isUnderscored, isVariable } from '../../../elixir/ir';
 import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { canGetParameter } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { caseOn, restOfBlock, statementOf } from '../../../lint/edits/statements';
+import { caseOn, restOfBlock } from '../../../lint/edits/statements';
 import { appendItem, insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { usesOfValue } from '../../../project/usage/remote';
 import type { TextEdit } from '../../../text/positions';
 import type { RedisCommand } from '../analysis/redis';
 
@@ -35,7 +35,7 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand): readonly
   });
   const replies = tests.flatMap((test) => {
     const reply = test?.kind === 'tuple' ? (textOf(file, test.range).startsWith('{:ok,') ? test.items[1] : null) : test;
-    if (reply === null || (reply?.kind === 'variable' && reply.name.startsWith('_'))) return [];
+    if (reply === null || isUnderscored(reply)) return [];
     return [reply?.kind === 'integer' ? replace(reply.range, reply.value === 1 ? '"OK"' : 'nil') : undefined];
   });
   return suggest(title, replace(verb.range, '"SET"'), appendItems(file, lock, `"NX", ${ttl}`), ...replies);
@@ -64,10 +64,9 @@ export function compareAndDeleteSuggestions(file: FileFacts, release: RedisComma
   if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0) return [];
   const isInScope =
     own === functionClauseOf(file, lock.list) ||
-    own.clause.patterns.some((p) => [...descendants(p)].some((e) => e.kind === 'variable' && e.name === token.name));
+    own.clause.patterns.some((p) => [...descendants(p)].some((e) => isVariable(e, token.name)));
   const lastParam = own.clause.patterns.at(-1);
-  const canAdd = lastParam && own.def.kind === 'def' && own.def.clauses.length === 1 && own.defaults.size === 0 && !own.def.callback;
-  if (!isInScope && (!canAdd || callSitesOf(file, own.def).length > 0 || file.text.includes(`@spec ${own.def.name}(`))) return [];
+  if (!isInScope && !(lastParam && own.def.kind === 'def' && canGetParameter(file, own))) return [];
   const [statement, script] = [statementOf(file, call), freshName(file, call, 'delete_if_held')];
   const command = replace(release.list.range, `["EVAL", ${script}, 1, ${codeOf(file, release.key.range)}, ${token.name}]`);
   const code = elixir`

@@ -1,6 +1,6 @@
 /** Rows that are written back after they were read: which of their columns are new, and which are copied. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { pathOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn } from '../../../analysis/values/data-flow';
 import type { FileFacts } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
@@ -32,8 +32,7 @@ export function columnsSet(file: FileFacts, row: Expr, read: Call, first: number
 
 /** A variable that the same position of a pattern binds. */
 function isColumn(file: FileFacts, e: Expr, index: number): boolean {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  const last = source && 'path' in source ? source.path.at(-1) : undefined;
+  const last = pathOf(file, e).at(-1);
   return last?.step === 'tuple' && last.index === index;
 }
 

@@ -1,11 +1,10 @@
 /** Lost updates whose dirty read or dirty write stands in a helper function of the module. */
 
 import { protectionOf } from '../../../analysis/processes/mutual-exclusion';
-import { parameterOf } from '../../../analysis/summaries/summary';
-import { boundTo } from '../../../analysis/values/bindings';
+import { boundTo, parameterOf } from '../../../analysis/values/bindings';
 import { callSitesOf, definitionOf, dependenciesOf, inputsOf, reachedFrom, resultsOf } from '../../../analysis/values/data-flow';
 import { callsTo, type FileFacts, type FunctionDef, functionClauseOf, groupBy } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
 import { isMadeFrom, type RowUpdate, rowReads, sameTerm } from './mnesia';
 
 export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
@@ -23,7 +22,7 @@ export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
       const read = value && [...dependenciesOf(file, value)].flatMap((e) => sites.get(e) ?? [])[0];
       if (!read || (read.site === read.call && site === write) || !isMadeFrom(file, value, read.site)) return [];
       const row = definitionOf(file, value);
-      const table = write.args.length === 2 ? write.args[0] : row.kind === 'tuple' ? row.items[0] : undefined;
+      const table = write.args.length === 2 ? write.args[0] : tupleItems(row)[0];
       if (table && !(read.table && sameTerm(file, table, read.table))) return [];
       if ([site, write, read.site, read.call].some((call) => protectionOf(file, call))) return [];
       const helped = [...(read.site === read.call ? [] : [read.call]), ...(site === write ? [] : [write])];

@@ -6,7 +6,7 @@ import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '..
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isExempt } from '../../../analysis/values/lock-arguments';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, type Pair } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, tableCreations } from '../../../libraries/mnesia';
 import { type Columns, columnsSet, undoesNothing } from './columns';
@@ -36,7 +36,7 @@ export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
 function entriesOf(options: Expr | undefined): readonly Pair[] {
   return (options?.kind === 'list' ? options.items : []).flatMap((item): readonly Pair[] => {
     if (item.kind === 'pair') return [item];
-    const [key, value] = item.kind === 'tuple' ? item.items : [];
+    const [key, value] = tupleItems(item);
     return key && value ? [{ kind: 'pair', id: item.id, range: item.range, key, value }] : [];
   });
 }
@@ -148,7 +148,7 @@ export function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
 
 /** The key is taken out of the row that was read: `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`. */
 function isKeyOf(file: FileFacts, key: Expr, read: Call): boolean {
-  const binding = key.kind === 'variable' ? bindingOf(file, key) : undefined;
+  const binding = bindingOf(file, key);
   if (!binding || (binding.source.from !== 'value' && binding.source.from !== 'element')) return false;
   const last = binding.source.path.at(-1);
   return last?.step === 'tuple' && last.index === 1 && dependsOn(file, binding.source.expr, read);

@@ -1,12 +1,13 @@
 /** Suggestions for the code that creates a schema and its tables. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { configuredNodes } from '../../../lint/edits/settings';
-import { insertBefore, statementOf } from '../../../lint/edits/statements';
+import { insertBefore } from '../../../lint/edits/statements';
 import { appendItem, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -21,8 +22,7 @@ function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, 
 }
 
 export function configuredNodesSuggestions(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): readonly Suggestion[] {
-  const edit = useConfiguredNodes(file, project, nodes);
-  return edit ? [{ title: 'Take the nodes from the configuration (set the same list on every node)', edits: [edit] }] : [];
+  return suggest('Take the nodes from the configuration (set the same list on every node)', useConfiguredNodes(file, project, nodes));
 }
 
 /** For all of the tables at once, because only the first of a project is reported. */
@@ -62,12 +62,7 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
   const [table] = call?.args ?? [];
   if (!call || !table) return [];
   const code = `{:atomic, :ok} = :mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
-  return [
-    {
-      title: 'Require a majority for writes to the table (needs three replicas to survive a failure)',
-      edits: [insertBefore(file, call, code)],
-    },
-  ];
+  return suggest('Require a majority for writes to the table (needs three replicas to survive a failure)', insertBefore(file, call, code));
 }
 
 /** Tables may share their options or their nodes. */
@@ -76,11 +71,10 @@ const unique = (edits: readonly TextEdit[]): readonly TextEdit[] => [...new Map(
 /** Moving the start is not enough: as a dependency, Mnesia is started before the application. */
 export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call): readonly Suggestion[] {
   const [starting, creating] = [statementOf(file, start), statementOf(file, create)];
-  const isPlain = (statement: Expr, call: Call): boolean => statement === call || (statement.kind === 'match' && statement.value === call);
-  if (!isPlain(creating, create)) return [];
+  if (!isWholeOf(creating, create)) return [];
   const block = parentOf(file, creating);
   const siblings = block?.kind === 'block' ? block.body : [creating];
-  const isAdjacent = siblings[siblings.indexOf(creating) - 1] === starting && isPlain(starting, start);
+  const isAdjacent = siblings[siblings.indexOf(creating) - 1] === starting && isWholeOf(starting, start);
   const stop = ':stopped = :mnesia.stop()';
   const restart = isAdjacent ? codeOf(file, starting.range) : ':ok = :mnesia.start()';
   const result = siblings.at(-1) === creating ? freshName(file, create, 'result') : undefined;

@@ -1,13 +1,13 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
-import { bindingAt, usesOf } from '../../../analysis/values/bindings';
+import { bindingsUsedOutside } from '../../../analysis/values/bindings';
 import { callSitesOf, everyCallSeen } from '../../../analysis/values/data-flow';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../../elixir/ir';
 import { clients, doesAny } from '../../../libraries/functions';
-import { codeOf, elixir, endOfLastLine, replaceCode } from '../../../lint/edits/code';
+import { codeOf, elixir, endOfLastLine, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
@@ -61,13 +61,6 @@ const rangeOf = (file: FileFacts, statements: readonly Expr[]): Range => ({
   end: endOfLastLine(file, (statements.at(-1) as Expr).range),
 });
 
-/** The variables that the statements bind and that are used outside of `within`. */
-function escapingVariables(file: FileFacts, statements: readonly Expr[], within: readonly Range[]): readonly string[] {
-  const bindings = statements.flatMap((s) => [...descendants(s)]).flatMap((e) => (e.kind === 'variable' && bindingAt(file, e)) || []);
-  const isOutside = (use: Expr): boolean => !within.some((range) => contains(range, use.range));
-  return bindings.filter((binding) => usesOf(file, binding).some(isOutside)).map(({ name }) => name);
-}
-
 /** What follows the write stays outside, because Mnesia may run a transaction several times. */
 function wrapInTransaction(file: FileFacts, statements: readonly Expr[], read: Call, write: Call): readonly TextEdit[] | undefined {
   const edits = lockingEdits(statements, read);
@@ -75,7 +68,7 @@ function wrapInTransaction(file: FileFacts, statements: readonly Expr[], read: C
   const [range, last] = [rangeOf(file, statements), statements.at(-1) as Expr];
   const block = parentOf(file, last);
   const result = block?.kind !== 'block' || block.body.at(-1) === last ? freshName(file, write, 'result') : undefined;
-  const names = escapingVariables(file, statements, [range]);
+  const names = bindingsUsedOutside(file, statements, range).map(({ name }) => name);
   const returned = names.length > 1 ? `{${names.join(', ')}}` : names[0];
   const code = elixir`
     {:atomic, ${result ?? returned ?? (last === write && write.module === ':mnesia' ? ':ok' : '_')}} =
@@ -92,7 +85,7 @@ function moveIntoTransaction(file: FileFacts, statements: readonly Expr[], read:
   if (!body || before.length === 0 || statementOf(file, transaction) !== last) return undefined;
   const range = rangeOf(file, before);
   const [moved, inside] = [lockingEdits(before, read), lockingEdits([body], read, false)];
-  if (!moved || !inside || escapingVariables(file, before, [range, body.range]).length > 0) return undefined;
+  if (!moved || !inside || bindingsUsedOutside(file, before, range, body.range).length > 0) return undefined;
   const rest = body.kind === 'block' ? rangeOf(file, body.body) : body.range;
   return [
     replace({ start: range.start, end: range.end + file.text.slice(range.end).search(/\S/) }, ''),
@@ -106,15 +99,13 @@ function asTransaction(file: FileFacts, activity: Call): readonly TextEdit[] {
   if (!first) return [];
   if (activity.name === 'activity') return [replace(first.range, ':transaction')];
   return [
-    rename(activity, 'activity'),
+    renameCall(activity, 'activity'),
     replace({ start: activity.callee.end, end: first.range.start }, `${opening(file, activity)}:transaction, `),
   ];
 }
 
 const opening = (file: FileFacts, call: Call): string =>
   call.parens ? textOf(file, { start: call.callee.end, end: call.parens.start }) : ' ';
-
-const rename = ({ callee: { end }, name }: Call, to: string): TextEdit => replace({ start: end - name.length, end }, to);
 
 /** The transactional form of each dirty operation, and whether it takes the kind of lock as one more argument. */
 const transactional: Readonly<Record<string, readonly [name: string, takesLock?: true]>> = {
@@ -143,7 +134,7 @@ function lockingEdits(code: readonly Expr[], read: Call, isNew = true): readonly
     if (!isDirty && !(e === read && e.name === 'read' && e.args.length < 3)) continue;
     const [name, takesLock] = transactional[`${isDirty ? '' : 'dirty_'}${e.name}/${e.args.length}`] ?? [];
     if (!name || e.applied) return undefined;
-    edits.push(rename(e, name), ...(takesLock ? [insertAt((e.args.at(-1) as Expr).range.end, ', :write')] : []));
+    edits.push(renameCall(e, name), ...(takesLock ? [insertAt((e.args.at(-1) as Expr).range.end, ', :write')] : []));
   }
   return edits;
 }

@@ -5,9 +5,8 @@ import { mayHaveHiddenClauses } from '../../../analysis/processes/received-messa
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import { ancestorsOf, callsTo, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
-import type { Call, Clause, Expr } from '../../../elixir/ir';
-import { descendants } from '../../../elixir/ir';
+import { callsTo, enclosing, type FileFacts, type FunctionDef, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { type Call, type Clause, descendants, type Expr, isVariable } from '../../../elixir/ir';
 import { eventPatternsOf, type NodeEvent, type Subscription, subscriptionsOf } from './node-events';
 
 /** Events of nodes that no clause takes, so that the process crashes on them. */
@@ -51,8 +50,7 @@ function mayHaveOtherClauses(module: ModuleDef): boolean {
 }
 
 /** Whether the call is made by the process of the module, and not by one that calls its functions or that it starts. */
-const isOfProcess = (file: FileFacts, call: Call): boolean =>
-  isInOwnProcess(file, call) && ![...ancestorsOf(file, call)].some((e) => e.kind === 'fn');
+const isOfProcess = (file: FileFacts, call: Call): boolean => isInOwnProcess(file, call) && !enclosing(file, call, 'fn');
 
 /** A process that ends its subscription may have it for a while only, and wait for the events itself. */
 const unsubscribes = (file: FileFacts, module: ModuleDef): boolean =>
@@ -99,7 +97,7 @@ function isAnyNode(node: Expr, clause: Clause, event: NodeEvent, others: readonl
 }
 
 function isNamedIn(pattern: Expr, name: string): boolean {
-  for (const e of descendants(pattern)) if (e.kind === 'variable' && e.name === name) return true;
+  for (const e of descendants(pattern)) if (isVariable(e, name)) return true;
   return false;
 }
 
@@ -118,7 +116,7 @@ const tests = {
 /** Whether the guard is certainly false when the variable holds the event, or some other node than the one that it is compared with. */
 function excludes(guard: Expr | undefined, name: string, role: keyof typeof tests, event: NodeEvent): boolean {
   if (!guard) return false;
-  const isIt = (e: Expr | undefined): boolean => e?.kind === 'variable' && e.name === name;
+  const isIt = (e: Expr | undefined): boolean => isVariable(e, name);
   if (guard.kind === 'call') return isIt(guard.args[0]) && guard.module === 'Kernel' && tests[role].test(guard.name);
   if (guard.kind !== 'binary') return false;
   const { operator, left, right } = guard;

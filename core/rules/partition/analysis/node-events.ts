@@ -1,8 +1,7 @@
 /** Subscriptions to node events, and the patterns that receive them. */
 
-import { callsTo, exprsIn, type FileFacts, type ModuleDef, moduleOf } from '../../../elixir/facts';
-import type { Call, Clause, Expr } from '../../../elixir/ir';
-import { children } from '../../../elixir/ir';
+import { exprsIn, type FileFacts, type ModuleDef, ownCallsTo } from '../../../elixir/facts';
+import { type Call, type Clause, children, type Expr, isAtom } from '../../../elixir/ir';
 import { functionsThat } from '../../../libraries/functions';
 
 export interface Subscription {
@@ -26,12 +25,10 @@ export interface EventPattern {
 
 /** `:net_kernel.monitor_nodes(true, …)` of the module; undefined where an argument is not known. */
 export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (Subscription | undefined)[] {
-  const calls = callsTo(file, [':net_kernel.monitor_nodes/1', ':net_kernel.monitor_nodes/2'], module).filter(
-    (c) => moduleOf(file, c) === module,
-  );
+  const calls = ownCallsTo(file, [':net_kernel.monitor_nodes/1', ':net_kernel.monitor_nodes/2'], module);
   return calls.flatMap((call): (Subscription | undefined)[] => {
     const [on, options] = call.args;
-    if (on?.kind === 'atom' && on.value === 'false') return [];
+    if (isAtom(on, 'false')) return [];
     if (on?.kind !== 'atom') return [undefined];
     if (!options) return [{ call, size: 2 }];
     // An empty list or map asks for nothing more than the plain messages.
@@ -43,7 +40,7 @@ export function subscriptionsOf(file: FileFacts, module: ModuleDef): readonly (S
 /** Whether the module also asks for node events in another way, which arrive as 2-tuples. */
 export function monitorsNodesOtherwise(file: FileFacts, module: ModuleDef): boolean {
   const others = ['Node.monitor', ':erlang.monitor_node', ':global_group.monitor_nodes', ...functionsThat('monitors nodes')];
-  return callsTo(file, others, module).some((c) => moduleOf(file, c) === module);
+  return ownCallsTo(file, others, module).length > 0;
 }
 
 /** Patterns of node events in the clauses of the module: `handle_info`, `handle_event`, `receive`, and functions that they call. */

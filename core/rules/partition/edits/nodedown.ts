@@ -3,18 +3,18 @@
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { descendants, type Expr, tagOf, type Variable } from '../../../elixir/ir';
-import { clauseOf, codeOf, elixir, endOfLastLine, suggest } from '../../../lint/edits/code';
+import { descendants, type Expr, isVariable, statementsOf, tagOf, type Variable } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, insertAfter, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { contains, type TextEdit } from '../../../text/positions';
 import { type EventPattern, eventPatternsOf, type Subscription } from '../analysis/node-events';
 
 /** The code that removes the node from where `e` adds it; undefined if `e` is no such addition. */
 export function removalOf(file: FileFacts, e: Expr, node: string): string | undefined {
-  const isNode = (item: Expr | undefined): boolean => item?.kind === 'variable' && item.name === node;
+  const isNode = (item: Expr | undefined): boolean => isVariable(item, node);
   const isOnlyNode = (list: Expr): boolean => list.kind === 'list' && list.items.length === 1 && isNode(list.items[0]);
   const from = (list: Expr) => `List.delete(${textOf(file, list.range)}, ${node})`;
   if (e.kind === 'list') return e.tail && isOnlyNode(e) ? from(e.tail) : undefined;
@@ -42,7 +42,7 @@ export function nodedownSuggestions(
   const undone = up && undo(file, up);
   const info = size === 3 ? ', _info' : '';
   const ignored = `def handle_info({:nodeup, _node${info}}, state), do: {:noreply, state}`;
-  if (up && undone !== undefined && !ignoresNodeup) return suggest('Remove the node on `:nodedown`', insertAfter(file, up, undone));
+  if (up && undone !== undefined && !ignoresNodeup) return suggest('Remove the node on `:nodedown`', insertClauseAfter(file, up, undone));
   const isInHandler = !up || (!parentOf(file, up.clause) && functionClauseOf(file, up.tuple)?.def.name === 'handle_info');
   if (!module.behaviours.includes('GenServer') || !isInHandler) return [];
   const clause = elixir`
@@ -54,15 +54,14 @@ export function nodedownSuggestions(
   const code = ignoresNodeup ? `${ignored}\n\n${clause}` : clause;
   const added =
     up && !ignoresNodeup
-      ? [insertAfter(file, up, code)]
+      ? [insertClauseAfter(file, up, code)]
       : addCallbackClause(file, module, 'handle_info', ['nodedown', undefined, undefined].slice(0, size), code);
   return suggest('Handle `:nodedown` (remove what is kept about the node)', ...requireLogger(file, module), ...added);
 }
 
-function insertAfter(file: FileFacts, { clause }: EventPattern, code: string): TextEdit {
-  const gap = code.includes('\n') || textOf(file, clause.range).trimEnd().includes('\n') ? '\n\n' : '\n';
-  const indentation = indentationAt(file.text, clause.range.start);
-  return insertAt(endOfLastLine(file, clause.range), (gap + code).replace(/\n(?=.)/g, `\n${indentation}`));
+function insertClauseAfter(file: FileFacts, { clause }: EventPattern, code: string): TextEdit {
+  const isLong = code.includes('\n') || textOf(file, clause.range).trimEnd().includes('\n');
+  return insertAfter(file, clause.range, isLong ? `\n${code}` : code);
 }
 
 /** A longer clause is left to the user. */
@@ -71,8 +70,8 @@ const statementLimit = 20;
 /** The clause for `:nodeup` with its additions turned into removals, and without the statements that they do not need. */
 function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefined {
   const [tag, node] = tuple.items;
-  const binding = node?.kind === 'variable' ? bindingAt(file, node) : undefined;
-  const statements = clause.body.kind === 'block' ? clause.body.body : [clause.body];
+  const binding = bindingAt(file, node);
+  const statements = statementsOf(clause.body);
   const result = statements.at(-1);
   if (!tag || !binding || !result || statements.length > statementLimit || resultsOf(result)[0] !== result) return undefined;
   const removals = [...descendants(clause.body)].flatMap((e) => {

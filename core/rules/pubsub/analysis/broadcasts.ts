@@ -15,6 +15,7 @@ import {
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, onceForName } from '../../../analysis/summaries/project-code';
 import type { Summary, Term } from '../../../analysis/summaries/summary';
+import { addToGroup } from '../../../elixir/facts';
 import { atomOrTagOf, type Expr, keywordValue, stringValue } from '../../../elixir/ir';
 import { apart, step } from '../../../elixir/step-budget';
 import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
@@ -98,11 +99,7 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
           const known = libraryOf(code, each);
           if (known?.does !== 'tells all nodes') continue;
           const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
-          for (const one of broadcastsAt(code, spot, topic, message, known.isEvent === true, depth)) {
-            const others = found.get(one.topic);
-            if (others) others.push(one);
-            else found.set(one.topic, [one]);
-          }
+          for (const one of broadcastsAt(code, spot, topic, message, known.isEvent === true, depth)) addToGroup(found, one.topic, one);
         }
       }
       return found;

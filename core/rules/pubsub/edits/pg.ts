@@ -2,12 +2,12 @@
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { codeOf, elixir, placedIn, removeWithSpaceAfter, replaceCode, suggest } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -33,12 +33,11 @@ function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | und
   const all = project.code.gather([/\buse Application\b/], firstChildIn);
   const root = project.apps.find((app) => app.root !== '' && file.path.startsWith(`${app.root}/`))?.root ?? '';
   const child = all.find(({ path }) => path.startsWith(root));
-  return child && { ...insertAt(child.at, child.text), ...(child.path !== file.path && { path: child.path }) };
+  return child && placedIn(file, child.path, insertAt(child.at, child.text));
 }
 
 export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
-  const edit = startScope(file, project);
-  return edit ? [{ title: "Start the default scope in the application's supervisor", edits: [edit] }] : [];
+  return suggest("Start the default scope in the application's supervisor", startScope(file, project));
 }
 
 /** All calls of the file at once. `unstarted` is the project, if nothing in it starts the default scope. */
@@ -58,14 +57,13 @@ function migrate(file: FileFacts, call: Call): TextEdit | undefined {
   const parent = parentOf(file, call);
   const whole = parent?.kind === 'match' && isAtom(parent.pattern, 'ok') ? parent : call;
   if (statementOf(file, whole) !== whole || statementsAfter(file, whole).length === 0) return replace(whole.range, ':ok');
-  const { start, end } = whole.range;
-  return replace({ start, end: end + file.text.slice(end).search(/[^\s;]/) }, '');
+  return removeWithSpaceAfter(file, whole.range);
 }
 
 /** Runs `join` or `leave` on the node of each process. */
 export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, areMembers: boolean): readonly Suggestion[] {
   if (call.applied) return [];
-  const source = pids.kind === 'variable' ? bindingOf(file, pids)?.source : undefined;
+  const source = bindingOf(file, pids)?.source;
   const value = definitionOf(file, pids);
   const isOne = !areMembers || source?.from === 'element' || (source?.from === 'value' && source.path.at(-1)?.step === 'list');
   if (!isOne && !(value.kind === 'call' && value.name === 'get_members')) return [];
@@ -80,10 +78,8 @@ export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, ar
     end)`;
   const code = !isOne ? loop : pids.kind === 'variable' ? remote : `${pid} = ${codeOf(file, pids.range)}\n${remote}`;
   if (code.includes('\n') && statementOf(file, call) !== call) return [];
-  return [
-    {
-      title: `Call \`:pg.${call.name}\` on the process's node${areMembers ? ', without waiting' : ''}`,
-      edits: [replaceCode(file, call.range, code)],
-    },
-  ];
+  return suggest(
+    `Call \`:pg.${call.name}\` on the process's node${areMembers ? ', without waiting' : ''}`,
+    replaceCode(file, call.range, code),
+  );
 }

@@ -1,7 +1,8 @@
 /** Suggestions for processes that subscribe to topics. */
 
 import { placeOf, type Spot } from '../../../analysis/calls/call-graph';
-import { resultsOf } from '../../../analysis/values/data-flow';
+import { resultsOfFunction } from '../../../analysis/values/data-flow';
+import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import {
   collect,
   type FileFacts,
@@ -12,10 +13,10 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, descendants, tagOf } from '../../../elixir/ir';
-import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
+import { codeOf, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunctionClause } from '../../../lint/edits/definitions';
-import { insertBefore, removeStatement, statementOf } from '../../../lint/edits/statements';
+import { insertBefore, removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
@@ -29,9 +30,9 @@ function patternOf(message: Message): string {
 }
 
 /** What comes before the state in a result that lets the process go on. Stages also return a list of events. */
-function replyOf({ clauses, module }: FunctionDef): string | undefined {
-  const own = clauses.flatMap(({ clause }) => resultsOf(clause.body)).find((result) => tagOf(result) === 'noreply');
-  if (module.behaviours.some((behaviour) => /^(?:GenServer|Phoenix\.(?:LiveView|Channel))$/.test(behaviour))) return ':noreply';
+function replyOf(def: FunctionDef): string | undefined {
+  const own = resultsOfFunction(def).find((result) => tagOf(result) === 'noreply');
+  if (def.module.behaviours.some((behaviour) => /^(?:GenServer|Phoenix\.(?:LiveView|Channel))$/.test(behaviour))) return ':noreply';
   return own?.kind === 'tuple' && own.items.length === 3 && own.items[1]?.kind === 'list' ? ':noreply, []' : undefined;
 }
 
@@ -39,33 +40,25 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
   const def = findFunction(module, 'handle_info', 2);
   const reply = def && replyOf(def);
   if (!def || !reply) return [];
-  const names = def.clauses.flatMap(
-    ({
-      clause: {
-        patterns: [, state],
-      },
-    }) => (state?.kind === 'variable' ? state.name.replace(/^_/, '') : []),
-  );
+  const names = def.clauses
+    .map(({ clause }) => clause.patterns[1])
+    .flatMap((state) => (state?.kind === 'variable' ? state.name.replace(/^_/, '') : []));
   const state = names.find((name) => name !== '') ?? 'state';
   const own = messages.map((message) => `def handle_info(${patternOf(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`);
   const offers = [
     [`Add a clause for ${own.length > 1 ? 'each message' : 'the message'} (fill in what it does)`, own.join('\n')],
     ['Add a catch-all clause that ignores other messages', `def handle_info(_message, ${state}), do: {${reply}, ${state}}`],
   ] as const;
-  return offers.flatMap(([title, code]) => {
-    const edit = addFunctionClause(file, def, code);
-    return edit ? { title, edits: [edit] } : [];
-  });
+  return offers.flatMap(([title, code]) => suggest(title, addFunctionClause(file, def, code)));
 }
 
 /** `call` stands in the callback, and `to` is the `subscribe` that it leads to. */
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: Spot): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
-  const edits = first ? [{ ...first, ...(path !== file.path && { path }) }] : [];
   return [
     ...moveToMount(file, call),
-    ...(first ? [{ title: 'Unsubscribe from the topic first, so that one subscription remains', edits }] : []),
+    ...suggest('Unsubscribe from the topic first, so that one subscription remains', first && placedIn(file, path, first)),
   ];
 }
 
@@ -74,20 +67,13 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
   const def = functionClauseOf(file, call)?.def;
   const [mount, other] = (def?.name === 'handle_params' && findFunction(def.module, 'mount', 3)?.clauses) || [];
   const socket = mount?.clause.patterns[2];
-  if (
-    !mount ||
-    other ||
-    socket?.kind !== 'variable' ||
-    socket.name.startsWith('_') ||
-    [...descendants(call)].some(({ kind }) => kind === 'variable')
-  )
-    return [];
+  if (!mount || other || socket?.kind !== 'variable' || socket.name.startsWith('_') || hasPart(call, 'variable')) return [];
   const parent = parentOf(file, call);
   const isAlone = parent?.kind === 'if' && !parent.alternative && parent.consequent === call;
   const removal = removeStatement(file, isAlone ? parent : call);
   const { body } = mount.clause;
   const subscribe = `if connected?(${socket.name}), do: ${codeOf(file, call.range)}`;
-  const first = body.kind === 'block' ? body.body[0] : body;
+  const first = statementsOf(body)[0];
   return removal && first ? [{ title: 'Subscribe in `mount/3`', edits: [insertBefore(file, first, subscribe), removal] }] : [];
 }
 
@@ -96,9 +82,8 @@ function unsubscribeFirstIn(file: FileFacts) {
   return collect(file.exprs, (call) => {
     if (call.kind !== 'call' || call.name !== 'subscribe' || call.applied || call.local) return [];
     const statement = statementOf(file, call);
-    const isPlain = statement === call || (statement.kind === 'match' && statement.value === call);
     const holder = parentOf(file, parentOf(file, statement) ?? statement);
-    if (!isPlain || (holder?.kind === 'fn' && holder.capture && contains(holder.range, call.range))) return [];
+    if (!isWholeOf(statement, call) || (holder?.kind === 'fn' && holder.capture && contains(holder.range, call.range))) return [];
     const args = call.args.slice(0, call.module === 'Phoenix.PubSub' ? 2 : 1).map((arg) => codeOf(file, arg.range));
     const unsubscribe = `${textOf(file, call.callee).replace(/subscribe$/, 'unsubscribe')}(${args.join(', ')})`;
     return { at: call.callee.start, edit: replaceCode(file, statement.range, `${unsubscribe}\n${codeOf(file, statement.range)}`) };

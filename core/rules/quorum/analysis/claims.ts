@@ -3,9 +3,9 @@
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
-import { allOrigins, originsOf } from '../../../analysis/values/origins';
+import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { atomsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, pairsOf, tagOf } from '../../../elixir/ir';
+import { type Call, type Expr, isVariable, pairsOf, tagOf } from '../../../elixir/ir';
 
 export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
 const taking = /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
@@ -22,7 +22,7 @@ export const mentionsRole = (e: Expr): boolean => [...wordsOf(e)].some((word) =>
 
 /** Whether the value is certainly the name of this node. */
 export function isThisNode(file: FileFacts, e: Expr): boolean {
-  return allOrigins(originsOf(file, e), (o) => o.kind === 'this-node');
+  return comesOnlyFrom(file, e, 'this-node');
 }
 
 /** Every place at which this node makes itself the leader: `become_leader()`, `%{state | leader: node()}`, `{:next_state, :leader, data}`. */
@@ -118,8 +118,8 @@ function takesRole(file: FileFacts, key: string, value: Expr): boolean {
 }
 
 const isSelf = (file: FileFacts, e: Expr): boolean =>
-  allOrigins(originsOf(file, e), (o) => o.kind === 'this-node' || o.kind === 'self') ||
-  (e.kind === 'field' && e.subject.kind === 'variable' && e.subject.name === 'state' && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
+  comesOnlyFrom(file, e, 'this-node', 'self') ||
+  (e.kind === 'field' && isVariable(e.subject, 'state') && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
 
 /** `:leader`; `:active` where the module also has a standby. */
 function isRole(file: FileFacts, e: Expr): boolean {

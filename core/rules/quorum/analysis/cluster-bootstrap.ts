@@ -1,9 +1,10 @@
 /** Forming a cluster: where code decides that this node is the first one, from what it can see. */
 
 import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values/data-flow';
-import { originsOf } from '../../../analysis/values/origins';
+import { timers } from '../../../analysis/values/known-functions';
+import { mayComeFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, isAtom, isEmptyList } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { clusterStarts } from '../../../libraries/ra';
 import { isThisNode } from './claims';
@@ -35,9 +36,8 @@ export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
 function formsCluster(call: Call): boolean {
   const name = `${call.module}.${call.name}`;
   if (clusterStarts.includes(name) || doesAny(call, 'creates store')) return true;
-  const tags = call.args.map((arg) => (arg.kind === 'tuple' ? arg.items[0] : arg));
   // As `RaftedValue.start_link/2` is told to.
-  return tags.some((tag) => tag?.kind === 'atom' && tag.value === 'create_new_consensus_group');
+  return call.args.some((arg) => atomOrTagOf(arg) === 'create_new_consensus_group');
 }
 
 /** What the innermost branch around the call asks, where the answer there means that no one else is seen. */
@@ -47,8 +47,7 @@ function askedAround(file: FileFacts, call: Call): Expr | undefined {
     if (branch.kind === 'if' && saysAlone(file, branch.condition, within === branch.consequent)) return branch.condition;
     if (branch.kind === 'case' && within.kind === 'clause') {
       const [pattern] = within.patterns;
-      const isEmpty = pattern?.kind === 'list' && pattern.items.length === 0 && !pattern.tail;
-      if (isEmpty && asksNodes(file, branch.subject)) return branch.subject;
+      if (isEmptyList(pattern) && asksNodes(file, branch.subject)) return branch.subject;
       if (pattern?.kind === 'atom' && saysAlone(file, branch.subject, pattern.value === 'true')) return branch.subject;
     }
   }
@@ -73,11 +72,11 @@ function isFounder(file: FileFacts, e: Expr): boolean {
   return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !asksNodes(file, e);
 }
 
-const isNone = (e: Expr): boolean => (e.kind === 'list' && e.items.length === 0 && !e.tail) || (e.kind === 'integer' && e.value === 0);
+const isNone = (e: Expr): boolean => isEmptyList(e) || (e.kind === 'integer' && e.value === 0);
 
 /** Whether a value is computed from the visible nodes. */
 const asksNodes = (file: FileFacts, e: Expr): boolean =>
-  [...dependenciesOf(file, e)].some((part) => part.kind === 'call' && originsOf(file, part).some(({ kind }) => kind === 'nodes'));
+  [...dependenciesOf(file, e)].some((part) => part.kind === 'call' && mayComeFrom(file, part, 'nodes'));
 
 const sleepsIn = onceFor((clause: FunctionClause, file: FileFacts) => callsTo(file, ['Process.sleep', ':timer.sleep'], clause));
 
@@ -88,9 +87,9 @@ function waitBefore(file: FileFacts, asked: Expr): Call | undefined {
   for (const sleep of sleeps) if (precedes(file, sleep, asked)) return sleep;
   const message = clause?.def.name === 'handle_info' ? clause.clause.patterns[0] : undefined;
   if (message?.kind !== 'atom') return undefined;
-  return callsTo(file, ['Process.send_after', ':erlang.send_after', ':timer.send_after'], clause?.def.module).find(
+  return callsTo(file, timers, clause?.def.module).find(
     (timer) =>
       moduleOf(file, timer) === clause?.def.module &&
-      timer.args.some((arg) => [...descendants(arg)].some((part) => part.kind === 'atom' && part.value === message.value)),
+      timer.args.some((arg) => [...descendants(arg)].some((part) => isAtom(part, message.value))),
   );
 }

@@ -2,12 +2,19 @@
 
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
-import { bindingOf } from '../../../analysis/values/bindings';
-import { calledFunction, callSitesOf, definitionOf, dependenciesOf, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
+import {
+  calledFunction,
+  callSitesOf,
+  definitionOf,
+  dependenciesOf,
+  ingredientsOf,
+  resultsOfFunction,
+} from '../../../analysis/values/data-flow';
 import { wordsIn } from '../../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, calledName, descendants, type Expr, isVariable } from '../../../elixir/ir';
 import { modulesThat, registries } from '../../../libraries/functions';
 import { isThisNode } from './claims';
 import { losesMembers } from './shrinking-members';
@@ -115,13 +122,8 @@ function picks(file: FileFacts, call: Call): boolean {
   if (picking.has(name)) return true;
   if ((name === 'Enum.at' || name === 'Enum.fetch!') && call.args[1]?.kind === 'integer') return true;
   const def = calledFunction(file, call);
-  return (def?.clauses ?? []).some(({ clause }) =>
-    resultsOf(clause.body).some((result) => {
-      if (result.kind !== 'call' || !picking.has(`${result.module}.${result.name}`)) return false;
-      const [from] = result.args;
-      const source = from?.kind === 'variable' ? bindingOf(file, from)?.source : undefined;
-      return source?.from === 'parameter' && source.index === 0 && source.path.length === 0 && source.clause.def === def;
-    }),
+  return resultsOfFunction(def).some(
+    (result) => result.kind === 'call' && picking.has(calledName(result)) && parameterBehind(file, result.args[0])?.index === 0,
   );
 }
 
@@ -139,8 +141,7 @@ function areVisible(file: FileFacts, e: Expr): boolean {
 }
 
 /** Whether the nodes are those that a caller says are connected. */
-export const areGiven = (nodes: Expr): boolean =>
-  [...descendants(nodes)].some((e) => e.kind === 'variable' && e.name === 'connected_nodes');
+export const areGiven = (nodes: Expr): boolean => [...descendants(nodes)].some((e) => isVariable(e, 'connected_nodes'));
 
 /** The visible nodes of which a branch asks whether this node is the first: `case Enum.sort(nodes) do [^me | _] -> …`. */
 export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {

@@ -4,16 +4,16 @@ import { patternIds } from '../../../analysis/summaries/field-writes';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
 import {
-  ancestorsOf,
   callsTo,
   exprsIn,
   type FileFacts,
   findFunction,
   functionClauseOf,
+  isInGuard,
   type ModuleDef,
   parentOf,
 } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
@@ -61,7 +61,7 @@ export function nameRaceSuggestions(
   if (field?.value.kind !== 'atom') return [];
   const { key, value } = field;
   const exprs = exprsIn(file, module);
-  const isMatched = exprs.some((e) => e.kind === 'atom' && e.value === key && patternIds(file).has(e.id));
+  const isMatched = exprs.some((e) => isAtom(e, key) && patternIds(file).has(e.id));
   const tests = exprs.filter((e) => e.kind === 'field' && e.name === key).map((read) => testOf(file, read, value.value));
   const [first] = tests;
   if (isMatched || !first) return [];
@@ -80,11 +80,8 @@ export function nameRaceSuggestions(
 
 /** `state.leader?` or `state.role == :leader`; undefined for any other use, and in a guard, which cannot call the check. */
 function testOf(file: FileFacts, read: Expr, leading: string): Expr | undefined {
-  const path = [read, ...ancestorsOf(file, read)];
-  const parent = path[1];
-  if (path.some((e, i) => i > 0 && e.kind === 'clause' && e.guard === path[i - 1])) return undefined;
+  const parent = parentOf(file, read);
+  if (isInGuard(file, read)) return undefined;
   if (leading === 'true') return parent?.kind === 'call' ? undefined : read;
-  return parent?.kind === 'binary' && parent.operator === '==' && parent.right.kind === 'atom' && parent.right.value === leading
-    ? parent
-    : undefined;
+  return parent?.kind === 'binary' && parent.operator === '==' && isAtom(parent.right, leading) ? parent : undefined;
 }

@@ -1,12 +1,13 @@
 /** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { bindingOf } from '../../../analysis/values/bindings';
+import { pathOf } from '../../../analysis/values/bindings';
 import { branchesAround, callSitesOf, definitionOf, definitionsOf, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { timers } from '../../../analysis/values/known-functions';
 import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
-import { originsOf } from '../../../analysis/values/origins';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { mayComeFrom } from '../../../analysis/values/origins';
+import { callsTo, exprsIn, type FileFacts, type FunctionClause, firstFound, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { atomOrTagOf, bothOrders, type Call, type Clause, descendants, type Expr, isAtom, isEmptyList, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { claimsIn, isThisNode, mentionsRole, role } from './claims';
 
@@ -54,12 +55,9 @@ function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
 
 /** Why the code runs, where the reason is that the leader seems to be gone, or that no better node is visible. */
 export function reasonOf(file: FileFacts, site: Expr): Expr | undefined {
-  for (const { branch, within } of branchesAround(file, site)) {
-    const reason = reasonOfBranch(file, branch, within);
-    if (reason) return reason;
-  }
+  const reason = firstFound(branchesAround(file, site), ({ branch, within }) => reasonOfBranch(file, branch, within));
   const clause = functionClauseOf(file, site);
-  if (!clause) return undefined;
+  if (reason || !clause) return reason;
   const { guard } = clause.clause;
   return lossMessageOf(file, clause) ?? (guard && saysGone(file, guard, true) ? guard : undefined);
 }
@@ -103,8 +101,6 @@ function saysLost(message: Expr): boolean {
   if (/^(?:node_?down|DOWN|pang|badrpc)$/.test(tag) || words.includes('timeout')) return true;
   return words.some((word) => role.test(word) || heartbeat.test(word)) && words.some((word) => gone.test(word));
 }
-
-export const timers = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];
 
 /** The calls in a module that send this message after a delay. */
 export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr): readonly Call[] {
@@ -159,8 +155,7 @@ function saysGone(file: FileFacts, e: Expr, holds: boolean, hops = hopLimit): bo
   return definitions.some((definition) => saysGone(file, definition, holds, hops - 1));
 }
 
-const isPeer = (file: FileFacts, node: Expr, list: Expr): boolean =>
-  mentionsRole(node) || originsOf(file, list).some((origin) => origin.kind === 'nodes');
+const isPeer = (file: FileFacts, node: Expr, list: Expr): boolean => mentionsRole(node) || mayComeFrom(file, list, 'nodes');
 
 /** The age of the last heartbeat, or the number of missed ones. */
 function measuresSilence(file: FileFacts, comparison: Expr): boolean {
@@ -169,22 +164,18 @@ function measuresSilence(file: FileFacts, comparison: Expr): boolean {
   );
   // `%{missed: n}` names what `n` counts.
   const keys = [...descendants(comparison)].flatMap((e) => {
-    const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-    const last = source && 'path' in source ? source.path.at(-1) : undefined;
+    const last = pathOf(file, e).at(-1);
     return last?.step === 'key' ? last.key : [];
   });
   return [...names, ...keys].flatMap(wordsIn).some((word) => heartbeat.test(word) || silence.test(word));
 }
 
 function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolean): boolean {
-  for (const [value, other] of [
-    [left, right],
-    [right, left],
-  ] as const) {
-    if (other.kind === 'atom' && other.value === 'pong') return !areEqual;
+  for (const [value, other] of bothOrders({ left, right })) {
+    if (isAtom(other, 'pong')) return !areEqual;
     if (!areEqual) continue;
     if (other.kind === 'atom' && absence.test(other.value)) return mentionsRole(value) || other.value === 'pang';
-    if (other.kind === 'list' && other.items.length === 0 && !other.tail) return areBetterNodes(file, value);
+    if (isEmptyList(other)) return areBetterNodes(file, value);
     if (other.kind === 'integer' && other.value === 0)
       return value.kind === 'call' && value.args[0] !== undefined && areBetterNodes(file, value.args[0]);
   }
@@ -195,7 +186,7 @@ function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolea
 
 /** Whether a value that matches the pattern, and none of the `earlier` ones, means that the leader is gone. */
 function answersGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: readonly Expr[] = []): boolean {
-  if (pattern.kind === 'list' && pattern.items.length === 0 && !pattern.tail) return areBetterNodes(file, subject);
+  if (isEmptyList(pattern)) return areBetterNodes(file, subject);
   if (pattern.kind === 'variable') {
     const tags = earlier.map((other) => atomOrTagOf(other) ?? '');
     if (tags.includes('true')) return saysGone(file, subject, false);
@@ -213,7 +204,7 @@ const isProbe = (file: FileFacts, e: Expr): boolean =>
 
 /** The visible nodes, or those of a list that come before or after this one: of a bully, the nodes that may object. */
 function areBetterNodes(file: FileFacts, e: Expr): boolean {
-  if (originsOf(file, e).some((o) => o.kind === 'nodes')) return true;
+  if (mayComeFrom(file, e, 'nodes')) return true;
   return ranksAgainstSelf(file, e);
 }
 

@@ -4,13 +4,14 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
 import { ingredientsOf } from '../../../analysis/values/data-flow';
 import { settings } from '../../../analysis/values/known-functions';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { descendants, type Expr } from '../../../elixir/ir';
+import { ancestorsOf, callsTo, exprsIn, type FileFacts, fullNameOf, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { codeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { appAtomOf } from '../../../lint/edits/settings';
 import { tabStop } from '../../../lint/suggestion';
+import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 
 export interface ClusterSize {
@@ -67,8 +68,8 @@ function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
   const inModule = exprsIn(file, clause.def.module);
   // A module that counts visible nodes under such a name may pass that count.
   const isTainted = (name: string): boolean =>
-    callsTo(file, [`${clause.def.module.name}.${clause.def.name}`]).some(({ args }) => !args.every((arg) => isFixed(file, arg))) ||
-    inModule.some((e) => e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === name && !isFixed(file, e.value));
+    callsTo(file, [fullNameOf(clause.def)]).some(({ args }) => !args.every((arg) => isFixed(file, arg))) ||
+    inModule.some((e) => e.kind === 'pair' && isAtom(e.key, name) && !isFixed(file, e.value));
   const parameter = names.find((name) => sizeName.test(name) && !isTainted(name));
   if (parameter) return { name: parameter, code: parameter };
   const state = clause.def.callback ? names.find((name) => name === 'state' || name === 'data') : undefined;
@@ -86,7 +87,7 @@ function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
   );
   const reads = callsTo(file, [...settings], module).flatMap((call) => {
     const key = call.args[1];
-    const isClosed = ![...descendants(call)].some((e) => e.kind === 'variable');
+    const isClosed = !hasPart(call, 'variable');
     return key?.kind === 'atom' && isClosed && /^(?:get_env|fetch_env!)$/.test(call.name) && isFixed(file, call)
       ? { name: key.value, code: codeOf(file, call.range) }
       : [];
@@ -101,7 +102,7 @@ function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
 }
 
 function sizeInConfig(app: string, project: ProjectFacts | undefined): Candidate | undefined {
-  const entries = project?.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && (e.environment ?? 'prod') === 'prod') ?? [];
+  const entries = project?.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && isInProduction(e)) ?? [];
   return sizeAmong(entries.map(({ keys: [name = ''] }) => ({ name, code: `Application.fetch_env!(${app}, :${name})` })));
 }
 

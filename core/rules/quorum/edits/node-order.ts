@@ -1,12 +1,12 @@
 /** Suggestions for a leader that is picked from the visible nodes: there is none without a majority of the configured nodes. */
 
 import { namesTag } from '../../../analysis/values/pattern-matching';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Case, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { type Case, descendants, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -96,7 +96,7 @@ function reelectingHead(file: FileFacts, value: Expr): TextEdit | undefined {
   if (own?.def.name !== 'handle_info' || own.clause.guard) return undefined;
   const { patterns, body } = own.clause;
   const [message, state] = patterns;
-  const [result, ...more] = body.kind === 'block' ? body.body : [body];
+  const [result, ...more] = statementsOf(body);
   const update = result?.kind === 'tuple' && tagOf(result) === 'noreply' && result.items.length === 2 ? result.items[1] : undefined;
   const onlyStores = more.length === 0 && update?.kind === 'map' && update.pairs.length === 1 && update.pairs[0]?.value === value;
   const name = variableOf(state);

@@ -3,7 +3,7 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { callSitesOf, definitionsOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import { lossMessageOf, timersFor } from '../analysis/takeovers';
@@ -15,7 +15,7 @@ export function variableOf(pattern: Expr | undefined): string | undefined {
 }
 
 /** Whether the code can be copied to another function of the module. */
-const isClosed = (e: Expr): boolean => ![...descendants(e)].some((part) => part.kind === 'variable');
+const isClosed = (e: Expr): boolean => !hasPart(e, 'variable');
 
 /** The `else` for the statements of a takeover, the last of `all` in their branch; empty where it needs none, undefined where the state has no name. */
 export function fallbackOf(
@@ -68,8 +68,8 @@ function stateOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr)
   const names = clause.patterns.map(variableOf);
   if (/^handle_/.test(def.name)) {
     // Earlier statements may have updated the state under a new name.
-    const root = rootOf(tagOf(result) === 'noreply' && result.kind === 'tuple' ? result.items[1] : undefined);
-    const binding = root?.kind === 'variable' ? bindingOf(file, root) : undefined;
+    const root = rootOf(tagOf(result) === 'noreply' ? tupleItems(result)[1] : undefined);
+    const binding = bindingOf(file, root);
     const isOuter = binding && parentOf(file, parentOf(file, binding.at) as Expr) === clause.body && parentOf(file, result) !== clause.body;
     return isOuter ? binding.name : names.at(-1);
   }
@@ -85,7 +85,7 @@ function rootOf(e: Expr | undefined): Expr | undefined {
 
 function returnsState(file: FileFacts, result: Expr, state: string): boolean {
   const root = rootOf(result);
-  return shapeOf(file, result).kind === 'map' || (root?.kind === 'variable' && root.name === state);
+  return shapeOf(file, result).kind === 'map' || isVariable(root, state);
 }
 
 /** The timeout with which the server waits for the next message, for a clause that handles `:timeout`. */

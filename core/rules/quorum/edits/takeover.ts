@@ -1,10 +1,11 @@
 /** Suggestions for a takeover: it needs a majority of the configured nodes, and of those only one may take over. */
 
-import { branchesAround, callSitesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { branchesAround, callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { timers } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
-import { originsOf } from '../../../analysis/values/origins';
+import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
-import { type Clause, children, descendants, type Expr } from '../../../elixir/ir';
+import { type Clause, children, descendants, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
 import { codeOf, elixir, endOfLastLine, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
@@ -13,7 +14,7 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { claimedField, claimsIn, isThisNode, storedLeader } from '../analysis/claims';
-import { comparesWithSelf, isOrderedWithSelf, type Takeover, timers, timersFor } from '../analysis/takeovers';
+import { comparesWithSelf, isOrderedWithSelf, type Takeover, timersFor } from '../analysis/takeovers';
 import { type ClusterSize, clusterSizeAt, quorumCheck, titleWith, visibleNodes } from './cluster-size';
 import { stepDownOf } from './step-down';
 import { fallbackOf } from './takeover-fallback';
@@ -43,14 +44,14 @@ function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr |
     const [only] = test?.kind === 'fn' ? test.clauses : [];
     if (!list || only?.body.kind !== 'binary' || !isOrderedWithSelf(file, only.body)) continue;
     const holdsNames = only.patterns.every(({ kind }) => kind === 'variable') && children(only.body).every(({ kind }) => kind !== 'field');
-    if (holdsNames && !originsOf(file, list).some(({ kind }) => kind === 'nodes')) return list;
+    if (holdsNames && !mayComeFrom(file, list, 'nodes')) return list;
   }
   return undefined;
 }
 
 /** Whether a `handle_call/3` runs the election: its caller has always got a leader so far. */
 const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
-  [def, ...callSitesOf(file, def).map((call) => functionClauseOf(file, call)?.def)].some((caller) => caller?.name === 'handle_call');
+  def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
 /** A timeout or a failed call can come a minute before the distribution drops the node from `Node.list/0`. */
 function precedesNodedown(file: FileFacts, own: FunctionClause, { reason }: Takeover): boolean {
@@ -131,7 +132,7 @@ function isUnannounced(file: FileFacts, { clause }: FunctionClause, claim: Expr)
 function withFirstStatements(file: FileFacts, gate: TextEdit, statements: ReadonlyMap<Clause, string>): readonly TextEdit[] {
   let isMerged = false;
   const edits = [...statements].map(([{ body }, statement]) => {
-    const start = (body.kind === 'block' ? (body.body[0] ?? body) : body).range.start;
+    const start = (statementsOf(body)[0] ?? body).range.start;
     const range = {
       start,
       end: Math.max(resultEnd(body), contains(body.range, { start: gate.range.start, end: gate.range.start }) ? gate.range.end : 0),
@@ -143,7 +144,6 @@ function withFirstStatements(file: FileFacts, gate: TextEdit, statements: Readon
   return isMerged ? edits : [gate, ...edits];
 }
 
-const statementsOf = (body: Expr): readonly Expr[] => (body.kind === 'block' ? body.body : [body]);
 const resultEnd = (body: Expr): number => (statementsOf(body).at(-1) ?? body).range.end;
 
 /** The innermost branch around the site, or else the body of its function. */
@@ -198,9 +198,7 @@ function gateOf(file: FileFacts, clause: FunctionClause, site: Expr, condition: 
 
 /** Whether the other branch is also right for a node that may not take over: it does nothing. */
 const isIdle = (branch: Expr | undefined): boolean =>
-  !branch ||
-  (statementsOf(branch).length === 1 &&
-    resultsOf(branch).every((end) => ![...descendants(end)].some((e) => /^(?:call|map|field)$/.test(e.kind))));
+  !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !hasPart(end, 'call', 'map', 'field')));
 
 /** A clause for a one-shot timer has to start it again when it does not take over. */
 const waitsAgain = ({ def, clause }: FunctionClause): boolean =>

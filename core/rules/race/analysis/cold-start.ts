@@ -1,11 +1,21 @@
 /** Code that runs on every start of a process, as opposed to code behind a test that tells a first start from a restart. */
 
-import { calleesOf, depth, isClauseFor, libraryOf, placeOf, type Search, type Spot, stepAt } from '../../../analysis/calls/call-graph';
+import {
+  calleesOf,
+  depth,
+  isClauseFor,
+  libraryOf,
+  placeOf,
+  type Search,
+  type Spot,
+  stepAt,
+  stepsIn,
+} from '../../../analysis/calls/call-graph';
 import { acrossFiles, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Summary } from '../../../analysis/summaries/summary';
 import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { arrowValuesOf, atomOrTagOf, type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { environmentOf, environmentsAt } from '../../../project/environment';
 import { contains, type Range } from '../../../text/positions';
 
@@ -32,7 +42,7 @@ function branchesOf(e: Expr): readonly (readonly [branch: Expr | undefined, test
       return e.clauses.map(({ body }, at) => [body, conditions.slice(0, at + 1)]);
     }
     case 'with': {
-      const values = e.steps.flatMap((step) => (step.kind === 'arrow' ? step.value : [])).slice(0, maxTests);
+      const values = arrowValuesOf(e).slice(0, maxTests);
       return [...e.steps, e.body, ...e.otherwise].map((part) => [part, values.filter(({ range }) => range.end <= part.range.start)]);
     }
     case 'binary':
@@ -53,14 +63,14 @@ const guardsIn = (file: FileFacts): readonly Guard[] =>
 
 /** Whether one of the calls reads something that outlives the process: a table of another process, a flag, or the other nodes. */
 function readsLastingState(code: Code, process: string, calls: readonly string[]): boolean {
-  const creates = code.functionsOf(process).flatMap(({ steps }) => steps.filter((step) => step.calls === ':ets.new'));
+  const creates = stepsIn(code, process).filter(({ calls }) => calls === ':ets.new');
   const losesTable = creates.length > 0 && !code.gatherAt(process, heirsIn).includes(true);
   return calls.some((name) =>
     readsTable.test(name) ? !losesTable : readsOtherState.test(name) || libraryOf(code, { calls: name })?.visible,
   );
 }
 
-const heirsIn = (file: FileFacts): readonly boolean[] => [file.exprs.some((e) => e.kind === 'atom' && e.value === 'heir')];
+const heirsIn = (file: FileFacts): readonly boolean[] => [file.exprs.some((e) => isAtom(e, 'heir'))];
 
 function isGuarded(code: Code, process: string, path: string, range: Range, isGivenState = false): boolean {
   return code

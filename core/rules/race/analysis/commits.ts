@@ -4,12 +4,11 @@ import { findIn, isCall, libraryOf, type Search, type Spot, searchFor, stepAt } 
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
-import type { Step } from '../../../analysis/summaries/summary';
-import { behaviourTaking } from '../../../analysis/summaries/summary';
+import { behaviourTaking, type Step } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
-import { collect, type FileFacts, findFunction, functionClauseOf, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
-import { type Call, type Capture, children, type Expr } from '../../../elixir/ir';
+import { collect, type FileFacts, findFunction, functionClauseOf, functionsIn, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { type Call, type Capture, children, type Expr, isVariable } from '../../../elixir/ir';
 import {
   broadcastWords,
   doesAny,
@@ -25,7 +24,7 @@ import type { ProjectFacts } from '../../../project/project';
 
 /** `Shop.Repo.transaction`, `repo.update`. */
 export function isRepo(call: Call): boolean {
-  if (call.receiver) return call.receiver.kind === 'variable' && call.receiver.name === 'repo';
+  if (call.receiver) return isVariable(call.receiver, 'repo');
   return libraryModuleOf(call.module) === 'Ecto.Repo';
 }
 
@@ -153,7 +152,7 @@ const isAnswer = ({ name, args: [conn] }: Call): boolean =>
 
 /** `conn`, also where something was done to it: `conn |> put_status(201)`. */
 const isConnection = (e: Expr): boolean =>
-  (e.kind === 'variable' && e.name === 'conn') || (e.kind === 'call' && e.args[0] !== undefined && isConnection(e.args[0]));
+  isVariable(e, 'conn') || (e.kind === 'call' && e.args[0] !== undefined && isConnection(e.args[0]));
 
 export interface Transaction {
   readonly body: Expr;
@@ -202,27 +201,25 @@ export function statementsIn(code: Expr): readonly Call[] {
 }
 
 function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): readonly Early[] {
-  return file.modules.flatMap((module) =>
-    module.functions.flatMap((def) =>
-      def.clauses.flatMap(({ clause }): Early[] => {
-        if (!code.mayReachFrom(sourceOf(file), def.name, changes.word, 1)) return [];
-        const calls = statementsIn(clause.body);
-        const clearing = calls.flatMap((at) => {
-          const does = search.clears(at);
-          // What writes a row of its own clears the cache for that one.
-          return does && !search.writes(at) ? [{ at, does }] : [];
-        });
-        const writing = clearing.length > 0 ? calls.filter((call) => search.changes(call, 1) && !search.clears(call)) : [];
-        const last = writing.at(-1);
-        const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
-        const early = clearing.find(
-          (each) =>
-            writing.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
-            !after.some((late) => clearsAgain(file, each, late)),
-        );
-        return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
-      }),
-    ),
+  return functionsIn(file).flatMap((def) =>
+    def.clauses.flatMap(({ clause }): Early[] => {
+      if (!code.mayReachFrom(sourceOf(file), def.name, changes.word, 1)) return [];
+      const calls = statementsIn(clause.body);
+      const clearing = calls.flatMap((at) => {
+        const does = search.clears(at);
+        // What writes a row of its own clears the cache for that one.
+        return does && !search.writes(at) ? [{ at, does }] : [];
+      });
+      const writing = clearing.length > 0 ? calls.filter((call) => search.changes(call, 1) && !search.clears(call)) : [];
+      const last = writing.at(-1);
+      const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
+      const early = clearing.find(
+        (each) =>
+          writing.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
+          !after.some((late) => clearsAgain(file, each, late)),
+      );
+      return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
+    }),
   );
 }
 

@@ -1,8 +1,8 @@
 /** ETS: rows that are inserted because they were not there a moment ago. */
 
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { ancestorsOf, callsTo, type FileFacts } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
+import { ancestorsOf, callsTo, type FileFacts, stepsUpFrom } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Clause, descendants, type Expr, type If, isAtom, isEmptyList, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 
 /** A question for a row, and the insert in the branch for its absence. */
@@ -41,7 +41,7 @@ export function conditionalInserts(file: FileFacts): readonly ConditionalInsert[
 function isOfRow(file: FileFacts, insert: Call, table: Expr, key: Expr): boolean {
   const [into, given] = insert.args;
   const row = given && definitionOf(file, given);
-  const [first] = row?.kind === 'tuple' ? row.items : [];
+  const [first] = tupleItems(row);
   return into !== undefined && first !== undefined && sameValue(file, into, table) && sameValue(file, first, key);
 }
 
@@ -56,10 +56,9 @@ function isInFunction(file: FileFacts, e: Expr, until: Expr): boolean {
 /** The branches on the answer, where they tell absence from presence. */
 function branchOn(file: FileFacts, asked: Call): Branch | undefined {
   let negated = false;
-  let below: Expr = asked;
-  for (const at of ancestorsOf(file, asked)) {
+  for (const [at, below] of stepsUpFrom(file, asked)) {
     if (at.kind === 'unary' && /^(?:not|!)$/.test(at.operator)) negated = !negated;
-    else if (at.kind === 'binary' && /^[!=]==?$/.test(at.operator) && asked.name === 'lookup' && isEmpty(at.right))
+    else if (at.kind === 'binary' && /^[!=]==?$/.test(at.operator) && asked.name === 'lookup' && isEmptyList(at.right))
       negated = at.operator.startsWith('=') !== negated;
     else if (at.kind === 'call' && at.module === 'Enum' && at.name === 'empty?') negated = !negated;
     else if (at.kind === 'if' && at.condition === below) {
@@ -68,18 +67,14 @@ function branchOn(file: FileFacts, asked: Call): Branch | undefined {
       const [present, absent] = negated ? [at.alternative, at.consequent] : [at.consequent, at.alternative];
       return absent && { kind: 'if', at, absent, present };
     } else if (at.kind === 'case' && at.subject === asked) {
-      const isAbsent = ({ patterns: [p] }: Clause): boolean =>
-        asked.name === 'member' ? p?.kind === 'atom' && p.value === 'false' : p !== undefined && isEmpty(p);
+      const isAbsent = ({ patterns: [p] }: Clause): boolean => (asked.name === 'member' ? isAtom(p, 'false') : isEmptyList(p));
       const absent = at.clauses.find(isAbsent);
       const present = at.clauses.find((clause) => clause !== absent);
       return absent && { kind: 'case', at, absent: absent.body, present: present?.body, clauses: at.clauses };
     } else return undefined;
-    below = at;
   }
   return undefined;
 }
-
-const isEmpty = (e: Expr): boolean => e.kind === 'list' && e.items.length === 0 && !e.tail;
 
 const starting =
   /^(?:Kernel\.(?:spawn\w*|send)|(?:Dynamic|Task\.)?Supervisor\.(?:start_child|async\w*)|\w+Supervisor\.start_child|Task\.(?:start\w*|async\w*)|(?:GenServer|Agent)\.(?:start\w*|cast)|Process\.send\w*|Port\.open|:gen_tcp\.connect|:gen_udp\.open|:ets\.new)$/;

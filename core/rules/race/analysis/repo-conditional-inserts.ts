@@ -2,7 +2,7 @@
 
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
-import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
@@ -59,8 +59,8 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
 
 /** Of the functions that answer with one call of a repository. */
 const accessesIn = (file: FileFacts) =>
-  perFunction(file, ({ clauses }) => {
-    const [only, other] = clauses.flatMap(({ clause }) => resultsOf(clause.body));
+  perFunction(file, (def) => {
+    const [only, other] = resultsOfFunction(def);
     return only?.kind === 'call' && !other && isRepo(only) ? accessOf(file, only) : undefined;
   });
 

@@ -6,16 +6,14 @@ import { type Code, codeAround, onceInCode } from '../../../analysis/summaries/p
 import type { Step } from '../../../analysis/summaries/summary';
 import { namesLock } from '../../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
-import { descendants, type Expr } from '../../../elixir/ir';
+import { descendants, type Expr, isAtom, valueOfPair } from '../../../elixir/ir';
 import { apart } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 
 /** Whether the code takes a lock: `lock: "FOR UPDATE"`, `lock(query, …)`, an advisory lock, a mutex. */
 export function holdsRowLock(code: Expr): boolean {
   for (const e of descendants(code)) {
-    if (e.kind === 'pair' && e.key.kind === 'atom' && e.key.value === 'lock') return true;
-    if (e.kind === 'call' && isLock(e.name)) return true;
-    if (e.kind === 'atom' && e.value === 'for_update') return true;
+    if (valueOfPair(e, 'lock') || (e.kind === 'call' && isLock(e.name)) || isAtom(e, 'for_update')) return true;
   }
   return false;
 }

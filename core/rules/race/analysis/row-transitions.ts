@@ -88,7 +88,7 @@ function* testsBefore(
     }
   }
   // Where the row comes from: `%Order{paid_at: nil} = order`, `where: is_nil(o.paid_at)`.
-  const binding = row.kind === 'variable' ? bindingOf(file, row) : undefined;
+  const binding = bindingOf(file, row);
   const clause = functionClauseOf(file, update)?.clause;
   if (!binding || !clause) return;
   const guarded = binding.clause?.body ?? clause.body;

@@ -3,10 +3,10 @@
 import { does } from '../../../analysis/calls/call-graph';
 import { rowsRead } from '../../../analysis/stores/local-caches';
 import { type Callee, described, perFunction } from '../../../analysis/summaries/descriptions';
-import { parameterOf, plain } from '../../../analysis/summaries/summary';
-import { bindingOf } from '../../../analysis/values/bindings';
+import { plain } from '../../../analysis/summaries/summary';
+import { parameterOf, pathOf } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { allOrigins, originsOf } from '../../../analysis/values/origins';
+import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
 import { callsIn, collect, type FileFacts, findModule } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
@@ -90,8 +90,7 @@ function readOf(file: FileFacts, row: Expr, project: ProjectFacts | undefined): 
 }
 
 /** As it was read: whoever made the row would not add to what it holds. */
-const isHandedIn = (file: FileFacts, row: Expr): boolean =>
-  allOrigins(originsOf(file, row), ({ kind }) => kind === 'parameter' || kind === 'field');
+const isHandedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');
 
 /** What a call adds to a field of a row, or takes from it; of another row than the one that is given. */
 export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, project: ProjectFacts | undefined): Addition | undefined {
@@ -216,8 +215,7 @@ function addendsOf(file: FileFacts, e: Expr): Operand['addends'] {
   return [...descendants(e)].flatMap((part) => {
     if (part.kind === 'field') return { field: part.name, isMoney, row: referenceTo(file, part.subject) };
     // `%User{balance: balance} = user`
-    const source = part.kind === 'variable' ? bindingOf(file, part)?.source : undefined;
-    const last = source && 'path' in source ? source.path.at(-1) : undefined;
+    const last = pathOf(file, part).at(-1);
     return last?.step === 'key' ? { field: last.key, isMoney } : [];
   });
 }

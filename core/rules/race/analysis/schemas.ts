@@ -4,7 +4,7 @@ import { perModule } from '../../../analysis/summaries/descriptions';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, keywordValue, stringValue } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
 
 /** The schema that a queryable or a changeset is of: the struct or source at its beginning, else the module that makes it. */
 export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefined {
@@ -37,16 +37,16 @@ interface PrimaryKey {
 /** The primary key that the module of a schema writes down: `@primary_key {:code, :string, []}`. */
 function primaryKeyOf(module: ModuleDef): PrimaryKey | undefined {
   const [key] = module.attributes.get('primary_key') ?? [];
-  const [name, type, options] = key?.kind === 'tuple' ? key.items : [];
+  const [name, type, options] = tupleItems(key);
   if (name?.kind !== 'atom') return undefined;
-  const isNumber = type?.kind === 'atom' && type.value === 'id';
+  const isNumber = isAtom(type, 'id');
   const autogenerate = keywordValue(options, 'autogenerate');
   return { name: name.value, generated: !isNumber && autogenerate !== undefined && !isAtom(autogenerate, 'false') };
 }
 
 /** Code for the schema of a row: as its pattern or its query names it, or else asked of the struct. */
 export function schemaOfRow(file: FileFacts, row: Expr): string {
-  const binding = row.kind === 'variable' ? bindingOf(file, row) : undefined;
+  const binding = bindingOf(file, row);
   const head = binding && parentOf(file, binding.at);
   const struct = head?.kind === 'match' ? [head.pattern, head.value].find((e) => e.kind === 'map')?.struct : undefined;
   const read = binding?.source.from === 'value' ? binding.source.expr : undefined;

@@ -5,7 +5,7 @@ import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { constantOf, evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf } from '../../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, stringValue } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, stringValue, tupleItems } from '../../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf, libraryFunctions } from '../../../libraries/functions';
 
 export function etsApi(file: FileFacts): Api {
@@ -13,7 +13,7 @@ export function etsApi(file: FileFacts): Api {
     const [store, second, third] = call.args;
     if (call.name !== 'insert') return [{ call, store, key: second, value: call.name === 'update_element' ? third : undefined }];
     const row = second && definitionOf(file, second);
-    const [key, ...values] = row?.kind === 'tuple' ? row.items : [];
+    const [key, ...values] = tupleItems(row);
     return values.map((value) => ({ call, store, key, value }));
   });
 }

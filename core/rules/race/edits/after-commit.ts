@@ -4,16 +4,16 @@ import { findIn } from '../../../analysis/calls/call-graph';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingAt, bindingOf } from '../../../analysis/values/bindings';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
-import { ancestorsOf, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
-import { codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { ancestorsOf, enclosing, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
+import { assigned, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { removeStatement, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { removeStatement } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { isRepo, writes } from '../analysis/commits';
-import { assigned } from './critical-section';
 
 /** `moved` are statements of `body`, the function of a transaction or of a step of an `Ecto.Multi`. Withheld where they write rows themselves. */
 export function afterCommitSuggestions(
@@ -23,8 +23,8 @@ export function afterCommitSuggestions(
   body: Expr,
   moved: readonly Call[],
 ): readonly Suggestion[] {
-  const statements = body.kind === 'block' ? body.body : [body];
-  const holder = [...ancestorsOf(file, body)].find((e) => e.kind === 'call');
+  const statements = statementsOf(body);
+  const holder = enclosing(file, body, 'call');
   const kept = statements.filter((e) => !moved.includes(e as Call));
   if (!holder || kept.length === 0 || moved.some((call) => !statements.includes(call) || findIn(writes, code, file, call))) return [];
   if (moved.some((call) => isReboundIn(file, call, statementsAfter(file, call)))) return [];
@@ -92,7 +92,7 @@ function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[], calls: r
   const [multi, name, fun] = step.args;
   const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
   const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepo(e) && e.name === 'transaction');
-  const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && [...descendants(kept[0] as Expr)].every(({ kind }) => kind !== 'call');
+  const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && !hasPart(kept[0] as Expr, 'call');
   if (
     !multi ||
     !changes ||
@@ -121,7 +121,7 @@ function afterResult(
   then: readonly string[],
 ): TextEdit | undefined {
   const statement = statementOf(file, transaction);
-  if (statement !== transaction && !(statement.kind === 'match' && statement.value === transaction)) return undefined;
+  if (!isWholeOf(statement, transaction)) return undefined;
   const result = freshName(file, transaction, 'result');
   const continued = elixir`
     with ${pattern} <- ${result} do

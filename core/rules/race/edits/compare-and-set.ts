@@ -1,14 +1,15 @@
 /** An optimistic write that the function retries on a conflict. */
 
-import { onlyClauseOf } from '../../../analysis/stores/agent-updates';
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { NamedUpdate } from '../../../analysis/stores/named-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { bindingAt } from '../../../analysis/values/bindings';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import {
   ancestorsOf,
   callsIn,
+  enclosing,
   exprsIn,
   type FileFacts,
   type FunctionClause,
@@ -17,16 +18,14 @@ import {
   onceFor,
   parentOf,
 } from '../../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type TextEdit } from '../../../text/positions';
-import { assigned } from './critical-section';
 
 export function compareAndSetSuggestion(
   code: Code,
@@ -100,7 +99,7 @@ export function compareAndSetSuggestion(
 
 /** `value |> then(&Store.put(key, &1))`. */
 function pipeInto(file: FileFacts, { write }: NamedUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
-  const call = [...ancestorsOf(file, write.call)].find((e) => e.kind === 'call');
+  const call = enclosing(file, write.call, 'call');
   const [value, fun] = call?.module === 'Kernel' && call.name === 'then' ? call.args : [];
   const clause = fun && onlyClauseOf(fun);
   return call && value && clause?.body === write.call && write.value.kind === 'variable' && inputsOf(file, write.value).includes(value)
@@ -114,7 +113,7 @@ const isAlternative = (call: Call, write: Call, rest: readonly Expr[]): boolean 
 
 function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
   const isResult = resultsOf(clause.body).some((result) => contains(e.range, result.range));
-  return isResult && ![...ancestorsOf(file, e)].some(({ kind }) => kind === 'try');
+  return isResult && !enclosing(file, e, 'try');
 }
 
 /** The calls that a retry would repeat with an effect. */
@@ -161,10 +160,11 @@ function attemptOf(
 ): string | undefined {
   const { call, via } = writing;
   const [, message, fun] = call.args;
-  const named = via === 'function' ? undefined : via === 'rpc' ? fun : message?.kind === 'tuple' ? message.items[0] : undefined;
+  const named = via === 'function' ? undefined : via === 'rpc' ? fun : tupleItems(message)[0];
   const isInline = contains({ start: call.callee.end, end: call.range.end }, write.value.range);
   if (!isInline || call.applied || (via !== 'function' && (!named || !/^(?:call|cast|process_command)$/.test(call.name)))) return undefined;
-  const callee = { start: call.callee.end - call.name.length, end: call.callee.end };
-  const renamed = named ? [replace(named.range, `:${name}`), replace(callee, call.name.replace('cast', 'call'))] : [replace(callee, name)];
+  const renamed = named
+    ? [replace(named.range, `:${name}`), renameCall(call, call.name.replace('cast', 'call'))]
+    : [renameCall(call, name)];
   return codeOf(file, call.range, [...renamed, insertAt(write.value.range.start, `${expected}, `), ...edits]);
 }

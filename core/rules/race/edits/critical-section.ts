@@ -4,13 +4,13 @@ import { findIn, searchFor } from '../../../analysis/calls/call-graph';
 import { hasEffect } from '../../../analysis/calls/external-effects';
 import { isInTask } from '../../../analysis/processes/entry-points';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingsUsedIn, bindingsUsedOutside } from '../../../analysis/values/bindings';
 import { calledFunction } from '../../../analysis/values/data-flow';
-import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, hasPart } from '../../../elixir/ir';
+import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 
@@ -34,19 +34,15 @@ export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | un
 
 function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
   const range = { start: statements[0]?.range.start ?? 0, end: statements.at(-1)?.range.end ?? 0 };
-  const exports = exprsOf({ statements }).flatMap((e) => {
-    const binding = e.kind === 'variable' && bindingAt(file, e);
-    return binding && usesOf(file, binding).some((use) => !contains(range, use.range)) ? binding.name : [];
-  });
-  return { statements, range, exports };
+  return { statements, range, exports: bindingsUsedOutside(file, statements, range).map(({ name }) => name) };
 }
 
-export const exprsOf = ({ statements }: Pick<Section, 'statements'>): readonly Expr[] => statements.flatMap((e) => [...descendants(e)]);
+export const exprsOf = ({ statements }: Section): readonly Expr[] => statements.flatMap((e) => [...descendants(e)]);
 
 /** With the block's result, where that only returns the section's variables: `{:ok, balance}`. */
 export function withResult(file: FileFacts, section: Section): Section {
   const [result, ...more] = statementsAfter(file, section.statements.at(-1) as Expr);
-  const isPlain = result && more.length === 0 && [...descendants(result)].every((e) => e.kind !== 'call' && e.kind !== 'apply');
+  const isPlain = result && more.length === 0 && !hasPart(result, 'call', 'apply');
   return isPlain && section.exports.length > 0 ? sectionWith(file, [...section.statements, result]) : section;
 }
 
@@ -54,14 +50,11 @@ export const exportsOf = ({ exports }: Section): string => (exports.length === 1
 
 /** Whether the expression can be evaluated before the section starts. */
 export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: Section): boolean =>
-  [...descendants(e)].every((each) => {
-    const at = each.kind === 'variable' ? bindingOf(file, each)?.at : undefined;
-    return (
-      !at ||
+  bindingsUsedIn(file, e).every(
+    ({ at }) =>
       contains(e.range, at.range) ||
-      (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr))
-    );
-  });
+      (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr)),
+  );
 
 /** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */
 export function wrap(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
@@ -74,7 +67,7 @@ export function wrap(file: FileFacts, given: Section, around: (body: string) => 
   }
   if (!lastStep) return replaceCode(file, range, around(codeOf(file, range)));
   const isCast = last.kind === 'call' && last.name === 'cast';
-  const isPlain = [...descendants(last)].every((e) => e.kind !== 'call');
+  const isPlain = !hasPart(last, 'call');
   const result = freshName(file, last, 'result');
   const [before, after] = isCast
     ? ['', `\n${lastStep}\n:ok`]
@@ -83,13 +76,6 @@ export function wrap(file: FileFacts, given: Section, around: (body: string) => 
       : [`${result} = `, `\n${lastStep}\n${result}`];
   return replaceCode(file, range, around(codeOf(file, range, [replaceCode(file, last.range, before + codeOf(file, last.range) + after)])));
 }
-
-/** The module as the call names it, with its dot. */
-export const prefixOf = (file: FileFacts, call: Call): string => textOf(file, call.callee).slice(0, -call.name.length);
-
-/** `pattern = code`, with code that spans lines below the pattern. */
-export const assigned = (pattern: string, code: string): string =>
-  code.includes('\n') ? `${pattern} =\n  ${code.replace(/\n(?=.)/g, '\n  ')}` : `${pattern} = ${code}`;
 
 export interface Lock {
   /** Code for what is locked. */

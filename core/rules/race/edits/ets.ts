@@ -2,19 +2,18 @@
 
 import type { Code } from '../../../analysis/summaries/project-code';
 import { precedes, sameValue } from '../../../analysis/values/data-flow';
+import { endsFunction, isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { endsFunction, removeStatement, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
-import { replace } from '../../../lint/fix';
+import { removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { usesOfValue } from '../../../project/usage/remote';
 import { contains } from '../../../text/positions';
 import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
 import { hasTableOption } from '../analysis/stores';
 import { effectsIn, retryOf } from './compare-and-set';
-import { assigned, isKnownBefore, lockSuggestion, sectionOf } from './critical-section';
+import { isKnownBefore, lockSuggestion, sectionOf } from './critical-section';
 
 /** `call` or `true = call`. */
 const isStatement = (statement: Expr, call: Call): boolean =>
@@ -31,12 +30,12 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
   const isOther = (e: Expr) => e.kind === 'call' && e.module === ':ets' && e !== fill;
   if (fill.name !== 'insert' || later.slice(0, later.indexOf(filled) + 1).some((e) => [...descendants(e)].some(isOther))) return [];
   const isLoop = filled.kind === 'for' ? filled.body === fill && filled.options.length === 0 : isEachOf(filled, fill);
-  const isUsed = usesOfValue(file, filled).some(({ kind }) => kind !== 'unused');
+  const isUsed = isResultUsed(file, filled);
   if (isLoop ? given.kind !== 'tuple' || (isUsed && filled.kind === 'for') : !isStatement(filled, fill)) return [];
 
   const name = codeOf(file, table.range);
   const rows = !isLoop && given.kind === 'variable' ? given.name : freshName(file, fill, 'rows');
-  const renamed = filled.kind === 'call' ? [replace({ start: filled.callee.end - 'each'.length, end: filled.callee.end }, 'map')] : [];
+  const renamed = filled.kind === 'call' ? [renameCall(filled, 'map')] : [];
   const built = isLoop
     ? codeOf(file, filled.range, [...renamed, replaceCode(file, fill.range, codeOf(file, given.range))])
     : codeOf(file, given.range);
@@ -77,7 +76,7 @@ export function firstInsertSuggestions(
   const statement = statementOf(file, insert);
   const retry = clause && retryOf(file, clause);
   const rest = restOfBlock(file, statement);
-  const rename = replace({ start: insert.callee.end - 'insert'.length, end: insert.callee.end }, 'insert_new');
+  const rename = renameCall(insert, 'insert_new');
   if (rest.code === retry) return suggest('Use `:ets.insert_new/2`', rename);
   const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
   if (retry && isStatement(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {

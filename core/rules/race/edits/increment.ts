@@ -1,13 +1,13 @@
 /** Replaces a read, a sum and a write with the store's own increment. */
 
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
-import { bindingAt, usesOf } from '../../../analysis/values/bindings';
+import { bindingsUsedOutside } from '../../../analysis/values/bindings';
 import { dependenciesOf, dependsOn, inputsOf } from '../../../analysis/values/data-flow';
+import { isResultUsed } from '../../../analysis/values/result-branches';
 import type { FileFacts } from '../../../elixir/facts';
-import { descendants, type Expr, stringValue } from '../../../elixir/ir';
+import { type Expr, statementsOf, stringValue } from '../../../elixir/ir';
 import { codeOf, losesComment, replaceCode } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
-import { usesOfValue } from '../../../project/usage/remote';
 import { contains } from '../../../text/positions';
 import type { Section } from './critical-section';
 
@@ -50,8 +50,14 @@ export function incrementSuggestion(
   )
     return undefined;
 
-  const isResultUsed = usesOfValue(file, last as Expr).some(({ kind }) => kind !== 'unused');
-  const built = build({ subtracts, amount, signed, hasDefault: hasDefault || startsAtAmount, sum: exports[0], isResultUsed });
+  const built = build({
+    subtracts,
+    amount,
+    signed,
+    hasDefault: hasDefault || startsAtAmount,
+    sum: exports[0],
+    isResultUsed: isResultUsed(file, last as Expr),
+  });
   const comments = file.comments.flatMap((comment) => (contains(range, comment.range) ? `${comment.text}\n` : []));
   return built && { title: built.title, edits: [replaceCode(file, range, comments.join('') + built.code)] };
 }
@@ -66,7 +72,7 @@ export function incrementInWith(
   const { read, write } = update;
   const addition = additionOf(file, update);
   if (!addition || more || e?.kind !== 'with' || write.call.name.endsWith('!')) return undefined;
-  const all = [...e.steps, ...(e.body.kind === 'block' ? e.body.body : [e.body])];
+  const all = [...e.steps, ...statementsOf(e.body)];
   const [from, to] = [read.call, write.call].map((call) =>
     all.findIndex((step) => step === call || (step.kind === 'arrow' && step.value === call)),
   );
@@ -77,12 +83,7 @@ export function incrementInWith(
   const inputs = dependenciesOf(file, write.value);
   if (!between.every((step) => step.kind === 'match' && inputs.has(step.value) && dependsOn(file, step.value, read.call))) return undefined;
   const range = { start: first.range.start, end: last.range.end };
-  const usedLater = [first, ...between, last]
-    .flatMap((step) => [...descendants(step)])
-    .filter((each) => {
-      const binding = each.kind === 'variable' && bindingAt(file, each);
-      return binding && usesOf(file, binding).some((use) => !contains(range, use.range));
-    });
+  const usedLater = bindingsUsedOutside(file, [first, ...between, last], range).map(({ at }) => at);
   const bindsSum = (each: Expr) => between.some((step) => step.kind === 'match' && step.pattern === each && step.value === addition.sum);
   if (!usedLater.every(bindsSum) || losesComment(file, range)) return undefined;
   const sum = usedLater[0] && codeOf(file, usedLater[0].range);

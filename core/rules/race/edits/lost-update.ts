@@ -7,9 +7,9 @@ import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-upd
 import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, functionsIn } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { codeOf, elixir } from '../../../lint/edits/code';
+import { codeOf, elixir, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { evidenceOf } from '../../../project/evidence';
@@ -17,7 +17,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { isRate } from '../analysis/ets-counters';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
-import { exprsOf, isKnownBefore, lockSuggestion, prefixOf, type Section, sectionOf, wrap } from './critical-section';
+import { exprsOf, isKnownBefore, lockSuggestion, type Section, sectionOf, wrap } from './critical-section';
 import { type Increment, incrementInWith, incrementSuggestion } from './increment';
 import { selectReplaceSuggestion } from './select-replace';
 import { agentFunctions, updateFunctionSuggestion } from './update-function';
@@ -97,7 +97,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   if (isOneOff(file, call)) return undefined;
   const isFunction = isNamed(update) && update.writing.via === 'function';
   const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
-  const owner = isFunction && !call.local ? prefixOf(file, call).slice(0, -1) : '__MODULE__';
+  const owner = isFunction && !call.local ? writtenModuleOf(file, call) : '__MODULE__';
   const isServer = isNamed(update) ? /^(?:message|raft)$/.test(update.writing.via) : call.module === 'Agent' || call.module === ':ets';
   const store = isServer
     ? write.store
@@ -253,10 +253,8 @@ function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Sug
   );
 }
 
-const functionsTakingFunction = ({ modules }: FileFacts): readonly string[] =>
-  modules.flatMap(({ functions }) =>
-    functions.flatMap(({ name, clauses }) => {
-      const last = clauses[0]?.clause.patterns.at(-1);
-      return last?.kind === 'variable' && /^(?:f|\w*(?:fun|func|function|fn)|updater|callback)$/.test(last.name) ? name : [];
-    }),
-  );
+const functionsTakingFunction = (file: FileFacts): readonly string[] =>
+  functionsIn(file).flatMap(({ name, clauses }) => {
+    const last = clauses[0]?.clause.patterns.at(-1);
+    return last?.kind === 'variable' && /^(?:f|\w*(?:fun|func|function|fn)|updater|callback)$/.test(last.name) ? name : [];
+  });

@@ -2,18 +2,16 @@
 
 import { described } from '../../../analysis/summaries/descriptions';
 import { sameValue } from '../../../analysis/values/data-flow';
+import { isResultUsed, statementOf } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, textOf } from '../../../elixir/facts';
-import { descendants, type Expr, pairsOf } from '../../../elixir/ir';
-import { codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { type Expr, hasPart, pairsOf } from '../../../elixir/ir';
+import { codeOf, elixir, losesComment, prefixOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { usesOfValue } from '../../../project/usage/remote';
 import { isRepo } from '../analysis/commits';
 import type { FieldUpdate } from '../analysis/row-updates';
 import { schemaOf, schemaOfRow, schemasDefinedIn } from '../analysis/schemas';
-import { prefixOf } from './critical-section';
 import { queryMacro } from './ecto-query';
 
 const fieldsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
@@ -43,14 +41,14 @@ export function rowIncrementSuggestions(
     losesComment(file, update.range)
   )
     return [];
-  if ([...descendants(row)].some(({ kind }) => kind === 'call')) return [];
+  if (hasPart(row, 'call')) return [];
 
   const amount = codeOf(file, by.range);
   const subtracts = value.kind === 'binary' ? value.operator === '-' : value.kind === 'call' && value.name === 'sub';
   const signed = !subtracts ? amount : isDecimal ? `Decimal.negate(${amount})` : by.kind === 'binary' ? `-(${amount})` : `-${amount}`;
   const key = described(file, project?.code, read && schemaOf(file, read.args[0]), schemasDefinedIn)?.key?.name ?? 'id';
   const name = codeOf(file, row.range);
-  const isUsed = usesOfValue(file, update).some(({ kind }) => kind !== 'unused');
+  const isUsed = isResultUsed(file, update);
   const macro = queryMacro(file, update, 'from');
   const fresh = freshName(file, update, field);
   const counted = elixir`

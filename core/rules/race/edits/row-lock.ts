@@ -1,18 +1,18 @@
 /** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
 
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, type Expr, hasPart } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { codeOf, elixir, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { insertAt } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { usesOfValue } from '../../../project/usage/remote';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
 import { schemaOfRow } from '../analysis/schemas';
-import { exportsOf, exprsOf, prefixOf, type Section, sectionOf, withResult } from './critical-section';
+import { exportsOf, exprsOf, type Section, sectionOf, withResult } from './critical-section';
 import { queryMacro } from './ecto-query';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
@@ -32,14 +32,14 @@ export interface RowUse {
 /** Withheld for SQLite, which has no row locks, and where a broadcast or a cleared cache would come before the commit. */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
   const { row, update, guarded = [], lock = 'FOR UPDATE' } = use;
-  const binding = row.kind === 'variable' ? bindingOf(file, row) : undefined;
+  const binding = bindingOf(file, row);
   const source = binding?.source;
   const given = use.read ?? (source?.from === 'value' ? source.expr : undefined);
   const read = given?.kind === 'call' && readsOneRow(given) ? given : undefined;
   const repo = [read, update].find((call) => call && isRepo(call));
   // What a function head takes out of the row is not read again.
   const head = binding && parentOf(file, binding.at);
-  const isTakenApart = head?.kind === 'match' && [...descendants(head)].some((e) => e.kind === 'pair');
+  const isTakenApart = head?.kind === 'match' && hasPart(head, 'pair');
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
   const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
@@ -95,7 +95,7 @@ function inTransaction(file: FileFacts, section: Section, repo: string, reload: 
       {:ok, ${exportsOf(section)}} =
         ${transaction(`${codeOf(file, section.range, edits)}\n${exportsOf(section)}`)}`;
   }
-  const isUsed = usesOfValue(file, last).some(({ kind }) => kind !== 'unused');
+  const isUsed = isResultUsed(file, last);
   if (!isUsed) return transaction(codeOf(file, section.range, edits));
   if (last.kind === 'call' && isRepo(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
     const code = codeOf(file, last.range);

@@ -3,11 +3,12 @@
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { definitionOf, precedes } from '../../../analysis/values/data-flow';
+import { endsFunction, statementOf } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { endsFunction, restOfBlock, statementOf } from '../../../lint/edits/statements';
+import { restOfBlock } from '../../../lint/edits/statements';
 import { insertAt } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';

@@ -1,9 +1,10 @@
 /** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
 
 import type { Code } from '../../../analysis/summaries/project-code';
-import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
+import { type Call, descendants, statementsOf } from '../../../elixir/ir';
+import { codeOf, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
+import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { hasTableOption } from '../analysis/stores';
 
@@ -21,21 +22,20 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   if (!isSetup && !isLiteral) return [];
   const items = options.kind === 'list' ? options.items.map(({ range }) => textOf(file, range)) : [];
   const call = isSetup ? `${def.module.name}.${def.name}()` : `:ets.new(${name}, [${items.join(', ')}])`;
-  const edit = {
-    range: start.range,
-    newText: start.newText.replace(placeholder, () => call),
-    ...(start.path !== file.path && { path: start.path }),
-  };
-  return suggest('Create the table when the application starts', edit);
+  const edit = replace(
+    start.range,
+    start.newText.replace(placeholder, () => call),
+  );
+  return suggest('Create the table when the application starts', placedIn(file, start.path, edit));
 }
 
 /** The edit that puts the placeholder before the first statement of each `start/2`. */
 const startsIn = (file: FileFacts) =>
-  file.modules
-    .flatMap(({ functions }) => functions.filter(({ callback }) => callback === 'Application.start/2'))
+  functionsIn(file)
+    .filter(({ callback }) => callback === 'Application.start/2')
     .flatMap(({ clauses: [first] }) => {
       const body = first?.clause.body;
-      const statement = body?.kind === 'block' ? body.body[0] : body;
+      const statement = body && statementsOf(body)[0];
       return statement
         ? { path: file.path, ...replaceCode(file, statement.range, `${placeholder}\n${codeOf(file, statement.range)}`) }
         : [];

@@ -1,18 +1,18 @@
 /** Moves a read, a computation and a write into the function that an atomic `update` or `get_and_update` runs. */
 
-import { isArgumentOf, onlyClauseOf } from '../../../analysis/stores/agent-updates';
+import { isArgumentOf } from '../../../analysis/stores/agent-updates';
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingAt } from '../../../analysis/values/bindings';
 import type { FileFacts } from '../../../elixir/facts';
-import { descendants, type Expr, isAtom } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { descendants, type Expr, isAtom, isVariable, onlyClauseOf, statementsOf } from '../../../elixir/ir';
+import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
-import { assigned, exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
+import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
 
 export interface UpdateFunctions {
   /** Both return what the write returns, or else what their function does: `Agent.update`, `Agent.get_and_update`. */
@@ -48,7 +48,7 @@ export function updateFunctionSuggestion(
 
   // `n = Agent.get(agent, & &1)` names the argument.
   const named = first.kind === 'match' && first.value === read.call && first.pattern.kind === 'variable' ? first.pattern.name : undefined;
-  const isBoundOnce = exprs.filter((e) => e.kind === 'variable' && e.name === named && bindingAt(file, e)).length === 1;
+  const isBoundOnce = exprs.filter((e) => isVariable(e, named) && bindingAt(file, e)).length === 1;
   const next = named && isBoundOnce && how.read(named) === named ? statements[1] : undefined;
   const argument = next && named ? named : freshName(file, read.call, how.argument);
   const [current, written] = [how.read(argument), how.written(argument)];
@@ -78,7 +78,7 @@ export function updateFunctionSuggestion(
         : end.kind === 'case' || end.kind === 'cond'
           ? end.clauses.map((c) => c.body)
           : [undefined];
-    const edits = branches.map((branch) => branch && resultEdits(branch.kind === 'block' ? branch.body : [branch]));
+    const edits = branches.map((branch) => branch && resultEdits(statementsOf(branch)));
     return contains(end.range, write.call.range) && edits.every(Boolean) ? edits.flatMap((each) => each ?? []) : undefined;
   }
   function commentsIn(from: Expr, to: Expr): string {

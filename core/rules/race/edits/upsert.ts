@@ -1,17 +1,16 @@
 /** Ecto: inserts that leave a conflict to the database, and still return the row that is stored. */
 
-import { calledFunction, resultsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo } from '../analysis/commits';
-import { assigned, prefixOf } from './critical-section';
 
 /** Replacing a column with itself changes nothing, and makes the database return the row. MySQL has neither a conflict target nor `RETURNING`. */
 export function upsertSuggestions(
@@ -22,7 +21,7 @@ export function upsertSuggestions(
   hasIndex: boolean,
 ): readonly Suggestion[] {
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
-  const [insert] = helper?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [given];
+  const [insert] = helper ? resultsOfFunction(helper) : [given];
   if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return [];
   const options = insert.args[1];
   if (options && options.kind !== 'list') return [];
@@ -54,7 +53,7 @@ export function reloadSuggestions(file: FileFacts, insert: Call, key: string): r
   const parent = parentOf(file, insert);
   const statement = statementOf(file, insert);
   const bound = parent?.kind === 'match' && parent === statement && parent.pattern.kind === 'variable' ? parent.pattern.name : undefined;
-  const isSubject = parent?.kind === 'case' && (statement === parent || (statement.kind === 'match' && statement.value === parent));
+  const isSubject = parent?.kind === 'case' && isWholeOf(statement, parent);
   if (insert.name !== 'insert' || (!bound && !isSubject)) return [];
   const [inserted, row] = [bound ?? freshName(file, insert, 'inserted'), freshName(file, insert, 'row')];
   const call = codeOf(file, insert.range);

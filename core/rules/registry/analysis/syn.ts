@@ -11,7 +11,7 @@ import {
   sameValue,
 } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, conditionOf, descendants, type Expr } from '../../../elixir/ir';
 import { servers } from '../../../libraries/functions';
 
 /** The functions of the file that resolve conflicts. */
@@ -39,7 +39,7 @@ export function endingsOnEveryNode(file: FileFacts, { clause }: FunctionClause):
 }
 
 function asksForNode(e: Expr): boolean {
-  const asked = e.kind === 'if' ? e.condition : e.kind === 'case' ? e.subject : e.kind === 'clause' ? e.guard : undefined;
+  const asked = e.kind === 'clause' ? e.guard : conditionOf(e);
   return asked !== undefined && [...descendants(asked)].some((part) => part.kind === 'call' && part.name === 'node');
 }
 
@@ -55,7 +55,7 @@ export function decidingOf(file: FileFacts, clause: FunctionClause): ReadonlySet
 /** What the clause can answer, followed through variables and their branches to expressions of the function itself. */
 export function answersOf(file: FileFacts, clause: FunctionClause): ReadonlySet<Expr> {
   return reachedFrom(resultsOf(clause.clause.body), (at) => {
-    const source = at.kind === 'variable' ? bindingOf(file, at)?.source : undefined;
+    const source = bindingOf(file, at)?.source;
     return source?.from === 'value' && functionClauseOf(file, source.expr) === clause ? resultsOf(source.expr) : [];
   });
 }

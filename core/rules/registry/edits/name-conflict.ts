@@ -2,7 +2,7 @@
 
 import { takesMessage } from '../../../analysis/processes/received-messages';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
 import { codeOf, elixir, spliceArguments, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
@@ -60,9 +60,9 @@ export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef 
 export function reRegisterSuggestions(file: FileFacts, module: ModuleDef, term: Expr): readonly Suggestion[] {
   const [init, other] = findFunction(module, 'init', 1)?.clauses ?? [];
   const body = init?.clause.body;
-  const first = body?.kind === 'block' ? body.body[0] : body;
+  const first = body && statementsOf(body)[0];
   const written = codeOf(file, term.range);
-  const usesVariable = [...descendants(term)].some(({ kind }) => kind === 'variable');
+  const usesVariable = hasPart(term, 'variable');
   if (!first || other || first.kind === 'try' || !isGenServer(module) || usesVariable) return [];
   const code = `# Replaces the default resolver, which kills one of two processes after a partition.\n:yes = :global.re_register_name(${written}, self(), ${notify})`;
   return suggest(stopsInOrder, insertBefore(file, first, code), ...stopOnConflict(file, module));

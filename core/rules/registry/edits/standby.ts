@@ -1,12 +1,12 @@
 /** What `start_link` of a cluster-wide singleton returns when another node has the name. */
 
-import { bindingAt, usesOf } from '../../../analysis/values/bindings';
-import { resultsOf } from '../../../analysis/values/data-flow';
+import { usesOfPattern } from '../../../analysis/values/bindings';
+import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
 import { singletonWrapper } from '../../../libraries/highlander';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, elixir, losesComment, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
@@ -19,7 +19,7 @@ type Edits = readonly (TextEdit | undefined)[];
 
 export function restartOf(module: ModuleDef): string | undefined {
   const spec = findFunction(module, 'child_spec', 1);
-  const written = spec?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? module.uses.flatMap(({ options }) => options ?? []);
+  const written = spec ? resultsOfFunction(spec) : module.uses.flatMap(({ options }) => options ?? []);
   return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
 }
 
@@ -49,10 +49,7 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
 
 export function wrapSuggestions(file: FileFacts, { path, range }: Place): readonly Suggestion[] {
   const edits = [insertAt(range.start, `{${singletonWrapper.module}, `), insertAt(range.end, '}')];
-  return suggest(
-    `Start it on one node with \`${singletonWrapper.module}\``,
-    ...edits.map((edit) => (path === file.path ? edit : { ...edit, path })),
-  );
+  return suggest(`Start it on one node with \`${singletonWrapper.module}\``, ...edits.map((edit) => placedIn(file, path, edit)));
 }
 
 /** For a supervisor that moves the child to another node by itself. */
@@ -86,9 +83,7 @@ function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: st
   // A link to the other process would tie the supervisor itself to it.
   const statements = clause.body.kind === 'block' ? clause.body.body : [];
   const links = statements.filter((e) => e !== result && /^(?:true = )?Process\.link\(/.test(textOf(file, e.range)));
-  const binding = bindingAt(file, pid);
-  const isRead =
-    readsPid || (binding ? usesOf(file, binding).length : 0) > links.length + (textOf(file, result.range).includes(pid.name) ? 1 : 0);
+  const isRead = readsPid || usesOfPattern(file, pid).length > links.length + (textOf(file, result.range).includes(pid.name) ? 1 : 0);
   const name = pid.name.startsWith('_') ? freshName(file, start, 'owner') : pid.name;
   const renamed = isRead === !pid.name.startsWith('_') ? [] : [replace(pid.range, isRead ? name : `_${name}`)];
   // `{:error, …} = error -> error` would leave its variable unused.

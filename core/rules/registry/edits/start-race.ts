@@ -1,11 +1,12 @@
 /** Lets the caller that loses the race to start a named process use the winner's process. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
-import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, tagOf } from '../../../elixir/ir';
+import { callBehind } from '../../../analysis/values/bindings';
+import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
 import { argumentOf } from '../../../libraries/functions';
 import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
-import { addCaseClause, caseOn, endsFunction, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
@@ -19,9 +20,8 @@ export interface Race {
 
 /** The call that starts the process which a registration names. */
 export function starterOf(file: FileFacts, registration: Call): Call | undefined {
-  const pid = argumentOf(registration, 'process');
-  const source = pid?.kind === 'variable' ? bindingOf(file, pid)?.source : undefined;
-  return source?.from === 'value' && source.expr.kind === 'call' && /^(?:start|spawn)/.test(source.expr.name) ? source.expr : undefined;
+  const call = callBehind(file, argumentOf(registration, 'process'));
+  return call && /^(?:start|spawn)/.test(call.name) ? call : undefined;
 }
 
 export function startRaceSuggestions(file: FileFacts, race: Race): readonly Suggestion[] {
@@ -43,7 +43,7 @@ function acceptAlreadyStarted(file: FileFacts, start: Call): readonly Suggestion
   const [after, rest] = [statementsAfter(file, parent), restOfBlock(file, parent)];
   const both = (body: string, name = pid.name) => caseOn(file, start, [clauseOf(`{:ok, ${name}}`, body), clauseOf(taken(name), body)]);
   if (after.length === 0) return suggest(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
-  const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => [...descendants(e)].some(({ kind }) => kind === 'call'));
+  const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => hasPart(e, 'call'));
   if (isOnlyReturned) return suggest(title, replaceCode(file, rest.range, both(rest.code)));
   if (pid.name.startsWith('_')) return suggest(title, replaceCode(file, parent.range, both(':ok')));
   const code = both(pid.name);
@@ -55,10 +55,9 @@ function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call)
   const [own, statement, pid] = [functionClauseOf(file, start), statementOf(file, registration), registration.args[1]];
   if (!own || registration.module !== ':global' || pid?.kind !== 'variable' || !endsFunction(file, statement)) return [];
   const params = own.clause.patterns.map((e) => (e.kind === 'variable' && !e.name.startsWith('_') ? e.name : undefined));
-  const first = own.clause.body.kind === 'block' ? own.clause.body.body[0] : own.clause.body;
+  const first = statementsOf(own.clause.body)[0];
   const stop = stopCodeFor(file, starterOf(file, registration), pid.name);
-  const isAsserted = statement.kind === 'match' && statement.value === registration;
-  if (!stop || params.includes(undefined) || first !== statementOf(file, lookup) || (statement !== registration && !isAsserted)) return [];
+  if (!stop || params.includes(undefined) || first !== statementOf(file, lookup) || !isWholeOf(statement, registration)) return [];
   const rest = restOfBlock(file, statement);
   const lost = `# Another caller was faster: use its process.\n${stop}\n${own.def.name}(${params.join(', ')})`;
   const code = caseOn(file, registration, [clauseOf(':yes', rest.code || ':yes'), clauseOf(':no', lost)]);
@@ -85,7 +84,7 @@ function underLock(file: FileFacts, { lookup, start }: Race): readonly Suggestio
   const last = [first, ...statementsAfter(file, first)].find(({ range }) => contains(range, start.range));
   // What the statements bind would not be visible behind the function.
   const leaks = last && statementsAfter(file, last).length > 0 && (last !== first || first.kind === 'match');
-  if (!name || !last || leaks || [...ancestorsOf(file, lookup)].some((e) => e.kind === 'fn' && e.capture)) return [];
+  if (!name || !last || leaks || isInCapture(file, lookup)) return [];
   const range = { start: first.range.start, end: last.range.end };
   const code = elixir`
     :global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->

@@ -1,10 +1,10 @@
 /** Edits of a `resolve_registry_conflict/4` for `:syn`. */
 
+import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
+import { type Call, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 
@@ -20,7 +20,7 @@ function entriesOf({ clause }: FunctionClause): readonly { readonly pid: string;
 export function tieBreakSuggestions(file: FileFacts, clause: FunctionClause, comparison: Expr): readonly Suggestion[] {
   if (comparison.kind !== 'binary' || functionClauseOf(file, comparison) !== clause) return [];
   const edits = [comparison.left, comparison.right].map((side) => {
-    const entry = entriesOf(clause).find(({ time }) => side.kind === 'variable' && side.name === time);
+    const entry = entriesOf(clause).find(({ time }) => isVariable(side, time));
     return entry && replace(side.range, `{${entry.time}, node(${entry.pid})}`);
   });
   return suggest('Break ties by node name', ...edits);
@@ -28,7 +28,7 @@ export function tieBreakSuggestions(file: FileFacts, clause: FunctionClause, com
 
 export function stopLoserSuggestions(file: FileFacts, clause: FunctionClause): readonly Suggestion[] {
   const [[first, second], { body }] = [entriesOf(clause), clause.clause];
-  const last = body.kind === 'block' ? body.body.at(-1) : body;
+  const last = statementsOf(body).at(-1);
   if (!first || !second || !last || last.kind === 'try') return [];
   const [winner, loser] = [last.kind === 'variable' ? last.name : freshName(file, last, 'winner'), freshName(file, last, 'loser')];
   const choice = codeOf(file, last.range);

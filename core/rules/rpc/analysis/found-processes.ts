@@ -1,19 +1,18 @@
 /** Processes that are found in the whole cluster, and handed on by functions of the project. */
 
 import { callersOfFunction, type Spot, stepAt, summaryAround } from '../../../analysis/calls/call-graph';
+import { gatherNamed } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingOf } from '../../../analysis/values/bindings';
+import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
 import { definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
-import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { type FileFacts, functionsIn } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
-import { libraryFunctions, splitName } from '../../../libraries/functions';
+import { libraryFunctions } from '../../../libraries/functions';
 import { lookupOf, tellsNodesApart } from '../../../project/usage/cluster-names';
 
 /** Functions that hand on what their first argument holds. */
 const handing = /^(?:Enum|Stream|List|Keyword|Map)\.|^Kernel\.(?:hd|elem|then|tap)$/;
-
-const nameOf = ({ module, name }: Call): string => `${module}.${name}`;
 
 /** The calls from whose answers the value is taken. */
 function* takenFrom(file: FileFacts, e: Expr): Iterable<Call> {
@@ -21,12 +20,11 @@ function* takenFrom(file: FileFacts, e: Expr): Iterable<Call> {
   for (const at of parts) {
     step();
     let next = resultsOf(at);
-    if (at.kind === 'variable') {
-      const source = bindingOf(file, at)?.source;
-      if (source?.from === 'value' || source?.from === 'element') next = [source.expr];
-    } else if (at.kind === 'tuple' && tagOf(at) === 'ok') next = at.items.slice(1, 2);
+    const source = bindingOf(file, at)?.source;
+    if (source?.from === 'value' || source?.from === 'element') next = [source.expr];
+    else if (at.kind === 'tuple' && tagOf(at) === 'ok') next = at.items.slice(1, 2);
     else if (at.kind === 'for') next = [at.body];
-    else if (at.kind === 'call' && handing.test(nameOf(at))) next = at.args.slice(0, 1);
+    else if (at.kind === 'call' && handing.test(calledName(at))) next = at.args.slice(0, 1);
     else if (at.kind === 'call') {
       const bodies = definitionsOf(file, at);
       if (bodies.length === 0) yield at;
@@ -45,17 +43,13 @@ interface Handing {
 }
 
 const handingsIn = (file: FileFacts): readonly Handing[] =>
-  file.modules.flatMap(({ functions }) =>
-    functions.flatMap(({ module, name, clauses }) => {
-      if (clauses.some(({ clause }) => tellsNodesApart(file, clause.body))) return [];
-      const calls = clauses.flatMap(({ clause }) => [...takenFrom(file, clause.body)]);
-      return { name: `${module.name}.${name}`, finds: calls.some((call) => isSearch(file, call)), from: calls.map(nameOf) };
-    }),
-  );
+  functionsIn(file).flatMap(({ module, name, clauses }) => {
+    if (clauses.some(({ clause }) => tellsNodesApart(file, clause.body))) return [];
+    const calls = clauses.flatMap(({ clause }) => [...takenFrom(file, clause.body)]);
+    return { name: `${module.name}.${name}`, finds: calls.some((call) => isSearch(file, call)), from: calls.map(calledName) };
+  });
 
-function handingsOf(code: Code, name: string): readonly Handing[] {
-  return code.gatherAt(splitName(name).module, handingsIn).filter((each) => each.name === name);
-}
+const handingsOf = (code: Code, name: string): readonly Handing[] => gatherNamed(code, name, handingsIn);
 
 /** Whether the function answers with processes of any node. */
 function finds(code: Code, first: string): boolean {
@@ -75,17 +69,17 @@ function finds(code: Code, first: string): boolean {
 /** `Process.get(:"$callers")` is who started a task, also on another node. */
 const isSearch = (file: FileFacts, call: Call): boolean =>
   lookupOf(file, call) !== undefined ||
-  call.args.some((arg) => arg.kind === 'atom' && arg.value === libraryFunctions.get(nameOf(call))?.remoteWith) ||
-  (nameOf(call) === 'Process.get' && call.args[0]?.kind === 'atom' && call.args[0].value === '$callers');
+  call.args.some((arg) => arg.kind === 'atom' && arg.value === libraryFunctions.get(calledName(call))?.remoteWith) ||
+  (calledName(call) === 'Process.get' && isAtom(call.args[0], '$callers'));
 
 /** The call that answers with processes of any node, from which the value is taken. */
 export const clusterSourceOf = (code: Code, file: FileFacts, e: Expr): Call | undefined =>
-  [...takenFrom(file, e)].find((call) => isSearch(file, call) || finds(code, nameOf(call)));
+  [...takenFrom(file, e)].find((call) => isSearch(file, call) || finds(code, calledName(call)));
 
 /** A call that gives such a process to the function whose parameter this is. */
 export function handedIn(code: Code, file: FileFacts, e: Expr): Spot | undefined {
-  const source = e.kind === 'variable' ? bindingOf(file, e)?.source : undefined;
-  if (source?.from !== 'parameter' || source.path.length > 0) return undefined;
+  const source = parameterBehind(file, e);
+  if (!source) return undefined;
   const asksNot = ({ module, name }: Spot['by']): boolean => handingsOf(code, `${module}.${name}`).length > 0;
   const by = summaryAround(file, e);
   return (by && !by.callback && asksNot(by) ? callersOfFunction(code, by) : []).find((caller) => {

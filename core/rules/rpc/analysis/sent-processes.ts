@@ -6,7 +6,7 @@ import { partOf } from '../../../analysis/values/data-flow';
 import { fieldName, type Origin, originsOf } from '../../../analysis/values/origins';
 import { answersOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import type { Expr, Variable } from '../../../elixir/ir';
+import { type Expr, tupleItems, type Variable } from '../../../elixir/ir';
 
 /** Whether the value is taken from a message that its process received, now or when it was put into the state or a table of ETS. */
 export function isSentProcess(file: FileFacts, e: Expr): boolean {
@@ -22,7 +22,7 @@ function isMessage(origin: Origin): boolean {
   if (origin.kind !== 'parameter' || origin.path.length === 0) return false;
   const { clause, index } = origin;
   const [message] = clause.clause.patterns;
-  const tag = message?.kind === 'tuple' ? message.items[0] : undefined;
+  const tag = tupleItems(message)[0];
   if (tag?.kind === 'atom' && /^[A-Z]+$/.test(tag.value)) return false;
   return (
     /\.handle_(?:call\/3|cast\/2|info\/2)$/.test(clause.def.callback ?? '') && (index === 0 || (index === 1 && clause.def.arity === 3))

@@ -3,18 +3,18 @@
 import { runnersOf } from '../../../analysis/calls/call-graph';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import { isStatement } from '../../../analysis/values/result-branches';
+import { endsFunction, isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import type { Call, Case, Expr, Match } from '../../../elixir/ir';
-import { clauseOf, codeOf, elixir, endOfLastLine, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { type Call, type Case, type Expr, type Match, tupleItems } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, insertAfter, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { addCaseClause, caseOn, endsFunction, failureAt, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
-import { insertAt, replace } from '../../../lint/fix';
+import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
+import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import { contains, indentationAt } from '../../../text/positions';
+import { contains } from '../../../text/positions';
 import { continuesAfter, fallbackFor, hasErpc, runsFirst } from './failure-flow';
 
 const handle = 'Handle `{:badrpc, reason}` (choose the result)';
@@ -75,7 +75,7 @@ function returnedFailureSuggestions(file: FileFacts, call: Call, match: Match): 
 
 /** Whether the statement stands directly in a loop that binds the node of the call. */
 function isInLoopOverNodes(file: FileFacts, { args: [node] }: Call, statement: Expr): boolean {
-  const binding = node?.kind === 'variable' ? bindingOf(file, node) : undefined;
+  const binding = bindingOf(file, node);
   const holder = [...ancestorsOf(file, statement)].find(({ kind }) => kind !== 'block');
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
   const loop = fn ? parentOf(file, fn) : holder;
@@ -86,15 +86,14 @@ function isInLoopOverNodes(file: FileFacts, { args: [node] }: Call, statement: E
 /** For `{results, bad_nodes} = :rpc.multicall(…)`. */
 export function failedResultsSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   const match = parentOf(file, call);
-  const results = match?.kind === 'match' && match.pattern.kind === 'tuple' ? match.pattern.items[0] : undefined;
+  const results = match?.kind === 'match' ? tupleItems(match.pattern)[0] : undefined;
   if (!match || !results || !isStatement(file, match)) return [];
   const reason = freshName(file, call, 'reason');
   const check = elixir`
     for {:badrpc, ${reason}} <- ${codeOf(file, results.range)} do
       ${tabStop(`raise "Remote call failed: #{inspect(${reason})}"`)}
     end`;
-  const lines = `\n${check}`.replaceAll('\n', `\n${indentationAt(file.text, match.range.start)}`);
-  return suggest('Raise if the function failed on a node', insertAt(endOfLastLine(file, match.range), lines));
+  return suggest('Raise if the function failed on a node', insertAfter(file, match.range, check));
 }
 
 /** For a `{:badrpc, _}` pattern on the result of `:erpc.call`. */
@@ -107,7 +106,7 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
   const { clauses, range } = branching;
   const dead = clauses.find(({ patterns }) => patterns[0] === pattern);
   const others = clauses.filter((clause) => clause !== dead);
-  const reason = pattern.kind === 'tuple' ? pattern.items[1] : undefined;
+  const reason = tupleItems(pattern)[1];
   if (
     !dead ||
     others.length === 0 ||

@@ -1,14 +1,13 @@
 /** Turns a loop of remote calls into one multicall, or into tasks that run at the same time. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
-import { isStatement } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { ancestorsOf, enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants, type Expr, isVariable, soleStatementOf, statementsOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf, statementsAfter } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -80,7 +79,7 @@ function multicallArguments(file: FileFacts, call: Call, { whole, pattern }: Loo
 
 /** `Enum.each(nodes, fn node -> call end)`. */
 function asMulticall(file: FileFacts, call: Call, { whole, name, list, body }: Loop, given: string): readonly Suggestion[] {
-  const isOnlyCall = body === call || (body.kind === 'block' && body.body.length === 1 && body.body[0] === call);
+  const isOnlyCall = soleStatementOf(body) === call;
   const isDropped = name === 'each' || isStatement(file, whole);
   const listed = codeOf(file, list.range);
   if (!isOnlyCall || !isDropped || statementOf(file, whole) !== whole || listed.includes('\n')) return [];
@@ -103,11 +102,11 @@ function asMulticall(file: FileFacts, call: Call, { whole, name, list, body }: L
 /** The loop runs over the results of a multicall. A failed node still raises, in the caller and after all nodes have been called. */
 function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: string): readonly Suggestion[] {
   const { whole, name, list, body } = loop;
-  const [statement, first] = [statementOf(file, whole), body.kind === 'block' ? body.body[0] : body];
+  const [statement, first] = [statementOf(file, whole), statementsOf(body)[0]];
   let head = whole;
   for (const above of ancestorsOf(file, whole)) if (above.kind === 'call' && above.piped && above.args[0] === head) head = above;
   const isAssigned = statement.kind === 'match' && statement.value === head;
-  if ((statement !== head && !isAssigned) || !runsFirst(file, statement, statement)) return [];
+  if (!isWholeOf(statement, head) || !runsFirst(file, statement, statement)) return [];
   if (statementOf(file, call) !== first || !(isCapture(loop) || runsFirst(file, call, first))) return [];
   const fresh = (wanted: string) => freshName(file, call, wanted);
   const [nodes, results, failure] = [list.kind === 'variable' ? list.name : fresh('nodes'), fresh('results'), fresh('failure')];
@@ -161,19 +160,19 @@ function codeRangeOf(body: Expr): Range {
   return { start: first.range.start, end: last.range.end };
 }
 
-const isCapture = ({ pattern }: Loop): boolean => pattern.kind === 'variable' && pattern.name === '&1';
+const isCapture = ({ pattern }: Loop): boolean => isVariable(pattern, '&1');
 
 /** The loop's parameter, and the edits that give `&1` this name. */
 function parameterOf(file: FileFacts, call: Call, loop: Loop) {
   const param = isCapture(loop) ? freshName(file, call, 'target') : codeOf(file, loop.pattern.range);
-  const uses = [...descendants(loop.body)].filter((e) => isCapture(loop) && e.kind === 'variable' && e.name === '&1');
+  const uses = [...descendants(loop.body)].filter((e) => isCapture(loop) && isVariable(e, '&1'));
   return { param, renamed: uses.map((e) => replace(e.range, param)) };
 }
 
 function asTasks(file: FileFacts, call: Call, loop: Loop): readonly Suggestion[] {
   const { whole, name, list, body } = loop;
   // A task has another pid, and its failure cannot be rescued by the caller.
-  const isCaughtOutside = [...ancestorsOf(file, whole)].some(({ kind }) => kind === 'try');
+  const isCaughtOutside = enclosing(file, whole, 'try');
   if (isCaughtOutside || [...descendants(body)].some((e) => e.kind === 'call' && (e.name === 'self' || e.module === 'Process'))) return [];
   const parent = parentOf(file, whole);
   const isPipedOn = parent?.kind === 'call' && parent.piped && parent.args[0] === whole;

@@ -1,19 +1,19 @@
 /** Catches the exit of a call to a process that may be gone. */
 
 import { runnersOf } from '../../../analysis/calls/call-graph';
-import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
-import { isStatement } from '../../../analysis/values/result-branches';
+import { isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../../elixir/ir';
-import { clauseOf, codeOf, elixir, endOfLastLine, replaceCode, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, elixir, endOfLastLine, indented, insertAfter, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { restOfBlock } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { contains, indentationAt } from '../../../text/positions';
 import { continuesAfter, fallbackFor } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
@@ -88,11 +88,6 @@ export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Sug
   );
 }
 
-function insertAfterClause(file: FileFacts, { range }: Clause, code: string, outdent = 0): TextEdit {
-  const indentation = indentationAt(file.text, range.start).slice(outdent);
-  return insertAt(endOfLastLine(file, range), `\n${code}`.replace(/\n(?=.)/g, `\n${indentation}`));
-}
-
 /** Adds the missing clause. An unreachable node never gets the result of a missing process: that process may still be running. */
 export function missingExitSuggestions(
   file: FileFacts,
@@ -108,20 +103,17 @@ export function missingExitSuggestions(
     const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => /^(?:true|false)$/.test(textOf(file, e.range))));
     if (isBoolean || continuesAfter(file, attempt)) return [];
     const title = 'Handle an unreachable node (choose the result: its process may still be running)';
-    return suggest(title, insertAfterClause(file, last, `:exit, {{:nodedown, _node}, _call} -> ${result}`));
+    return suggest(title, insertAfter(file, last.range, `:exit, {{:nodedown, _node}, _call} -> ${result}`));
   }
-  const isRead = (e: Expr) => {
-    const binding = e.kind === 'variable' ? bindingAt(file, e) : undefined;
-    return binding !== undefined && usesOf(file, binding).length > 0;
-  };
+  const isRead = (e: Expr) => usesOfPattern(file, e).length > 0;
   for (const clause of clauses) {
     const exit = clause.patterns[1];
     const reason = exit?.kind === 'tuple' && exit.items.length === 2 ? exit.items[0] : undefined;
     if (reason?.kind !== 'tuple' || !isAtom(reason.items[0], 'nodedown') || [...descendants(reason)].some(isRead)) continue;
     const copy = codeOf(file, clause.range, [replace(reason.range, ':noproc')]).trimEnd();
-    return suggest('Handle a missing process in the same way', insertAfterClause(file, clause, copy));
+    return suggest('Handle a missing process in the same way', insertAfter(file, clause.range, copy));
   }
-  return suggest('Handle a missing process too (choose the result)', insertAfterClause(file, last, `:exit, {:noproc, _call} -> ${result}`));
+  return suggest('Handle a missing process too (choose the result)', insertAfter(file, last.range, `:exit, {:noproc, _call} -> ${result}`));
 }
 
 /** For a `rescue` that reads its variable. An exit reason is no exception: only `inspect` and a message carry over. */
@@ -129,15 +121,16 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   const [[first, other], last] = [rescue, rescue.at(-1)];
   const pattern = first?.patterns[0];
   if (!first || !last || !pattern) return [];
-  const uses = [...descendants(first.body)].filter((e) => e.kind === 'variable' && bindingOf(file, e)?.at === pattern);
+  const uses = [...descendants(first.body)].filter((e) => bindingOf(file, e)?.at === pattern);
   const users = uses.map((use) => parentOf(file, use));
   const messages = users.filter((by): by is Call => by?.kind === 'call' && by.module === 'Exception' && by.name === 'message');
   const carriesOver = (by: Expr | undefined) =>
     by?.kind === 'tuple' || (by?.kind === 'call' && (by.name === 'inspect' || messages.includes(by)));
   const at = textOf(file, { start: body.range.end, end: pattern.range.start }).lastIndexOf('rescue');
   if (other || at < 0 || !users.every(carriesOver)) {
-    const clause = `catch\n  :exit, reason -> ${tabStop('{:error, reason}')}`;
-    return suggest('Catch the exit too (choose the result)', insertAfterClause(file, last, clause, 2));
+    const outer = indentationAt(file.text, last.range.start).slice(2);
+    const clause = indented(`\ncatch\n  :exit, reason -> ${tabStop('{:error, reason}')}`, outer);
+    return suggest('Catch the exit too (choose the result)', insertAt(endOfLastLine(file, last.range), clause));
   }
   return suggest(
     'Catch the exit instead',

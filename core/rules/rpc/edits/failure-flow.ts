@@ -1,9 +1,8 @@
 /** Where a suggestion can handle a failed call, and what becomes of the error that it returns. */
 
-import { isStatement } from '../../../analysis/values/result-branches';
-import { ancestorsOf, callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { descendants, type Expr } from '../../../elixir/ir';
-import { endsFunction, statementsAfter } from '../../../lint/edits/statements';
+import { endsFunction, isStatement, statementsAfter } from '../../../analysis/values/result-branches';
+import { callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../../elixir/facts';
+import { descendants, type Expr, isUnderscored } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `:erpc` was added in OTP 23. */
@@ -14,13 +13,11 @@ export function runsFirst(file: FileFacts, call: Expr, statement: Expr): boolean
   const holder = parentOf(file, statement);
   const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
   if (fn?.kind === 'fn' && fn.capture) return false;
-  let below = call;
-  for (const above of ancestorsOf(file, call)) {
+  for (const [above, below] of stepsUpFrom(file, call)) {
     if (below === statement) break;
     const isOptional = above.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(above.operator) && above.right === below;
     const isPipedOn = above.kind === 'call' && above.piped && textOf(file, above.range).includes('\n');
     if (isOptional || isPipedOn || /^(?:with|for|clause|fn)$/.test(above.kind)) return false;
-    below = above;
   }
   return true;
 }
@@ -39,15 +36,13 @@ export function fallbackFor(file: FileFacts, statement: Expr, reason: string): s
 
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */
 export function continuesAfter(file: FileFacts, e: Expr, seen = new Set<FunctionDef>()): boolean {
-  let below = e;
-  for (const above of ancestorsOf(file, e)) {
+  for (const [above, below] of stepsUpFrom(file, e)) {
     if (isStatement(file, below))
       return statementsAfter(file, below).some((next) =>
         [...descendants(next)].some((part) => part.kind === 'call' && part.module !== 'Logger'),
       );
-    const isBound = above.kind === 'match' && !(above.pattern.kind === 'variable' && above.pattern.name.startsWith('_'));
+    const isBound = above.kind === 'match' && !isUnderscored(above.pattern);
     if (isBound || above.kind === 'arrow' || (above.kind === 'case' && above.subject === below)) return false;
-    below = above;
   }
   const def = functionClauseOf(file, e)?.def;
   if (!def || seen.has(def)) return false;

@@ -1,13 +1,23 @@
 /** Turns an anonymous function that is sent to another node into module, function and arguments. */
 
-import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingsUsedIn, isOnlyUse } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn } from '../../../elixir/ir';
-import { argumentCodeOf, codeOf, elixir, endOfLastLine, losesComment, spliceArguments, suggest } from '../../../lint/edits/code';
+import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn, soleStatementOf } from '../../../elixir/ir';
+import {
+  argumentCodeOf,
+  codeOf,
+  elixir,
+  endOfLastLine,
+  losesComment,
+  spliceArguments,
+  suggest,
+  writtenModuleOf,
+} from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { removeStatement, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { removeStatement } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -48,8 +58,8 @@ function namedFor(file: FileFacts, sent: Expr): Named | undefined {
   const named = fn.kind === 'capture' ? captured(file, fn) : fn.kind === 'fn' ? (forwarded(file, fn) ?? extracted(file, fn)) : undefined;
   if (!named || fn === sent) return named;
   // A variable is replaced if the statement before binds it for this use alone.
-  const [match, binding] = [parentOf(file, fn), sent.kind === 'variable' ? bindingOf(file, sent) : undefined];
-  if (match?.kind !== 'match' || !binding || usesOf(file, binding).length > 1) return undefined;
+  const match = parentOf(file, fn);
+  if (match?.kind !== 'match' || !isOnlyUse(file, sent)) return undefined;
   const [next] = statementsAfter(file, match);
   return next === statementOf(file, sent) ? { ...named, edits: [...named.edits, removeStatement(file, match)] } : undefined;
 }
@@ -81,13 +91,13 @@ function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readon
 function forwarded(file: FileFacts, { clauses, range }: Fn): Named | undefined {
   const [clause, other] = clauses;
   if (!clause || other || clause.patterns.length > 0 || losesComment(file, range)) return undefined;
-  const body = clause.body.kind === 'block' && clause.body.body.length === 1 ? clause.body.body[0] : clause.body;
+  const body = soleStatementOf(clause.body);
   if (body?.kind === 'atom')
     return { title: sendByName, module: 'Function', name: 'identity', args: [codeOf(file, body.range)], edits: [] };
   if (body?.kind !== 'call' || body.applied || body.blocks || !body.args.every(isData)) return undefined;
   const args = body.args.map((arg) => argumentCodeOf(file, arg));
   if (body.local) return ownFunction(file, calledFunction(file, body), args);
-  const module = textOf(file, body.callee).slice(0, -body.name.length - 1);
+  const module = writtenModuleOf(file, body);
   // A macro cannot be called by name.
   const mayBeMacro = /^(?:Kernel|Logger)$/.test(module) || file.text.includes(`require ${body.module}`);
   return mayBeMacro || (body.receiver && !isData(body.receiver))
@@ -106,8 +116,7 @@ function extracted(file: FileFacts, fn: Fn): Named | undefined {
   if (!clause || other || clause.guard || !own || /^[ \t]*(?:import|alias|require) /m.test(textOf(file, own.clause.range)))
     return undefined;
   const variables = [...descendants(fn)].filter((e) => e.kind === 'variable');
-  const isOuter = (binding: ReturnType<typeof bindingOf>) => binding !== undefined && !contains(fn.range, binding.at.range);
-  const args = [...new Set(variables.filter((e) => isOuter(bindingOf(file, e))).map(({ name }) => name))];
+  const args = [...new Set(bindingsUsedIn(file, fn).flatMap(({ at, name }) => (contains(fn.range, at.range) ? [] : name)))];
   const placeholder = (name: string) => freshName(file, fn, clause.patterns.length === 1 ? 'state' : `arg${name.slice(1)}`);
   const params = clause.patterns.map((p) => (fn.capture && p.kind === 'variable' ? placeholder(p.name) : codeOf(file, p.range)));
   const renamed = variables

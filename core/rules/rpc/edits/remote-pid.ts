@@ -1,12 +1,12 @@
 /** Runs a function that only accepts local pids on the node of the process. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { statementOf } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';

@@ -2,20 +2,20 @@
 
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { mayMatch, namesTag } from '../../../analysis/values/pattern-matching';
-import { answersOf, isStatement, isTruthTest } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Case, type Expr, isAtom } from '../../../elixir/ir';
+import { answersOf, isStatement, isTruthTest, usesOfValue } from '../../../analysis/values/result-branches';
+import { enclosing, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
+import { type Call, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { codeOf, endOfLastLine, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { assigned, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, failureAt } from '../../../lint/edits/statements';
-import { appendArgument, insertAt, replace } from '../../../lint/fix';
+import { appendArgument, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import { optionsWithoutTimeout, usesOfValue } from '../../../project/usage/remote';
-import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { optionsWithoutTimeout } from '../../../project/usage/remote';
+import { contains, type TextEdit } from '../../../text/positions';
 import { hasErpc } from './failure-flow';
 
 /** The name of the function that runs on the other node. */
@@ -74,23 +74,20 @@ function raisingCall(file: FileFacts, call: Call, timeout: string, project: Proj
   if (match?.kind !== 'match' || !isStatement(file, match)) return [];
   const name = codeOf(file, match.pattern.range);
   const check = `if match?({:badrpc, _}, ${name}), do: raise("Remote call failed: #{inspect(${name})}")`;
-  return suggest(title, added, insertLineAfter(file, match, check));
+  return suggest(title, added, insertAfter(file, match.range, check));
 }
 
 /** A clause for the error that `:erpc` raises, in a `catch` that handles other failures of the call but not this one. */
 function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
-  const around = [...ancestorsOf(file, call)].find((e) => e.kind === 'try' || e.kind === 'fn');
+  const around = enclosing(file, call, 'try', 'fn');
   const last =
     around?.kind === 'try' && around.rescue.length === 0 && contains(around.body.range, call.range) ? around.catch.at(-1) : undefined;
   if (around?.kind !== 'try' || !last) return undefined;
   const isCaught = around.catch.some(
     ({ patterns: [kind, reason] }) => reason && mayMatch(kind, 'error') && mayMatch(reason, ['erpc', 'timeout']),
   );
-  return isCaught ? undefined : insertLineAfter(file, last, `:error, {:erpc, :timeout} -> ${tabStop('{:error, :timeout}')}`);
+  return isCaught ? undefined : insertAfter(file, last.range, `:error, {:erpc, :timeout} -> ${tabStop('{:error, :timeout}')}`);
 }
-
-const insertLineAfter = (file: FileFacts, { range }: Expr, line: string): TextEdit =>
-  insertAt(endOfLastLine(file, range), `\n${indentationAt(file.text, range.start)}${line}`);
 
 const isReturned = (file: FileFacts, call: Call): boolean => usesOfValue(file, call).every(({ kind }) => kind === 'returned');
 
@@ -126,11 +123,10 @@ export function logBadNodes(file: FileFacts, call: Call, edits: readonly TextEdi
   const log = `if ${name} != [], do: Logger.warning("No reply from #{inspect(${name})}")`;
   if (!module) return [];
   if (isStatement(file, call)) {
-    const code = codeOf(file, call.range, edits);
-    const bound = code.includes('\n') ? `\n  ${code.replace(/\n(?=.)/g, '\n  ')}` : ` ${code}`;
-    return [...requireLogger(file, module), replaceCode(file, call.range, `{_replies, ${name}} =${bound}\n${log}`)];
+    const bound = assigned(`{_replies, ${name}}`, codeOf(file, call.range, edits));
+    return [...requireLogger(file, module), replaceCode(file, call.range, `${bound}\n${log}`)];
   }
-  const bad = parent?.kind === 'match' && parent.pattern.kind === 'tuple' ? parent.pattern.items[1] : undefined;
+  const bad = parent?.kind === 'match' ? tupleItems(parent.pattern)[1] : undefined;
   if (!parent || bad?.kind !== 'variable' || !bad.name.startsWith('_') || !isStatement(file, parent)) return [];
-  return [...requireLogger(file, module), replace(bad.range, name), ...edits, insertLineAfter(file, parent, log)];
+  return [...requireLogger(file, module), replace(bad.range, name), ...edits, insertAfter(file, parent.range, log)];
 }

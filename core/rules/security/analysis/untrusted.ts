@@ -3,8 +3,8 @@
 import { behaviourTaking } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf, type Path } from '../../../analysis/values/bindings';
 import { calledFunction, callSitesOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values/data-flow';
-import { callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../../elixir/facts';
-import { type Call, type Clause, type Expr, keywordValue } from '../../../elixir/ir';
+import { callsTo, type FileFacts, type FunctionClause, firstFound, moduleOf, onceFor } from '../../../elixir/facts';
+import { arrowValuesOf, type Call, type Clause, children, type Expr, isVariable, keywordValue, tupleItems } from '../../../elixir/ir';
 import { functionsThat, libraryFunctions } from '../../../libraries/functions';
 import { libraries } from '../../../libraries/index';
 import { cookieReads } from '../../../libraries/phoenix';
@@ -66,21 +66,18 @@ function sourceOf(search: Search, e: Expr, path: Path, hops: number): Untrusted 
       return binding && fromBinding(search, binding, path, hops);
     }
     case 'field':
-      if (e.subject.kind === 'variable' && e.subject.name === 'conn' && requestFields.test(e.name)) {
+      if (isVariable(e.subject, 'conn') && requestFields.test(e.name)) {
         return e.name === 'cookies' && hasSignedCookies(search.file) ? undefined : { from: 'request', at: e };
       }
       return sourceOf(search, e.subject, [{ step: 'key', key: e.name }, ...path], hops);
     case 'access':
       return inside(e.subject);
     case 'string':
-      return firstOf(
-        e.parts.filter((part): part is Expr => typeof part !== 'string'),
-        inside,
-      );
+      return firstFound(children(e), inside);
     case 'binary':
       return inside(e.left) ?? inside(e.right);
     case 'bitstring':
-      return firstOf(e.items, inside);
+      return firstFound(e.items, inside);
     case 'call':
       return fromCall(search, e, path, hops);
     default: {
@@ -88,7 +85,7 @@ function sourceOf(search: Search, e: Expr, path: Path, hops: number): Untrusted 
       if (direct) return sourceOf(search, direct, [], hops);
       const results = endsOf(e);
       if (results.length === 1 && results[0] === e) return undefined;
-      return firstOf(results, (result) => sourceOf(search, result, path, hops));
+      return firstFound(results, (result) => sourceOf(search, result, path, hops));
     }
   }
 }
@@ -104,16 +101,8 @@ function endsOf(e: Expr): readonly Expr[] {
     const last = e.body.at(-1);
     return last ? endsOf(last) : [e];
   }
-  const passedOn = e.kind === 'with' && e.otherwise.length === 0 ? e.steps.flatMap((s) => (s.kind === 'arrow' ? [s.value] : [])) : [];
+  const passedOn = e.kind === 'with' && e.otherwise.length === 0 ? arrowValuesOf(e) : [];
   return [...passedOn, ...resultsOf(e)];
-}
-
-function firstOf<T>(items: readonly T[], find: (item: T) => Untrusted | undefined): Untrusted | undefined {
-  for (const item of items) {
-    const found = find(item);
-    if (found) return found;
-  }
-  return undefined;
 }
 
 function fromCall(search: Search, call: Call, path: Path, hops: number): Untrusted | undefined {
@@ -125,7 +114,7 @@ function fromCall(search: Search, call: Call, path: Path, hops: number): Untrust
   if (first && (transparent.test(name) || libraryFunctions.get(name)?.does === 'decodes')) return sourceOf(search, first, [], hops);
   const def = hops > 0 ? calledFunction(search.file, call) : undefined;
   if (!def || def.clauses.length > 4) return undefined;
-  return firstOf(
+  return firstFound(
     def.clauses.flatMap((clause) => endsOf(clause.clause.body)),
     (result) => sourceOf(search, result, path, hops - 1),
   );
@@ -153,7 +142,7 @@ const socketTags = /^(?:tcp|udp|ssl|sctp|quic)$/;
 function fromMessage({ patterns }: Clause, at: Expr): Untrusted | undefined {
   const [message] = patterns;
   const tuple = message?.kind === 'match' ? (message.pattern.kind === 'tuple' ? message.pattern : message.value) : message;
-  const [tag, ...rest] = tuple?.kind === 'tuple' ? tuple.items : [];
+  const [tag, ...rest] = tupleItems(tuple);
   if (tag?.kind !== 'atom') return undefined;
   const data = tag.value === 'basic_deliver' ? rest[0] : rest.at(-1);
   // What stands before the data is the socket, the sender's address, its port.
@@ -175,7 +164,7 @@ function fromParameter(
   if (entry) return entry;
   if (clause.patterns.length === 2 && index === 0 && def.name === 'handle_info') return fromMessage(clause, binding.at);
   if (hops === 0 || !everyCallSeen(search.file, def)) return undefined;
-  return firstOf(callSitesOf(search.file, def), (call) => {
+  return firstFound(callSitesOf(search.file, def), (call) => {
     const arg = call.args.length === def.arity ? call.args[index] : undefined;
     return arg && sourceOf(search, arg, path, hops - 1);
   });

@@ -1,7 +1,7 @@
 /** Suggestions that take a cookie out of the repository. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
-import { exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import { exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, stepsUpFrom } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { removeItem, removeLines, suggestionOf } from '../../../lint/edits/lists';
 import { removeSetting } from '../../../lint/edits/manifests';
@@ -41,7 +41,7 @@ const readsOf = (file: FileFacts, name: string, near: Expr): readonly Expr[] =>
 
 /** Whether a function evaluates the expression: it is not in a pattern or guard, where no call may stand. */
 function isInBody(file: FileFacts, e: Expr): boolean {
-  for (let at = e, parent = parentOf(file, e); parent; at = parent, parent = parentOf(file, parent)) {
+  for (const [parent, at] of stepsUpFrom(file, e)) {
     if (parent.kind === 'clause' ? parent.body !== at : (parent.kind === 'match' || parent.kind === 'arrow') && parent.value !== at)
       return false;
   }

@@ -56,13 +56,13 @@ function namesOthers({ at }: Extract<Origin, { kind: 'nodes' }>): boolean {
 
 /** Whether it is each of the nodes in turn, and not one that was chosen or that is left after others. */
 function isEachOf(file: FileFacts, node: Expr, list: Call): boolean {
-  const source = node.kind === 'variable' ? bindingOf(file, node)?.source : undefined;
+  const source = bindingOf(file, node)?.source;
   return source?.from === 'element' && source.path.length === 0 && definitionOf(file, source.expr) === list;
 }
 
 /** Whether the ring is certainly made in this function, empty. */
 export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
-  const source = ring.kind === 'variable' ? bindingOf(file, ring)?.source : undefined;
+  const source = bindingOf(file, ring)?.source;
   if (source?.from === 'accumulator') return source.path.length === 0 && isEmptyRing(file, source.initial);
   const made = ring.kind === 'variable' && source?.from === 'value' ? firstResult(file, ring, source.expr) : definitionOf(file, ring);
   if (made?.kind !== 'call' || !isRingModule(made.module)) return false;

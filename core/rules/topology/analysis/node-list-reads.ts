@@ -2,19 +2,17 @@
 
 import { depth } from '../../../analysis/calls/call-graph';
 import { argumentsFor } from '../../../analysis/calls/value-composition';
+import { gatherNamed } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
 import { definitionsOf, inputsOf, reachedFrom } from '../../../analysis/values/data-flow';
-import type { FileFacts } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { splitName } from '../../../libraries/functions';
+import { type FileFacts, fullNameOf, functionsIn } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 
 export const nodeListFunctions: readonly string[] = ['Node.list', ':erlang.nodes'];
 
-const nameOf = ({ module, name }: Call): string => `${module}.${name}`;
-
 const isNodeList = (e: Expr): boolean =>
-  e.kind === 'call' && nodeListFunctions.includes(nameOf(e)) && !e.args.some((arg) => arg.kind === 'atom' && arg.value === 'this');
+  e.kind === 'call' && nodeListFunctions.includes(calledName(e)) && !e.args.some((arg) => isAtom(arg, 'this'));
 
 /** A value with more parts than these is not followed further. */
 const maxParts = 200;
@@ -35,27 +33,24 @@ function eagerCallsOf(file: FileFacts, value: Expr): readonly Call[] {
 }
 
 const returnedCallsIn = (file: FileFacts): readonly { readonly name: string; readonly calls: readonly string[] }[] =>
-  file.modules.flatMap((module) =>
-    module.functions.map((def) => ({
-      name: `${module.name}.${def.name}`,
-      calls: def.clauses
-        .flatMap(({ clause }) => eagerCallsOf(file, clause.body))
-        .flatMap((call) =>
-          call.module === undefined || (nodeListFunctions.includes(nameOf(call)) && !isNodeList(call)) ? [] : nameOf(call),
-        ),
-    })),
-  );
+  functionsIn(file).map((def) => ({
+    name: fullNameOf(def),
+    calls: def.clauses
+      .flatMap(({ clause }) => eagerCallsOf(file, clause.body))
+      .flatMap((call) =>
+        call.module === undefined || (nodeListFunctions.includes(calledName(call)) && !isNodeList(call)) ? [] : calledName(call),
+      ),
+  }));
 
 function returnsNodeList(code: Code, name: string, hops = depth - 1): boolean {
   if (hops < 0 || !code.mayReach(name, /\blist\b|\bnodes\b/, hops)) return false;
-  return code
-    .gatherAt(splitName(name).module, returnedCallsIn)
-    .flatMap((each) => (each.name === name ? each.calls : []))
+  return gatherNamed(code, name, returnedCallsIn)
+    .flatMap(({ calls }) => calls)
     .some((called) => nodeListFunctions.includes(called) || returnsNodeList(code, called, hops - 1));
 }
 
 /** The call that lists the connected nodes for a value: `Node.list/0`, or a function of another file that returns its result. */
 export function nodeListReadFor(code: Code, file: FileFacts, value: Expr): Call | undefined {
   const calls = eagerCallsOf(file, value);
-  return calls.find(isNodeList) ?? calls.find((call) => definitionsOf(file, call).length === 0 && returnsNodeList(code, nameOf(call)));
+  return calls.find(isNodeList) ?? calls.find((call) => definitionsOf(file, call).length === 0 && returnsNodeList(code, calledName(call)));
 }

@@ -1,8 +1,10 @@
 /** Suggestions for a child that is given the connected nodes before there are any. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { lastPart } from '../../../analysis/sources/project-sources';
+import { bindingsUsedIn } from '../../../analysis/values/bindings';
+import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, keywordValue } from '../../../elixir/ir';
+import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
 import { mnesiaCache } from '../../../libraries/pow';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -33,13 +35,9 @@ export function readAtStartSuggestions(
     const module = read.local ? read.module : written.slice(0, written.lastIndexOf('.'));
     return suggest(title, replaceCode(file, read.range, `{${module}, :${read.name}, []}`));
   }
-  const usesOuterVariable = [...descendants(spec)].some((e) => {
-    const binding = e.kind === 'variable' ? bindingOf(file, e) : undefined;
-    return binding !== undefined && !contains(spec.range, binding.at.range);
-  });
+  const usesOuterVariable = bindingsUsedIn(file, spec).some(({ at }) => !contains(spec.range, at.range));
   if (usesOuterVariable || parentOf(file, spec)?.kind !== 'list' || !functionClauseOf(file, read)) return [];
-  const last = child.slice(child.lastIndexOf('.') + 1);
-  const name = freshName(file, spec, `start_${last.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase()}`);
+  const name = freshName(file, spec, `start_${snakeCaseOf(lastPart(child))}`);
   const start = elixir`
     @doc false
     def ${name} do

@@ -1,6 +1,6 @@
 /** Replaces a pick by `hash modulo size` with rendezvous hashing: the node with the highest hash of key and node. */
 
-import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, isInCapture } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
@@ -11,7 +11,7 @@ export function rendezvousSuggestions(file: FileFacts, pick: Call, list: Expr, k
   const keyCode = codeOf(file, key.range);
   if (functionClauseOf(file, key) !== functionClauseOf(file, pick) || pick.applied) return [];
   // Captures do not nest.
-  const isCaptured = keyCode.includes('&') || [...ancestorsOf(file, pick)].some((e) => e.kind === 'fn' && e.capture);
+  const isCaptured = keyCode.includes('&') || isInCapture(file, pick);
   const node = freshName(file, pick, 'candidate');
   const score = isCaptured ? `fn ${node} -> :erlang.phash2({${keyCode}, ${node}}) end` : `&:erlang.phash2({${keyCode}, &1})`;
   const isTuple = pick.name === 'elem' || pick.name === 'element';

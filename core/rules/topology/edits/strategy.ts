@@ -1,15 +1,15 @@
 /** Suggestions that keep a cluster strategy looking for nodes. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { type Call, type Clause, descendants, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { clauseOf, codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
-import { caseOn, endsFunction, insertBefore, restOfBlock, statementOf, statementsAfter } from '../../../lint/edits/statements';
+import { caseOn, insertBefore, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { contains, type Range } from '../../../text/positions';
 
 /** Replaces `found -- known`, or the variable that holds it, with `found`. */
 export function connectAllSuggestions(file: FileFacts, nodes: Expr): readonly Suggestion[] {
@@ -23,13 +23,6 @@ export function connectAllSuggestions(file: FileFacts, nodes: Expr): readonly Su
   }
   return [];
 }
-
-/** Whether the code uses a variable that is bound in the range. */
-const dependsOnRange = (file: FileFacts, e: Expr, range: Range): boolean =>
-  [...descendants(e)].some((part) => {
-    const binding = part.kind === 'variable' ? bindingOf(file, part) : undefined;
-    return binding !== undefined && contains(range, binding.at.range);
-  });
 
 /** Turns `{:ok, nodes} = call` into a `case` whose error clause logs, keeps the state, and starts the same timer. */
 export function handleFailureSuggestions(file: FileFacts, call: Call, startsTimer: (e: Expr) => boolean): readonly Suggestion[] {
@@ -46,7 +39,7 @@ export function handleFailureSuggestions(file: FileFacts, call: Call, startsTime
   const unchanged =
     tagOf(result) === 'noreply' ? `{:noreply, ${name}${timeout.join('')}}` : isState(result?.kind === 'map' ? result.base : result) && name;
   const timers = after.flatMap((statement) => [...descendants(statement)]).filter(startsTimer);
-  if (!unchanged || timers.some((timer) => !after.includes(timer) || dependsOnRange(file, timer, rest.range))) return [];
+  if (!unchanged || timers.some((timer) => !after.includes(timer) || usesVariableBoundIn(file, timer, rest.range))) return [];
   const failure = [
     'Logger.error("Node discovery failed: #{inspect(reason)}")',
     ...timers.map(({ range }) => codeOf(file, range)),
@@ -63,7 +56,7 @@ export function handleFailureSuggestions(file: FileFacts, call: Call, startsTime
 /** Repeats the timer in the clause for the failure, unless it is stored, or needs what the failed step returns. */
 export function rescheduleSuggestions(file: FileFacts, timer: Call, failed: Clause): readonly Suggestion[] {
   const branch = parentOf(file, failed);
-  const first = failed.body.kind === 'block' ? failed.body.body[0] : failed.body;
-  if (!branch || !first || statementOf(file, timer) !== timer || dependsOnRange(file, timer, branch.range)) return [];
+  const first = statementsOf(failed.body)[0];
+  if (!branch || !first || statementOf(file, timer) !== timer || usesVariableBoundIn(file, timer, branch.range)) return [];
   return suggest('Schedule the next poll after a failure too', insertBefore(file, first, codeOf(file, timer.range)));
 }
