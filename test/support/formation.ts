@@ -7,7 +7,7 @@ import { buildProject } from '../../core/project/build';
 import { formationOf } from '../../core/project/formation/formation';
 import type { ContradictionId } from '../../core/project/formation/model';
 import { isElixir, isProjectFile } from '../../core/project/manifests';
-import { formationFindings } from '../../core/rules/configuration/analysis/formation-findings';
+import { formationFindings } from '../../core/rules/configuration/edits/formation-findings';
 import { applyEdits } from '../../core/text/positions';
 
 export type Files = Readonly<Record<string, string>>;

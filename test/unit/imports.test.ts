@@ -93,6 +93,16 @@ const borders: readonly Border[] = [
     refuses: [['core/rules/rpc/one', 'core/rules/clock/analysis/time-flow']],
   },
   {
+    name: 'the analysis of a family of rules builds no edits',
+    files: /^core\/rules\/[^/]+\/analysis\//,
+    allows: ({ from }) => !/^core\/(?:rules\/[^/]+\/edits\/|lint\/(?:edits\/|fix$|suggestion$))/.test(from),
+    refuses: [
+      ['core/rules/quorum/analysis/name-races', 'core/rules/quorum/edits/cluster-size'],
+      ['core/rules/quorum/analysis/name-races', 'core/lint/edits/code'],
+      ['core/rules/quorum/analysis/name-races', 'core/lint/fix'],
+    ],
+  },
+  {
     name: 'the design knows no host, no tree, no analysis and no rules',
     files: /^design\//,
     allows: only(/^(?:design\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/),

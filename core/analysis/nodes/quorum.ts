@@ -391,6 +391,8 @@ export function isWhole(e: Expr): boolean {
   return e.kind === 'call' && !e.piped && /^(?:Kernel\.(?:div|trunc|floor)|Integer\.floor_div)$/.test(`${e.module}.${e.name}`);
 }
 
+export const isOperand = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
+
 /** How a message names a number: as it is written, in backticks, where that is short and has none itself. */
 export function shortName(file: FileFacts, e: Expr, otherwise: string): string {
   const text = textOf(file, e.range);

@@ -2,6 +2,7 @@
 
 import { type Callee, calleeOf, described, perFunction, perModule } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
+import { callBehind } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
 import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
@@ -198,6 +199,12 @@ export function registrationsIn(file: FileFacts, within?: ModuleDef, project?: P
     );
     return name ? [{ call, registry: call.module ?? '', name, ...(process && { process }), ...(resolver && { resolver }) }] : [];
   });
+}
+
+/** The call that starts the process which a registration names. */
+export function starterOf(file: FileFacts, registration: Call): Call | undefined {
+  const call = callBehind(file, argumentOf(registration, 'process'));
+  return call && /^(?:start|spawn)/.test(call.name) ? call : undefined;
 }
 
 /** Where the process that runs the module gets a name in the whole cluster: it registers itself, or `start_link` names it. */

@@ -1,15 +1,12 @@
-import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Expr, keywordValue } from '../../elixir/ir';
 import { modulesThat } from '../../libraries/functions';
-import { replace } from '../../lint/fix';
-import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import { readingOf } from './analysis/clocks';
-import { parenthesised } from './edits/monotonic-fix';
-import { toSystemTime } from './edits/reading';
+import { dateSuggestion, toSystemTime } from './edits/reading';
 
 const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
 
@@ -49,21 +46,6 @@ function finding(file: FileFacts, e: Expr, what: string): Finding {
     range: e.range,
     message,
     related: [{ message: 'The monotonic clock is read here.', range: reading.range }],
-    suggestions: () => [convert(file, e, reading)],
+    suggestions: () => [dateSuggestion(file, e, reading)],
   };
-}
-
-/** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
-function convert(file: FileFacts, e: Expr, reading: Call): Suggestion {
-  if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
-    return { title: 'Use the system time', edits: [toSystemTime(file, reading)] };
-  }
-  const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
-  const unit = conversion?.kind === 'call' ? conversion.args[2] : reading.args[0];
-  const sum = `${textOf(file, e.range)} + System.time_offset(${unit ? textOf(file, unit.range) : ''})`;
-  const isPiped = e.kind === 'call' && e.piped;
-  const code = isPiped
-    ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
-    : parenthesised(file, e, sum);
-  return { title: 'Convert it to system time with `System.time_offset`', edits: [replace(e.range, code)] };
 }

@@ -17,9 +17,6 @@ import type { Rule } from '../../lint/rule';
 import { type Comparison, comparisonsIn, isReading, readingOf } from './analysis/clocks';
 import { hybridClockSuggestions } from './edits/hybrid-clock';
 
-/** Functions that choose between two copies of one thing. */
-const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
-
 export default {
   id: 'clock-wall-conflict-winner',
   summary: 'A conflict between two copies is resolved by wall-clock timestamps (last write wins).',
@@ -54,6 +51,9 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Functions that choose between two copies of one thing. */
+const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
 
 /** The function that chooses, when the expression stands in one. */
 function scopeOf(file: FileFacts, e: Expr): Expr | undefined {

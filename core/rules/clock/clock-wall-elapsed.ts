@@ -21,15 +21,6 @@ import { timeCheckAt } from './analysis/time-checks';
 import { elapsedSuggestions, helperSuggestions } from './edits/elapsed';
 import { useMonotonicTime } from './edits/monotonic-fix';
 
-const message =
-  'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Use `System.monotonic_time/1`.';
-
-const keptMessage =
-  'Elapsed time measured with the wall clock: a clock step makes it wrong. Keep the date, and measure with `System.monotonic_time/1`.';
-
-const timeOfDayMessage =
-  'Elapsed time measured with `Time`: it has no date, so the difference is negative across midnight. Use `System.monotonic_time/1`.';
-
 /** A public function that only reads the clock: the difference may be taken in another file. */
 const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
 
@@ -68,6 +59,15 @@ export default {
     yield* sharedHelpers(file, context);
   },
 } satisfies Rule;
+
+const message =
+  'Elapsed time measured with the wall clock: a clock step between the readings makes it wrong. Use `System.monotonic_time/1`.';
+
+const keptMessage =
+  'Elapsed time measured with the wall clock: a clock step makes it wrong. Keep the date, and measure with `System.monotonic_time/1`.';
+
+const timeOfDayMessage =
+  'Elapsed time measured with `Time`: it has no date, so the difference is negative across midnight. Use `System.monotonic_time/1`.';
 
 /** `first + div(second - first, 2)` is a time of the wall clock again. */
 function isMidpoint(file: FileFacts, { expr, right: first }: Difference): boolean {

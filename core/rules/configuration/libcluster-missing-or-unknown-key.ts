@@ -6,13 +6,13 @@ import { type Strategy, strategyNamed, topologyKeys } from '../../libraries/libc
 import { basisOf, exactVersionOf, forVersion } from '../../lint/coverage';
 import { suggestionOf } from '../../lint/edits/lists';
 import { replace } from '../../lint/fix';
-import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { isForRunningAlone } from './analysis/topology-stage';
-import { movedIntoConfig, movedOutOfConfig, withKeys, withoutKey, withValue } from './edits/topology';
+import { movedIntoConfig, movedOutOfConfig, renameKey, withKeys, withoutKey, withValue } from './edits/topology';
 
 export default {
   id: 'libcluster-missing-or-unknown-key',
@@ -119,7 +119,7 @@ function unreadKey(
   const renamed = strategy.renamed[name];
   const meant = renamed ?? nearest(name, [...strategy.required, ...strategy.optional]);
   const isThere = all.some((other) => other.name === meant);
-  const fix = meant === undefined || isThere ? undefined : rename(file, entry, meant, renamed !== undefined);
+  const fix = meant === undefined || isThere ? undefined : renameKey(file, entry, meant, renamed !== undefined);
   const finding: Finding = {
     range: key.expr.range,
     message: `Unknown \`config:\` key: \`${shortName(topology)}\` ignores \`${name}\`.${isThere ? ' Remove it.' : renamed !== undefined ? ` Rename it to \`${renamed}\`.` : adviceFor(meant, topologyKeys.includes(name) ? 'Move it out of `config:`, next to `strategy:`.' : 'Remove it.')}`,
@@ -144,13 +144,6 @@ function severityOf(strategy: Strategy, meant: string | undefined): 'error' | 'w
   if (meant === undefined) return 'info';
   if (!strategy.required.includes(meant)) return 'info';
   return strategy.without === 'crash' ? 'error' : 'warning';
-}
-
-function rename(file: FileFacts, { expr, key, name }: Entry, meant: string, isKnown: boolean): Fix | undefined {
-  const written = textOf(file, key.expr.range);
-  if (expr.kind !== 'pair' || !/^:?\w+:?$/.test(written)) return undefined;
-  const fix = { title: `Rename it to \`${meant}\``, edits: [replace(key.expr.range, written.replace(name, meant))] };
-  return isKnown ? fix : { ...fix, safety: 'unsafe' };
 }
 
 /** A value that the strategy has no clause for. */

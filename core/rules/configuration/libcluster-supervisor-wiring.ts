@@ -5,17 +5,14 @@ import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf,
 import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
-import { codeOf, replaceCode } from '../../lint/edits/code';
 import { suggestionOf } from '../../lint/edits/lists';
 import { insertAt, replace } from '../../lint/fix';
-import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
+import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
-import type { Range } from '../../text/positions';
-import { addChildren, appAt } from './edits/child';
+import { withOwnId, withOwnName, withSupervisor } from './edits/topology';
 
 export default {
   id: 'libcluster-supervisor-wiring',
@@ -116,20 +113,9 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
         range: topology.nameRange,
         message: `Duplicate topology name \`${topology.name}\`: \`Cluster.Supervisor\` fails to start, and so does the node. Rename one of the topologies.`,
         related: [{ message: 'The other topology with this name.', range: first.nameRange ?? first.range }],
-        suggestions: () => (topology.nameRange ? renamed(file, topology, topology.nameRange) : []),
+        suggestions: () => (topology.nameRange ? withOwnName(file, topology, topology.nameRange) : []),
       };
   }
-}
-
-/** After its strategy, where that tells the two apart. */
-function renamed(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
-  const kind = strategyName
-    .replace(/^.*\./, '')
-    .replace(/(?<=[a-z])(?=[A-Z])/g, '_')
-    .toLowerCase();
-  const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
-  const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
-  return suggestionOf(`Rename it to \`${fresh}\``, [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);
 }
 
 /** Two supervisors of libcluster among the children of one supervisor, with the same id. */
@@ -151,14 +137,6 @@ function* sameIds(file: FileFacts): Iterable<Finding> {
         suggestions: () => withOwnId(file, child, given, ids.size + 1),
       };
   }
-}
-
-function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
-  const id = tabStop(`:cluster_supervisor_${number}`);
-  const edit = given
-    ? replace(given.range, id)
-    : replaceCode(file, child.range, `Supervisor.child_spec(${codeOf(file, child.range)}, id: ${id})`);
-  return suggestionOf('Give this child its own id', [edit]);
 }
 
 /** Whether only one of the two may ever be there: they stand in branches of one condition or function, or nothing shows that both functions are called. */
@@ -236,12 +214,4 @@ function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
       ({ app, keys, value }) =>
         app === 'libcluster' && keys.length === 1 && keys[0] === 'topologies' && value.kind === 'list' && value.items.length > 0,
     );
-}
-
-/** In the application that depends on libcluster. */
-function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
-  const app = appAt(project, project.dependencies.get('libcluster')?.place?.path ?? '');
-  const topologies = 'Application.get_env(:libcluster, :topologies, [])';
-  const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
-  return suggestionOf('Start `Cluster.Supervisor` with the application', [child]);
 }

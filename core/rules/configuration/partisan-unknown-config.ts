@@ -1,4 +1,4 @@
-import { type FileFacts, textOf } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import {
   hyparviewKeys,
   oldHyparviewKeys,
@@ -8,14 +8,15 @@ import {
   renamedPartisanKeys,
 } from '../../libraries/partisan';
 import { basisOf, forVersion } from '../../lint/coverage';
-import { addItemAfter, addItems, removeItem, suggestionOf } from '../../lint/edits/lists';
+import { addItemAfter, suggestionOf } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import { replace } from '../../lint/fix';
-import type { Context, Finding, Fix, Rule, Suggestion } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
-import { type ConfigEntry, isBefore, isUnreleased, type ProjectFacts, versionOf } from '../../project/project';
+import { type ConfigEntry, versionOf } from '../../project/project';
 import { nearest } from '../../text/nearest';
-import { contains, type TextEdit } from '../../text/positions';
+import { isMisnamedManager, isOtherVersion, valueName } from './analysis/partisan';
+import { isPair, moveBelow, movedBelow, renameSetting, withoutSetting, workingManagers } from './edits/partisan';
 
 export default {
   id: 'partisan-unknown-config',
@@ -29,7 +30,7 @@ export default {
   check: (file, context) => forVersion(context.project, 'partisan', findingsIn(file, context)),
 
   *checkProject(project) {
-    if (isOther(project)) return;
+    if (isOtherVersion(project)) return;
     for (const { name, path, range } of project.release) {
       const key = /^-partisan (\w+)$/.exec(name)?.[1];
       if (key === undefined || partisanKeys.has(key)) continue;
@@ -60,7 +61,7 @@ export default {
 } satisfies Rule;
 
 function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
-  if (isOther(context.project)) return;
+  if (isOtherVersion(context.project)) return;
   const entries = configIn(file).filter((entry) => entry.app === 'partisan');
   for (const entry of entries) {
     const [name = '', below] = entry.keys;
@@ -92,92 +93,30 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
       range,
       message: `Unknown configuration key: Partisan ignores \`${name}\`. Remove it, or use a supported key.`,
       severity: 'warning',
-      suggestions: () => removed(file, entry, name),
+      suggestions: () => withoutSetting(file, entry, name),
     };
   const isThere = entries.some((other) => other.keys.length === 1 && other.keys[0] === meant);
-  const fix = isThere ? undefined : rename(file, entry, name, meant);
+  const fix = isThere ? undefined : renameSetting(file, entry, name, meant);
   const manager = meant === 'peer_service_manager' ? partisanManagerFor(valueName(entry) ?? '') : undefined;
   const advice = isThere ? 'Remove it' : manager === undefined ? `Use \`${meant}:\`` : `Use \`${meant}: :${manager}\``;
   return {
     range,
     message: `Unknown key: Partisan ignores \`${name}\`${meant === 'peer_service_manager' && !isThere ? ' and builds a full mesh' : ''}. ${advice}.`,
     ...(fix && { fix: renamed === undefined ? { ...fix, safety: 'unsafe' as const } : fix }),
-    ...(isThere && { suggestions: () => removed(file, entry, name) }),
+    ...(isThere && { suggestions: () => withoutSetting(file, entry, name) }),
   };
-}
-
-/** The key's new name, and with it the manager that the value stands for. */
-function rename(file: FileFacts, entry: ConfigEntry, name: string, meant: string): Fix | undefined {
-  const written = textOf(file, entry.keyRange);
-  if (!/^:?\w+:?$/.test(written)) return undefined;
-  const edits: TextEdit[] = [replace(entry.keyRange, written.replace(name, meant))];
-  const value = valueName(entry);
-  if (meant === 'peer_service_manager' && !partisanManagers.has(value ?? '')) {
-    const manager = partisanManagerFor(value ?? '');
-    if (manager === undefined || !contains(entry.range, entry.value.range)) return undefined;
-    edits.push(replace(entry.value.range, `:${manager}`));
-  }
-  return { title: `Use \`${meant}\``, edits };
-}
-
-/** All of HyParView's keys as one list under `hyparview:`, where they stand side by side. */
-function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix | undefined {
-  const top = entries.filter((entry) => entry.keys.length === 1);
-  if (top.some(({ keys }) => keys[0] === 'hyparview')) return undefined;
-  const moved = top.filter(({ keys }) => hyparviewKeys.has(keys[0] ?? '') || (keys[0] ?? '') in oldHyparviewKeys);
-  const [first, last] = [moved[0], moved.at(-1)];
-  const gaps = moved.slice(1).map((entry, i) => textOf(file, { start: (moved[i] as ConfigEntry).range.end, end: entry.range.start }));
-  if (!first || !last || !gaps.every((gap) => /^,\s*$/.test(gap))) return undefined;
-  const texts = moved.map((entry) => {
-    const [name = ''] = entry.keys;
-    return textOf(file, entry.range).replace(name, oldHyparviewKeys[name] ?? name);
-  });
-  if (!texts.every((text) => /^\w+: /.test(text) && !text.includes('\n'))) return undefined;
-  const edits = [replace({ start: first.range.start, end: last.range.end }, `hyparview: [${texts.join(', ')}]`)];
-  return { title: 'Move it under `hyparview:`', edits };
-}
-
-const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
-
-const removed = (file: FileFacts, entry: ConfigEntry, name: string): readonly Suggestion[] =>
-  suggestionOf(`Remove \`${name}\``, isPair(file, entry) ? [removeItem(file.text, entry.range)] : []);
-
-/** One key, into the `hyparview:` that is there or a new one. */
-function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
-  const key = oldHyparviewKeys[name] ?? name;
-  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return removed(file, entry, name);
-  if (!isPair(file, entry)) return [];
-  const pair = textOf(file, entry.range).replace(name, key);
-  const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
-  if (list && list.kind !== 'list') return [];
-  const edits = list
-    ? [addItems(file.text, list, [pair]), removeItem(file.text, entry.range)]
-    : [replace(entry.range, `hyparview: [${pair}]`)];
-  return suggestionOf('Move it under `hyparview:`', edits);
 }
 
 function unreadBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): Finding {
   const meant = nearest(name, hyparviewKeys);
-  const fix = meant === undefined || entries.some(({ keys }) => keys[1] === meant) ? undefined : rename(file, entry, name, meant);
+  const fix = meant === undefined || entries.some(({ keys }) => keys[1] === meant) ? undefined : renameSetting(file, entry, name, meant);
   return {
     range: entry.keyRange,
     message: `Unknown configuration key: Partisan ignores \`${name}\` under \`hyparview:\`. ${meant === undefined ? 'Remove it.' : `Did you mean \`${meant}\`?`}`,
     severity: 'warning',
-    suggestions: () => (fix ? [fix] : removed(file, entry, name)),
+    suggestions: () => (fix ? [fix] : withoutSetting(file, entry, name)),
   };
 }
-
-const workingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
-  [...partisanManagers.keys()]
-    .filter((manager) => !manager.includes('static'))
-    .flatMap((manager) => suggestionOf(`Use \`:${manager}\``, [replace(value.range, `:${manager}`)]));
-
-/** The atom or module that is the value. */
-/** Partisan 4 or older, or what no version describes. */
-const isOther = (project: ProjectFacts | undefined): boolean => isBefore(project, 'partisan', '5') || isUnreleased(project, 'partisan');
-
-const valueName = ({ value }: ConfigEntry): string | undefined =>
-  value.kind === 'atom' ? value.value : value.kind === 'alias' ? value.name : undefined;
 
 function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> {
   const name = valueName(entry);
@@ -226,10 +165,7 @@ function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): 
     severity: 'info',
     suggestions: () => [
       ...suggestionOf('Use the HyParView manager (on every node at once)', [switched], file.path),
-      ...removed(file, entry, 'hyparview'),
+      ...withoutSetting(file, entry, 'hyparview'),
     ],
   };
 }
-
-const isMisnamedManager = ({ app, keys }: ConfigEntry): boolean =>
-  app === 'partisan' && keys.length === 1 && renamedPartisanKeys[keys[0] ?? ''] === 'peer_service_manager';

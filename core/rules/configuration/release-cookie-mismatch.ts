@@ -1,5 +1,5 @@
 import type { Rule } from '../../lint/rule';
-import { formationFindings } from './analysis/formation-findings';
+import { formationFindings } from './edits/formation-findings';
 
 const id = 'release-cookie-mismatch';
 

@@ -1,5 +1,5 @@
 import type { Rule } from '../../lint/rule';
-import { formationFindings } from './analysis/formation-findings';
+import { formationFindings } from './edits/formation-findings';
 
 export default {
   id: 'release-with-short-names',

@@ -1,15 +1,13 @@
-import { findInFunction, placeOf, searchFor } from '../../analysis/calls/call-graph';
-import { hasEffect } from '../../analysis/calls/external-effects';
-import { exprsAt, type FileFacts, onceFor, stepsUpFrom } from '../../elixir/facts';
-import { descendants, keywordPair, keywordValue, tupleItems } from '../../elixir/ir';
+import { exprsAt, type FileFacts, stepsUpFrom } from '../../elixir/facts';
+import { keywordPair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
-import type { Finding, Related, Rule } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
-import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import type { Place } from '../../text/positions';
-import { onOneNode, strategyOf } from './edits/scheduler';
+import { jobForOne, schedulersOf } from './analysis/quantum';
+import { onOneNode } from './edits/scheduler';
 
 export default {
   id: 'scheduler-runs-on-every-node',
@@ -34,40 +32,8 @@ export default {
   },
 } satisfies Rule;
 
-/** Modules that `use Quantum`. */
-const schedulersOf = onceFor((project: ProjectFacts): ReadonlySet<string> => {
-  const modules = project.dependencies.has('quantum') ? project.code.filesWith(['Quantum']).flatMap((file) => file.modules) : [];
-  return new Set(modules.filter(({ uses }) => uses.some(({ module }) => /^Quantum(?:\.Scheduler)?$/.test(module))).map(({ name }) => name));
-});
-
 const onEachNode =
   'Duplicate scheduled jobs: every node starts this Quantum scheduler, so each job runs once per node. Run it under `Highlander`, or use Oban’s cron.';
-
-/** A row more, a mail more, a request more. */
-const addingUp = searchFor(/./, (_, step) => hasEffect(step) && !/\.(?:update|delete|put|patch)/.test(step.calls));
-
-/** What shows that a job of the scheduler should run once in the cluster. */
-function jobForOne(project: ProjectFacts, scheduler: string): Related | undefined {
-  const settings = project.config.filter((entry) => entry.keys[0] === scheduler && isInProduction(entry));
-  const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;
-  for (const { keys, value, path } of settings) {
-    if (keys.length !== 2 || keys[1] !== 'jobs') continue;
-    const parts = [...descendants(value)];
-    const jobs = new Map(parts.map((job) => [keywordValue(job, 'task'), job]));
-    for (const task of parts) {
-      const [module, name, args] = tupleItems(task);
-      if (module?.kind !== 'alias' || name?.kind !== 'atom' || args?.kind !== 'list') continue;
-      const strategy = strategyOf(keywordValue(jobs.get(task), 'run_strategy') ?? byDefault);
-      if (strategy === 'Quantum.RunStrategy.Local') continue;
-      if (strategy === 'Quantum.RunStrategy.Random') return { message: 'This job is meant for one node.', path, range: task.range };
-      for (const runs of project.code.functionsNamed(`${module.name}.${name.value}`)) {
-        const does = runs.arity === args.items.length && findInFunction(addingUp, project.code, runs);
-        if (does) return { message: 'A job does this once per node.', ...placeOf(does) };
-      }
-    }
-  }
-  return undefined;
-}
 
 /** Whether something makes the scheduler run on one node, or decides whether it runs at all. */
 function isSingle(file: FileFacts, project: ProjectFacts, place: Place): boolean {

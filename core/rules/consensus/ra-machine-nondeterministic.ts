@@ -3,35 +3,12 @@ import { callSitesOf, resultsOf } from '../../analysis/values/data-flow';
 import { clockOf } from '../../analysis/values/known-functions';
 import { originsOf } from '../../analysis/values/origins';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
-import { type Call, conditionOf, descendants, type Expr, isAtom, isVariable } from '../../elixir/ir';
+import { type Call, conditionOf, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
-import { replace } from '../../lint/fix';
-import type { Fix, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './analysis/ra';
-import { determinismSuggestions } from './edits/ra-meta';
-
-const changing = 'can differ per node and on replay';
-
-/** Calls whose result differs from node to node, or from one replay to the next; and what to say of them. */
-const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
-  { call: /^:rand\.|^Enum\.(?:random|shuffle|take_random)$|^:crypto\.strong_rand_bytes$|^:random\./, why: 'is random' },
-  { call: /^Kernel\.make_ref$|^:erlang\.(?:make_ref|unique_integer)$|^System\.unique_integer$/, why: 'differs per node' },
-  { call: idFunctions, why: 'differs per node' },
-  { call: /^Kernel\.self$|^:erlang\.self$/, why: 'differs per node' },
-  { call: /^Kernel\.node$|^Node\.\w+$|^:erlang\.nodes?$|^:net_kernel\./, why: 'differs per node' },
-  { call: /^Process\.get$|^:erlang\.get$/, why: 'reads process-local state' },
-  {
-    call: /^(?:Application\.(?:get_env|fetch_env!?)|System\.(?:get_env|fetch_env!?)|:application\.get_env|:os\.getenv)$/,
-    why: 'can be set differently per node',
-  },
-  {
-    call: /^:persistent_term\.get$|^:ets\.(?:lookup\w*|member|match\w*|select\w*|foldl|tab2list|first|next)$/,
-    why: 'is node-local',
-  },
-  { call: /(?:^|\.)Repo\.(?:get|all|one|exists|aggregate)\w*[?!]?$|^(?:GenServer|:gen_server)\.call$|^Agent\.get$/, why: changing },
-  { call: /^File\.(?:read|stat|ls|exists\?)\w*!?$/, why: changing },
-];
+import { determinismSuggestions, useMeta } from './edits/ra-meta';
 
 export default {
   id: 'ra-machine-nondeterministic',
@@ -60,6 +37,28 @@ export default {
     }
   },
 } satisfies Rule;
+
+const changing = 'can differ per node and on replay';
+
+/** Calls whose result differs from node to node, or from one replay to the next; and what to say of them. */
+const differing: readonly { readonly call: RegExp; readonly why: string }[] = [
+  { call: /^:rand\.|^Enum\.(?:random|shuffle|take_random)$|^:crypto\.strong_rand_bytes$|^:random\./, why: 'is random' },
+  { call: /^Kernel\.make_ref$|^:erlang\.(?:make_ref|unique_integer)$|^System\.unique_integer$/, why: 'differs per node' },
+  { call: idFunctions, why: 'differs per node' },
+  { call: /^Kernel\.self$|^:erlang\.self$/, why: 'differs per node' },
+  { call: /^Kernel\.node$|^Node\.\w+$|^:erlang\.nodes?$|^:net_kernel\./, why: 'differs per node' },
+  { call: /^Process\.get$|^:erlang\.get$/, why: 'reads process-local state' },
+  {
+    call: /^(?:Application\.(?:get_env|fetch_env!?)|System\.(?:get_env|fetch_env!?)|:application\.get_env|:os\.getenv)$/,
+    why: 'can be set differently per node',
+  },
+  {
+    call: /^:persistent_term\.get$|^:ets\.(?:lookup\w*|member|match\w*|select\w*|foldl|tab2list|first|next)$/,
+    why: 'is node-local',
+  },
+  { call: /(?:^|\.)Repo\.(?:get|all|one|exists|aggregate)\w*[?!]?$|^(?:GenServer|:gen_server)\.call$|^Agent\.get$/, why: changing },
+  { call: /^File\.(?:read|stat|ls|exists\?)\w*!?$/, why: changing },
+];
 
 /** Where the values come from that the machine compares or branches on. */
 function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
@@ -93,28 +92,4 @@ function reason(call: Call): string | undefined {
   if (call.name === 'node' && call.args.length > 0) return undefined;
   const asks = doesAny(call, 'reads cache') || libraryFunctionOf(call)?.onMiss || clients.includes(call.module ?? '');
   return differing.find((d) => d.call.test(name))?.why ?? (asks ? changing : undefined);
-}
-
-/** For all readings of the clock at once. */
-function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
-  const fixes = calls.flatMap((call) => useMetaAt(file, machine, call) ?? []);
-  const [first] = fixes;
-  // Calls in one clause share the edit of its head.
-  const edits = new Map(fixes.flatMap((fix) => fix.edits).map((edit) => [edit.range.start, edit]));
-  return first && fixes.length === calls.length ? { ...first, edits: [...edits.values()] } : undefined;
-}
-
-/** `System.system_time(:millisecond)` in a clause of `apply/3` itself becomes `meta.system_time`. */
-function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
-  const clause = functionClauseOf(file, call);
-  const [unit] = call.args;
-  const millis = isAtom(unit, 'millisecond') && /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(`${call.module}.${call.name}`);
-  if (!millis || call.piped || clause?.def.module !== machine || clause.def.name !== 'apply') return undefined;
-  const [meta] = clause.clause.patterns;
-  if (meta?.kind !== 'variable') return undefined;
-  const name = meta.name.replace(/^_+/, '') || 'meta';
-  const isTaken = [...descendants(clause.clause)].some((e) => e !== meta && isVariable(e, name));
-  if (name !== meta.name && isTaken) return undefined;
-  const edits = [replace(call.range, `${name}.system_time`), ...(name === meta.name ? [] : [replace(meta.range, name)])];
-  return { title: `Use \`${name}.system_time\``, edits };
 }

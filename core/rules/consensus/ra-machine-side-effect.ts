@@ -4,6 +4,29 @@ import type { Rule, Severity } from '../../lint/rule';
 import { appliedCallsBy, machinesIn } from './analysis/ra';
 import { effectSuggestions } from './edits/ra-effect';
 
+export default {
+  id: 'ra-machine-side-effect',
+  summary: 'The `apply/3` of a `:ra` machine performs a side effect instead of returning it as an effect.',
+  category: 'consistency',
+  severity: 'error',
+  hasSuggestions: true,
+  triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
+
+  *check(file, context) {
+    for (const machine of machinesIn(file, context)) {
+      for (const [effect, [call, ...others]] of appliedCallsBy(file, machine, effectOf)) {
+        yield {
+          range: call.range,
+          message: `Side effect in a Raft machine: every replica runs it, and again on log replay. ${effect.instead}.`,
+          related: others.map(({ callee }) => ({ message: 'Another side effect of this kind.', range: callee })),
+          suggestions: () => effectSuggestions(file, machine, [call, ...others]),
+          ...(effect.severity && { severity: effect.severity }),
+        };
+      }
+    }
+  },
+} satisfies Rule;
+
 const modCall = 'Return a `{:mod_call, module, function, arguments}` effect';
 
 interface Effect {
@@ -44,29 +67,6 @@ const effects: readonly (Effect & { readonly call: RegExp })[] = [
     severity: 'info',
   },
 ];
-
-export default {
-  id: 'ra-machine-side-effect',
-  summary: 'The `apply/3` of a `:ra` machine performs a side effect instead of returning it as an effect.',
-  category: 'consistency',
-  severity: 'error',
-  hasSuggestions: true,
-  triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
-
-  *check(file, context) {
-    for (const machine of machinesIn(file, context)) {
-      for (const [effect, [call, ...others]] of appliedCallsBy(file, machine, effectOf)) {
-        yield {
-          range: call.range,
-          message: `Side effect in a Raft machine: every replica runs it, and again on log replay. ${effect.instead}.`,
-          related: others.map(({ callee }) => ({ message: 'Another side effect of this kind.', range: callee })),
-          suggestions: () => effectSuggestions(file, machine, [call, ...others]),
-          ...(effect.severity && { severity: effect.severity }),
-        };
-      }
-    }
-  },
-} satisfies Rule;
 
 function effectOf(call: Call): Effect | undefined {
   const known = effects.find((effect) => effect.call.test(`${call.module}.${call.name}`));

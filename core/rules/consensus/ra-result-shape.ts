@@ -2,11 +2,12 @@ import { usesOfPattern } from '../../analysis/values/bindings';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, isUnderscored, tagOf } from '../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import { suggest } from '../../lint/edits/code';
 import { insertAt } from '../../lint/fix';
-import type { Finding, Fix, Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
+import { addLeader, matchQueryResult } from './edits/ra-result';
 import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
 const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
@@ -47,30 +48,13 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
   for (const pattern of use.patterns) {
     const reply = isOk(pattern, 2) ? pattern.items[1] : undefined;
     if (!reply) continue;
-    const fix = addLeader(call, reply);
+    const fix = addLeader(reply, indexed.includes(`:ra.${call.name}`));
     yield {
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, reply, leader}\`, so a success crashes or is treated as a failure. Match all three elements.`,
       ...(fix ? { fix } : { suggestions: () => [matchQueryResult(reply)] }),
     };
   }
-}
-
-function addLeader(call: Call, reply: Expr): Fix | undefined {
-  const title = 'Match the leader too';
-  if (!indexed.includes(`:ra.${call.name}`)) return { title, edits: [insertAt(reply.range.end, ', _leader')] };
-  if (reply.kind !== 'variable') return undefined;
-  return { title, edits: [insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}, _leader')] };
-}
-
-/** A pair that begins with a pair or an ignored variable is taken to match `{{index, term}, reply}` already. */
-function matchQueryResult({ range, ...reply }: Expr): Suggestion {
-  const first = reply.kind === 'tuple' && reply.items.length === 2 ? reply.items[0] : undefined;
-  const isWrapped = first?.kind === 'tuple' || isUnderscored(first);
-  const edits = isWrapped
-    ? [insertAt(range.end, ', _leader')]
-    : [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, '}, _leader')];
-  return { title: 'Match `{:ok, {{index, term}, reply}, leader}`', edits };
 }
 
 /** A variable in the place of `{{index, term}, reply}` that is used for more than passing it on. */

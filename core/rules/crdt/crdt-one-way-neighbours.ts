@@ -1,11 +1,8 @@
-import { statementOf } from '../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, groupBy, parentOf, textOf } from '../../elixir/facts';
+import { type FileFacts, groupBy, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { codeOf, replaceCode } from '../../lint/edits/code';
-import { appendItem, insertAt, insertLinesAfter, replace } from '../../lint/fix';
-import type { Fix, Rule, Suggestion } from '../../lint/rule';
-import { indentationAt, type TextEdit } from '../../text/positions';
+import type { Rule } from '../../lint/rule';
 import { localReplica, type Neighbours, neighboursIn } from './analysis/neighbours';
+import { addMirrors, mirrorSuggestions } from './edits/neighbours';
 
 export default {
   id: 'crdt-one-way-neighbours',
@@ -57,60 +54,4 @@ function missingMirrors(file: FileFacts, pairs: ReadonlySet<string>, { crdt, nei
     if (other === undefined || other === self) return false;
     return ![other, any].some((from) => pairs.has(`${from} ${self}`) || pairs.has(`${from} ${any}`));
   });
-}
-
-function addMirrors(
-  file: FileFacts,
-  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
-  set: Neighbours,
-  missing: readonly Expr[],
-): Fix | undefined {
-  const { call, crdt } = set;
-  const self = textOf(file, crdt.range);
-  const edits: TextEdit[] = [];
-  const lines: string[] = [];
-  for (const other of missing) {
-    const theirs = byReplica.get(localReplica(file, other))?.[0];
-    const last = theirs?.neighbours?.items.at(-1);
-    if (theirs && functionClauseOf(file, theirs.call) !== functionClauseOf(file, call)) return undefined;
-    if (last) edits.push(insertAt(last.range.end, `, ${self}`));
-    else if (theirs) return undefined;
-    else lines.push(`${textOf(file, call.callee)}(${textOf(file, other.range)}, [${self}])`);
-  }
-  if (lines.length > 0) {
-    if (!isStatement(file, set)) return undefined;
-    edits.push(insertLinesAfter(file, call.range.end, lines, indentationAt(file.text, call.range.start)));
-  }
-  return { title: 'Set the neighbours of both', edits };
-}
-
-/** Where the fix does not reach: an empty list, a list in another function, and a call that is not alone on its lines. */
-function mirrorSuggestions(
-  file: FileFacts,
-  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
-  { call, crdt }: Neighbours,
-  missing: readonly Expr[],
-): readonly Suggestion[] {
-  const self = codeOf(file, crdt.range);
-  const edits: TextEdit[] = [];
-  const lines: string[] = [];
-  for (const other of missing) {
-    const theirs = byReplica.get(localReplica(file, other))?.[0];
-    const isInScope = crdt.kind !== 'variable' || !theirs || functionClauseOf(file, theirs.call) === functionClauseOf(file, call);
-    if (!isInScope) return [];
-    if (theirs?.neighbours) edits.push(appendItem(file, theirs.neighbours, self) ?? replace(theirs.neighbours.range, `[${self}]`));
-    else lines.push(`${textOf(file, call.callee)}(${codeOf(file, other.range)}, [${self}])`);
-  }
-  const { range } = statementOf(file, call);
-  if (lines.length > 0) edits.push(replaceCode(file, range, [...lines, codeOf(file, range)].join('\n')));
-  return [{ title: 'Set the neighbours of both', edits }];
-}
-
-/** Alone on its lines. */
-function isStatement(file: FileFacts, { call }: Neighbours): boolean {
-  if (parentOf(file, call)?.kind !== 'block' || call.piped) return false;
-  const { start, end } = call.range;
-  const before = file.text.slice(file.text.lastIndexOf('\n', start - 1) + 1, start);
-  const next = file.text.indexOf('\n', end);
-  return before.trim() === '' && file.text.slice(end, next < 0 ? undefined : next).trim() === '';
 }

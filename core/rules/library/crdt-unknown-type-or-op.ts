@@ -1,16 +1,21 @@
 import { codeAround } from '../../analysis/summaries/project-code';
-import { isResultUsed, usesOfValue } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Expr, isAtom, keywordValue } from '../../elixir/ir';
+import { usesOfValue } from '../../analysis/values/result-branches';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Call, isAtom, keywordValue } from '../../elixir/ir';
 import { crdtModules, mapOperations } from '../../libraries/delta-crdt';
 import { basisOf, forVersion } from '../../lint/coverage';
-import { prefixOf } from '../../lint/edits/code';
-import { replace } from '../../lint/fix';
-import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startSiteOf, startsIn, startsOf } from '../../project/sites';
 import { isUnknownCrdtCall, isUnknownCrdtType } from './analysis/known-mistakes';
-import { addTypeSuggestions, dropOkSuggestions, mapTypeSuggestions, mutateSuggestions, typeCallSuggestions } from './edits/crdt-api';
+import {
+  addTypeSuggestions,
+  dropOkSuggestions,
+  mapTypeSuggestions,
+  modernCallFix,
+  mutateSuggestions,
+  typeCallSuggestions,
+} from './edits/crdt-api';
 
 export default {
   id: 'crdt-unknown-type-or-op',
@@ -107,7 +112,7 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
     };
   } else if (given && call.name === 'mutate' && !isBefore(context.project, 'delta_crdt', '0.6.0')) {
     const newer = takes === 1 ? 'delete' : 'put';
-    const fix = modern(file, call, newer, [crdt, ...given, ...call.args.slice(3)]);
+    const fix = modernCallFix(file, call, newer, [crdt, ...given, ...call.args.slice(3)]);
     yield {
       range: op.range,
       severity: 'info',
@@ -116,13 +121,6 @@ function* operation(file: FileFacts, call: Call, context: Context): Iterable<Fin
       ...(fix ? { fix } : { suggestions: () => mutateSuggestions(file, call) }),
     };
   }
-}
-
-/** `put` and `delete` answer the CRDT where `mutate` answers `:ok`: only where nobody looks at it. */
-function modern(file: FileFacts, call: Call, name: string, args: readonly Expr[]): Fix | undefined {
-  if (call.piped || call.applied || !call.parens || isResultUsed(file, call)) return undefined;
-  const edits = [replace(call.range, `${prefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
-  return { title: `Call \`DeltaCrdt.${name}\``, edits };
 }
 
 /** Patterns that only take `:ok`. */

@@ -1,16 +1,13 @@
-import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
-import { definitionOf } from '../../analysis/values/data-flow';
 import { patternsMatching } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import { type Call, type Expr, isAtom, tupleItems } from '../../elixir/ir';
+import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
+import { type Call, isAtom, tupleItems } from '../../elixir/ir';
 import { forVersion } from '../../lint/coverage';
-import { codeOf, replaceCode } from '../../lint/edits/code';
-import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import { insertAt } from '../../lint/fix';
-import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { contains } from '../../text/positions';
 import { callsWithoutSystem, isMachineConfig } from './analysis/known-mistakes';
+import { rewrittenCalls } from './edits/ra-system';
 
 export default {
   id: 'ra-start-cluster-signature',
@@ -52,31 +49,6 @@ function withoutSystem(file: FileFacts, call: Call, since: number): Finding {
     ...(edits.length > 0 && { fix: { title: 'Pass the default system', edits } }),
     suggestions: () => [...rewrittenCalls(file, call, timed, edits.length > 0)],
   };
-}
-
-function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
-  if (call.applied || (timed && leavesUnusedVariable(file, call.args[3] as Expr))) return;
-  const args = call.args.slice(0, timed ? 3 : undefined).map((arg) => codeOf(file, arg.range));
-  const callWith = (all: readonly string[]) => [replaceCode(file, call.range, `${textOf(file, call.callee)}(:default, ${all.join(', ')})`)];
-  const [name, , members] = call.args;
-  if (
-    call.name.endsWith('cluster') &&
-    name &&
-    members &&
-    /^(?:atom|alias|attribute|variable)$/.test(name.kind) &&
-    areNodeNames(file, members)
-  ) {
-    const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
-    yield { title: 'Pass the default system, and convert the nodes to `{name, node}` server ids', edits: callWith(ids) };
-  }
-  if (!hasFix) yield { title: `Pass the default system${timed ? ', and remove the timeout' : ''}`, edits: callWith(args) };
-}
-
-function areNodeNames(file: FileFacts, members: Expr): boolean {
-  const value = definitionOf(file, members);
-  if (visibleListBehind(file, value) === value) return true;
-  if (value.kind === 'list') return value.items.length > 0 && value.items.every((item) => item.kind === 'atom' && item.value.includes('@'));
-  return value.kind === 'variable' && value.name.endsWith('nodes');
 }
 
 function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {

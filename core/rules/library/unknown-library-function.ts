@@ -1,10 +1,8 @@
-import { type FileFacts, textOf } from '../../elixir/facts';
 import { qualified } from '../../lint/coverage';
-import { renameCall } from '../../lint/edits/code';
-import type { Fix, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { instead, knownModules, meantFunction, type UnknownFunction, unknownFunctions } from './analysis/exports';
 import { callsWithoutSystem, isUnknownCrdtCall } from './analysis/known-mistakes';
-import { replacementSuggestions } from './edits/replacement';
+import { renameFix, replacementSuggestions } from './edits/replacement';
 
 export default {
   id: 'unknown-library-function',
@@ -20,7 +18,7 @@ export default {
     for (const unknown of unknownFunctions(file, context)) {
       const { at } = unknown;
       if (at.kind === 'call' && (withoutSystem.includes(at) || isUnknownCrdtCall(file, at, context))) continue;
-      const fix = rename(file, unknown);
+      const fix = renameFix(file, unknown);
       const finding = {
         range: at.kind === 'call' ? at.callee : at.range,
         message: `Undefined function: \`${unknown.module}.${unknown.name}/${unknown.arity}\` ${reason(unknown)}.`,
@@ -47,12 +45,4 @@ function reason(unknown: UnknownFunction): string {
 
 function listed(numbers: readonly number[]): string {
   return numbers.length < 2 ? numbers.join() : `${numbers.slice(0, -1).join(', ')} or ${numbers.at(-1)}`;
-}
-
-/** The nearest name, where it takes as many arguments. */
-function rename(file: FileFacts, unknown: UnknownFunction): Fix | undefined {
-  const { at, name, arity, exports } = unknown;
-  const meant = exports.has(name) || instead[`${unknown.module}.${name}`] ? undefined : meantFunction(unknown);
-  if (meant === undefined || at.kind !== 'call' || at.applied || !exports.get(meant)?.includes(arity)) return undefined;
-  return textOf(file, at.callee).endsWith(name) ? { title: `Call \`${meant}\``, edits: [renameCall(at, meant)] } : undefined;
 }

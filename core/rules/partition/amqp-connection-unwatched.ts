@@ -1,10 +1,6 @@
-import { statementOf } from '../../analysis/values/result-branches';
-import { atomsIn, callsTo, type FileFacts, isProcess, type ModuleDef, textOf } from '../../elixir/facts';
-import { type Call, statementsOf } from '../../elixir/ir';
-import { elixir, suggest } from '../../lint/edits/code';
-import { addCallbackClause } from '../../lint/edits/definitions';
-import { insertBefore } from '../../lint/edits/statements';
-import type { Rule, Suggestion } from '../../lint/rule';
+import { atomsIn, callsTo, isProcess, type ModuleDef } from '../../elixir/facts';
+import type { Rule } from '../../lint/rule';
+import { stopWithChannel } from './edits/connections';
 
 export default {
   id: 'amqp-connection-unwatched',
@@ -30,23 +26,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-function stopWithChannel(file: FileFacts, module: ModuleDef, consume: Call): readonly Suggestion[] {
-  const [channel] = consume.args;
-  if ((channel?.kind !== 'variable' && channel?.kind !== 'field') || !module.behaviours.includes('GenServer')) return [];
-  // In a `with`, the channel exists only in the body.
-  const statement = statementOf(file, consume);
-  const next = statement.kind !== 'with' ? consume : statementsOf(statement.body)[0];
-  const clause = elixir`
-    def handle_info({:DOWN, _ref, :process, _pid, reason}, state) do
-      {:stop, {:channel_down, reason}, state}
-    end`;
-  return suggest(
-    'Monitor the channel, and stop so that the supervisor reconnects',
-    next && insertBefore(file, next, `Process.monitor(${textOf(file, channel.range)}.pid)`),
-    ...addCallbackClause(file, module, 'handle_info', ['DOWN', undefined, 'process', undefined, undefined], clause),
-  );
-}
 
 const watching = ['Process.monitor', 'Process.link', 'Process.alive?', ':erlang.monitor', ':erlang.link'];
 

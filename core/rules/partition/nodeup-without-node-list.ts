@@ -1,7 +1,7 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { bindingAt, usesOf } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
-import { calledFunction, dependsOn, precedes, resultsOf } from '../../analysis/values/data-flow';
+import { calledFunction, dependsOn, resultsOf } from '../../analysis/values/data-flow';
 import {
   type FileFacts,
   type FunctionClause,
@@ -11,13 +11,11 @@ import {
   ownCallsTo,
   parentOf,
 } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
+import { type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
-import { suggest } from '../../lint/edits/code';
-import { replace } from '../../lint/fix';
-import type { Rule, Suggestion } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './analysis/node-events';
-import { removalOf } from './edits/nodedown';
+import { startWithNodes } from './edits/nodedown';
 
 export default {
   id: 'nodeup-without-node-list',
@@ -41,24 +39,11 @@ export default {
         message:
           'Node list starts empty: already connected nodes send no `:nodeup`, so they are missing after a restart. Initialize it from `Node.list/0` after subscribing.',
         related: [{ message: 'Only nodes that join later are added.', range: kept.at.range }],
-        suggestions: () => startWithNodes(file, subscription.call, kept, start),
+        suggestions: () => startWithNodes(file, subscription.call, kept.at, start),
       };
     }
   },
 } satisfies Rule;
-
-function startWithNodes(file: FileFacts, subscription: Call, { at }: Kept, start: Expr): readonly Suggestion[] {
-  const clause = functionClauseOf(file, at)?.clause;
-  const [, node] = clause?.patterns[0]?.kind === 'tuple' ? clause.patterns[0].items : [];
-  if (!clause || node?.kind !== 'variable' || clause.guard || resultsOf(clause.body).length > 1 || !precedes(file, subscription, start))
-    return [];
-  if (![...descendants(at)].some((e) => removalOf(file, e, node.name) !== undefined)) return [];
-  const type = keywordValue(subscription.args[1], 'node_type');
-  const nodes = `Node.list(${isAtom(type, 'all') ? ':connected' : isAtom(type, 'hidden') ? ':hidden' : ''})`;
-  const doesMore = clause.body.kind === 'block' && clause.body.body.some((e) => e.kind === 'call' && e.module !== 'Logger');
-  const title = `Start with the connected nodes${doesMore ? ' (also run the `:nodeup` logic for them)' : ''}`;
-  return suggest(title, replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
-}
 
 function asksForNodes(file: FileFacts, module: ModuleDef): boolean {
   const asking = [...nodeLists, ':net_kernel.nodes_info', ':pg.monitor'];

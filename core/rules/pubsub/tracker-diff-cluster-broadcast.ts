@@ -1,12 +1,10 @@
-import { callSitesOf, everyCallSeen, reachedFrom } from '../../analysis/values/data-flow';
 import { namesThisNode } from '../../analysis/values/known-functions';
-import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../elixir/facts';
+import { functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf } from '../../libraries/functions';
-import { renameCall } from '../../lint/edits/code';
-import type { Rule, Suggestion } from '../../lint/rule';
-import type { TextEdit } from '../../text/positions';
+import { doesAny } from '../../libraries/functions';
+import type { Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
+import { localSuggestions, makeLocal } from './edits/local-broadcast';
 
 export default {
   id: 'tracker-diff-cluster-broadcast',
@@ -38,18 +36,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Also in private functions, as long as only the callback leads there. */
-function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
-  const defsOf = (calls: readonly Call[]) => calls.flatMap((call) => functionClauseOf(file, call)?.def ?? []);
-  const callers = reachedFrom(defsOf(broadcasts), (def) => (def === callback ? [] : defsOf(callSitesOf(file, def))));
-  const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
-  const isOwn = [...callers].every((def) => def === callback || everyCallSeen(file, def));
-  return isOwn && edits.length === broadcasts.length ? [{ title: 'Broadcast to this node only', edits }] : [];
-}
-
-/** The local functions cannot fail, and have no name with `!`. */
-function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {
-  const local = libraryFunctionOf(call)?.locally;
-  return local && textOf(file, call.callee).endsWith(call.name) ? renameCall(call, local) : undefined;
-}

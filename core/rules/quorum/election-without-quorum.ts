@@ -1,8 +1,9 @@
 import { moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { hasGuard, visibleCandidatesIn } from './analysis/election';
-import { nameRaceSuggestions, nameRacesIn } from './analysis/name-races';
+import { nameRacesIn } from './analysis/name-races';
 import { takeoversIn } from './analysis/takeovers';
+import { nameRaceSuggestions } from './edits/name-race';
 import { candidatesSuggestions } from './edits/node-order';
 import { takeoverSuggestions } from './edits/takeover';
 

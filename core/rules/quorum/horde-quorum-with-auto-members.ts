@@ -1,16 +1,14 @@
-import { visibleListBehind, visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
+import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
 import { exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { namesTag } from '../../analysis/values/pattern-matching';
-import { callsTo, exprsAt, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../elixir/ir';
+import { callsTo, exprsAt, type FileFacts } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
-import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
-import { withoutLeftovers } from '../../lint/edits/leftovers';
-import { configuredNodes } from '../../lint/edits/settings';
+import { codeOf } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
+import { configuredMembers, nameBeside } from './edits/configured-total';
 
 export default {
   id: 'horde-quorum-with-auto-members',
@@ -49,21 +47,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** The name of the supervisor whose option this is. */
-function nameBeside(file: FileFacts, option: Expr, callback: string | undefined): string | undefined {
-  const name = keywordValue(parentOf(file, option), 'name');
-  return name ? codeOf(file, name.range) : callback !== undefined && callback === moduleOf(file, option)?.name ? '__MODULE__' : undefined;
-}
-
-function configuredMembers(file: FileFacts, members: Expr, name: string | undefined, project: ProjectFacts | undefined) {
-  const title = 'Take the members from the configuration (list the nodes there)';
-  const nodes = configuredNodes(file, project, 'cluster_nodes');
-  const visible = visibleListBehind(file, members);
-  if (visible && members.kind !== 'variable') return suggest(title, replaceCode(file, visible.range, nodes));
-  if (name === undefined) return [];
-  return suggest(title, replaceCode(file, members.range, `Enum.map(${nodes}, &{${name}, &1})`), ...withoutLeftovers(file, [members]));
-}
 
 function finding(range: Finding['range'], related: Finding['related']): Finding {
   return {

@@ -8,17 +8,14 @@ import {
   quorumComparisonsIn,
 } from '../../analysis/nodes/quorum';
 import { countsNodesWithoutSelf, shrinkingSourceOf, visibleNodesOf } from '../../analysis/nodes/visible-nodes';
-import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { operationOf } from '../../analysis/values/evaluation/functions';
-import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
+import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
-import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
-import { insertAt, replace } from '../../lint/fix';
-import type { Fix, Rule } from '../../lint/rule';
-import type { TextEdit } from '../../text/positions';
-import { pipedIncrement } from './edits/majority';
+import { replace } from '../../lint/fix';
+import type { Rule } from '../../lint/rule';
+import { thisNodeFix, thisNodeSuggestions } from './edits/this-node';
 
 export default {
   id: 'quorum-forgets-self',
@@ -35,11 +32,11 @@ export default {
       const found = e.kind === 'binary' ? countWithoutSelf(file, e) : undefined;
       if (e.kind !== 'binary' || !found) continue;
       const others = found.operator === undefined ? [] : [replace(e.operatorRange, found.operator)];
-      const fix = fixOf(file, found.count, others);
+      const fix = thisNodeFix(file, found.count, others);
       yield {
         range: found.count.range,
         message: messageOf(file, found.count, ', so this check sees one node too few'),
-        ...(fix ? { fix } : { suggestions: () => suggest(title, plusOne(file, found.count), ...others) }),
+        ...(fix ? { fix } : { suggestions: () => thisNodeSuggestions(file, found.count, others) }),
       };
     }
     for (const { value, uses } of namedValuesIn(file, (name) => clusterSize.test(name))) {
@@ -50,7 +47,7 @@ export default {
         range: value.range,
         ...(isOnlyReported && { severity: 'info' }),
         message: messageOf(file, value, ', so the cluster size is one too low'),
-        suggestions: () => suggest(title, plusOne(file, value)),
+        suggestions: () => thisNodeSuggestions(file, value),
       };
     }
   },
@@ -64,33 +61,6 @@ function messageOf(file: FileFacts, count: Expr, effect: string): string {
 function isAddedTo(file: FileFacts, use: Expr): boolean {
   const parent = parentOf(file, use);
   return parent !== undefined && operationOf(parent)?.name === '+';
-}
-
-/** Counts this node too, where all visible nodes are counted. */
-function fixOf(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix | undefined {
-  const [nodes] = visibleNodesOf(file, count);
-  const counted = count.kind === 'call' ? count : definitionOf(file, count, 1);
-  if (!nodes || nodes.part || nodes.at.args.length > 0 || counted.kind !== 'call') return undefined;
-  const alone = count === counted || isOnlyUse(file, count);
-  const parent = parentOf(file, counted);
-  const isFactor = parent?.kind === 'binary' && /^[*/]$/.test(parent.operator);
-  const inList = counted.piped || isFactor || !/^(?:length|count)$/.test(counted.name);
-  if (!alone || (inList && counted.args[0] !== nodes.at)) return undefined;
-  const edits = [
-    inList ? replace(nodes.at.range, `[node() | ${textOf(file, nodes.at.range)}]`) : insertAt(counted.range.end, ' + 1'),
-    ...others,
-  ];
-  return { title, edits };
-}
-
-const title = 'Count this node too';
-
-function plusOne(file: FileFacts, count: Expr): TextEdit {
-  const parent = parentOf(file, count);
-  const isFactor = parent?.kind === 'binary' && /^[-*/]$/.test(parent.operator);
-  const isPiped = (count.kind === 'call' && count.piped) || (parent?.kind === 'call' && parent.piped && parent.args[0] === count);
-  if (isFactor && !isPiped) return replaceCode(file, count.range, `(${codeOf(file, count.range)} + 1)`);
-  return insertAt(count.range.end, isPiped ? pipedIncrement(textOf(file, count.range)) : ' + 1');
 }
 
 /** Names of the number of all nodes. */

@@ -1,12 +1,9 @@
 import { countsAbsent, decidesForNodes } from '../../analysis/nodes/counted-nodes';
 import {
-  boundIsUsedOnce,
   halfPattern,
-  isMajorityAfter,
-  isWhole,
+  isOperand,
   namedQuorumsIn,
   needsOnly,
-  oppositeAtEquality,
   quorumComparisonsIn,
   quorumParts,
   shortName,
@@ -17,9 +14,8 @@ import { wordsOf } from '../../analysis/values/name-words';
 import { type Origin, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../elixir/facts';
 import { type Expr, isAtom } from '../../elixir/ir';
-import { insertAt, replace } from '../../lint/fix';
-import type { Context, Fix, Rule } from '../../lint/rule';
-import { definitionFix, isOperand, majoritySuggestions } from './edits/majority';
+import type { Context, Rule } from '../../lint/rule';
+import { majorityFix, majoritySuggestions } from './edits/majority';
 
 export default {
   id: 'quorum-half-is-not-majority',
@@ -38,7 +34,7 @@ export default {
       if (operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
       if (countsOthers(file, comparison) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
       if (isTime(comparison) || isQuorum(total) || halfIsRefused(file, comparison)) continue;
-      const fix = fixOf(file, comparison);
+      const fix = majorityFix(file, comparison);
       yield {
         range: expr.range,
         message: messageFor(shortName(file, total, 'members')),
@@ -117,21 +113,6 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
     if (e.kind === 'cond' || e.kind === 'case') return true;
   }
   return false;
-}
-
-/** An edit after which exactly a majority is enough: of the quorum's definition where it has a name, else the smallest one. */
-function fixOf(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
-  const { operatorRange, bound } = comparison;
-  if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
-    return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
-  }
-  const definition = definitionFix(file, comparison);
-  if (definition) return definition;
-  const operator = oppositeAtEquality(comparison);
-  if (operator !== undefined && isMajorityAfter(file, comparison, { operator })) {
-    return { title: 'Require more than half', edits: [replace(operatorRange, operator)] };
-  }
-  return undefined;
 }
 
 const others = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;

@@ -1,13 +1,7 @@
 import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
-import { isWholeOf, statementOf } from '../../analysis/values/result-branches';
-import { type FileFacts, onceFor } from '../../elixir/facts';
-import { hasPart } from '../../elixir/ir';
-import { argumentCodeOf, suggest, writtenModuleOf } from '../../lint/edits/code';
-import { insertBefore } from '../../lint/edits/statements';
-import type { Rule, Suggestion } from '../../lint/rule';
-import type { Range } from '../../text/positions';
-import { hasTableOption, tableOf } from './analysis/stores';
+import type { Rule } from '../../lint/rule';
+import { onOtherNodes } from './edits/cache';
 
 export default {
   id: 'cache-cleared-on-one-node',
@@ -43,19 +37,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-const callsByStart = onceFor((file: FileFacts) => new Map([...file.calls.values()].flat().map((call) => [call.callee.start, call])));
-
-function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
-  const call = callsByStart(file).get(callee.start);
-  if (!call || call.local || call.module === 'Map') return [];
-  const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
-  if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];
-  const statement = statementOf(file, call);
-  // The arguments are evaluated twice.
-  const isRepeatable = call.args.every((arg) => !hasPart(arg, 'call', 'fn'));
-  if (!isRepeatable || /fetch|store/.test(call.name) || !isWholeOf(statement, call)) return [];
-  const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
-  const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
-  return suggest('Make the same change on the other nodes (one that is disconnected misses it)', insertBefore(file, call, remote));
-}

@@ -1,10 +1,9 @@
-import { bindingOf } from '../../analysis/values/bindings';
-import { definitionOf, dependenciesOf } from '../../analysis/values/data-flow';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, type Part } from '../../elixir/facts';
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
-import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
+import { argumentsBehind, askedFor, namesIn } from './analysis/cache-keys';
+import { widerKey } from './edits/cache';
 
 /** Look for an entry, and make it with a function where there is none. */
 const fetching = functionsWhere(({ onMiss }) => onMiss === true);
@@ -50,47 +49,7 @@ function* omitted(
   }
 }
 
-/** The key with each argument that the query uses and the key lacks; of `user.id` only that field. */
-function widerKey(
-  file: FileFacts,
-  clause: FunctionClause,
-  key: Expr,
-  known: ReadonlySet<string>,
-  code: readonly Expr[],
-): readonly Suggestion[] {
-  const [make] = code;
-  const takesKey =
-    make?.kind === 'fn' && make.clauses.some(({ patterns }) => patterns.some((e) => e.kind !== 'variable' || !e.name.startsWith('_')));
-  const inputs = code.flatMap(askedFor).flatMap((asked) => [...dependenciesOf(file, asked)]);
-  const missing = inputs.flatMap((e) => {
-    if (bindingOf(file, e)?.source.from !== 'parameter') return [];
-    const field = inputs.find((each) => each.kind === 'field' && each.subject === e);
-    return [...argumentsBehind(file, clause, e)].some((name) => !known.has(name)) ? codeOf(file, (field ?? e).range) : [];
-  });
-  const added = [...new Set(missing)];
-  const parts = (key.kind === 'tuple' ? key.items : [key]).map(({ range }) => codeOf(file, range));
-  const title = `Add \`${added.join('`, `')}\` to the key (also where the entry is evicted)`;
-  return takesKey || added.length === 0 ? [] : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
-}
-
-/** What a query compares, and what \`get_by\` is given. */
-function askedFor(e: Expr): readonly Expr[] {
-  if (e.kind === 'unary' && e.operator === '^') return [e.operand];
-  if (e.kind !== 'call' || !/^get_by!?$/.test(e.name)) return [];
-  const wanted = e.args.at(-1);
-  return wanted?.kind === 'list' ? wanted.items.flatMap((item) => (item.kind === 'pair' ? [item.value] : [])) : [];
-}
-
-const namesIn = (e: Expr): ReadonlySet<string> =>
-  new Set([...descendants(e)].flatMap((each) => (each.kind === 'variable' ? [each.name] : [])));
-
-/** The names of the function's arguments from which a value is computed; of a pattern all names, since they are parts of one argument. */
-function argumentsBehind(file: FileFacts, { clause }: FunctionClause, e: Expr): ReadonlySet<string> {
-  const inner = new Set([...dependenciesOf(file, e)].flatMap((each) => [...namesIn(definitionOf(file, each, 0))]));
-  return new Set(clause.patterns.map(namesIn).flatMap((names) => ([...names].some((name) => inner.has(name)) ? [...names] : [])));
-}
-
-/** Functions with \`@decorate cacheable(key: …)\` above them, and the key. */
+/** Functions with `@decorate cacheable(key: …)` above them, and the key. */
 function* decoratedIn(module: ModuleDef): Iterable<{ readonly key: Expr; readonly clause: FunctionClause }> {
   const clauses = module.functions.flatMap((def) => def.clauses);
   for (const decorator of module.attributes.get('decorate') ?? []) {

@@ -3,13 +3,11 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
-import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy, textOf } from '../../elixir/facts';
-import { losesComment, suggest } from '../../lint/edits/code';
-import { replace } from '../../lint/fix';
-import type { Rule, Suggestion } from '../../lint/rule';
+import { exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
+import type { Rule } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
 import { isAtStart } from '../../project/usage/startup';
-import { contains, type Range } from '../../text/positions';
+import { startAfter } from './edits/child-order';
 
 export default {
   id: 'child-uses-later-sibling',
@@ -45,20 +43,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** Rotates the items of the list that holds both. Comments between them would end up at another child. */
-function startAfter(file: FileFacts, child: Range, other: Child): readonly Suggestion[] {
-  const list = exprsAt(file, child)
-    .flatMap((e) => [...ancestorsOf(file, e)])
-    .find((e) => e.kind === 'list' && contains(e.range, other.range));
-  const items = list?.kind === 'list' ? list.items : [];
-  const [from = -1, to = -1] = [child, other.range].map((range) => items.findIndex((item) => contains(item.range, range)));
-  const moved = from < 0 ? [] : items.slice(from, to + 1).map(({ range }) => range);
-  const span = { start: (items[from - 1] ?? { range: { end: list?.range.start ?? 0 } }).range.end, end: moved.at(-1)?.end ?? 0 };
-  if (moved.length < 2 || losesComment(file, span, moved)) return [];
-  const edits = moved.map((range, at) => replace(range, textOf(file, moved[(at + 1) % moved.length] as Range)));
-  return suggest(`Start it after \`${lastPart(other.module)}\``, ...edits);
-}
 
 /** The children by the function that lists them. */
 function listsOf(file: FileFacts): readonly (readonly Child[])[] {

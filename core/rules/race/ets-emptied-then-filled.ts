@@ -11,22 +11,6 @@ import { isAtStart } from '../../project/usage/startup';
 import { tableOf } from './analysis/stores';
 import { refillSuggestions } from './edits/ets';
 
-const reads = [
-  'lookup',
-  'lookup_element',
-  'member',
-  'select',
-  'select_count',
-  'match',
-  'match_object',
-  'tab2list',
-  'foldl',
-  'first',
-  'last',
-].map((name) => `:ets.${name}`);
-
-const inserts = [':ets.insert/2', ':ets.insert_new/2'];
-
 export default {
   id: 'ets-emptied-then-filled',
   summary: 'An ETS table is cleared and refilled while other processes read it.',
@@ -70,6 +54,22 @@ export default {
     }
   },
 } satisfies Rule;
+
+const reads = [
+  'lookup',
+  'lookup_element',
+  'member',
+  'select',
+  'select_count',
+  'match',
+  'match_object',
+  'tab2list',
+  'foldl',
+  'first',
+  'last',
+].map((name) => `:ets.${name}`);
+
+const inserts = [':ets.insert/2', ':ets.insert_new/2'];
 
 /** Calls that take long: another system or the database is asked for the new rows. */
 const waits = searchFor(clientOr('Repo'), (code, step) => /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''));

@@ -1,17 +1,12 @@
 import { libraryOf, placeOf, searchFor, spotsIn } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
-import type { Code } from '../../analysis/summaries/project-code';
-import { codeAround } from '../../analysis/summaries/project-code';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { functionClauseOf } from '../../elixir/facts';
 import { libraryFunctions } from '../../libraries/functions';
-import { codeOf, replaceCode, suggest } from '../../lint/edits/code';
-import type { Rule, Suggestion } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
+import type { Rule } from '../../lint/rule';
 import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
-import { isRepo } from './analysis/commits';
-import { queryMacro } from './edits/ecto-query';
+import { ownRowsOnly } from './edits/ecto-query';
 
 export default {
   id: 'rows-wiped-at-start',
@@ -47,18 +42,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-function ownRowsOnly(file: FileFacts, call: Call): readonly Suggestion[] {
-  const [schema] = call.args;
-  if (!isRepo(call) || schema?.kind !== 'alias') return [];
-  const from = queryMacro(file, call, 'from');
-  const query = `${from.name}(r in ${codeOf(file, schema.range)}, where: r.${tabStop('node')} == ^to_string(node()))`;
-  return suggest(
-    'Delete only the rows of this node (needs a column that names the node)',
-    ...from.edits,
-    replaceCode(file, schema.range, query),
-  );
-}
 
 const starting = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continue\/2))$/;
 

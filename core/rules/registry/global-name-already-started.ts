@@ -1,32 +1,19 @@
-import { roleOf } from '../../analysis/sources/file-role';
-import { described, perModule } from '../../analysis/summaries/descriptions';
-import { codeAround } from '../../analysis/summaries/project-code';
-import { calledFunction, definitionOf, resultsOfFunction } from '../../analysis/values/data-flow';
+import { described } from '../../analysis/summaries/descriptions';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import { type Call, isAtom } from '../../elixir/ir';
-import { isGuarded, registries, singletons, wordsFor } from '../../libraries/functions';
+import { atomsIn, type FileFacts } from '../../elixir/facts';
+import { isGuarded, registries, wordsFor } from '../../libraries/functions';
 import { singletonWrapper } from '../../libraries/highlander';
 import { placedIn, suggest } from '../../lint/edits/code';
-import type { Context, Finding, Related, Rule, Suggestion } from '../../lint/rule';
-import { childrenIn } from '../../project/children';
+import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { runsAlone, runsSeveral } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
-import { type StartedChild, startedOnDemand } from '../../project/on-demand';
-import type { ChildPlace, ProjectFacts } from '../../project/project';
+import type { StartedChild } from '../../project/on-demand';
+import type { ProjectFacts } from '../../project/project';
 import type { TakenAnswer } from '../../project/usage/already-started';
-import {
-  clusterNameOf,
-  isOfThisNode,
-  isSharedClusterName,
-  isSharedName,
-  lookupOf,
-  type NamedStart,
-  namedStartsIn,
-  placeOfClusterName,
-} from '../../project/usage/cluster-names';
-import { contains, type Range } from '../../text/positions';
-import { ignoreSuggestions, restartOf, standbySuggestions, temporarySuggestions, wrapSuggestions } from './edits/standby';
+import { clusterNameOf, isOfThisNode, isSharedClusterName, type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
+import { restartOf } from './analysis/restarted-children';
+import { givenTheSameIn, onDemand, serversIn, singletonsBeside, staticChildren } from './analysis/supervised-starts';
+import { onDemandSuggestions, standbyIn, standbySuggestions, wrapSuggestions } from './edits/standby';
 
 export default {
   id: 'global-name-already-started',
@@ -118,42 +105,11 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   };
 }
 
-/** How many children with a cluster-wide name share a supervisor with one of these. */
-function singletonsBeside(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
-  const isBeside = (other: ChildPlace) => places.some(({ supervisor }) => supervisor === other.supervisor);
-  return [...(project?.children ?? [])].filter(
-    ([child, at]) => project && at.some(isBeside) && placeOfClusterName(file, project.code, child),
-  ).length;
-}
-
 /** A name of `:global` is taken on every second node. The other registries may have no members, so there the deployment has to show one. */
 function weightOf(registry: string | undefined, isChild: boolean, project: ProjectFacts | undefined): 'warning' | 'info' {
   if (isChild && project && runsSeveral(project)) return 'warning';
   return registry === ':global' && !(project && (runsAlone(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
 }
-
-function onDemandSuggestions(
-  file: FileFacts,
-  start: NamedStart,
-  taken: TakenAnswer,
-  started: StartedChild,
-  project: ProjectFacts | undefined,
-): readonly Suggestion[] {
-  if (!started.isTakenOver) return taken.kind === 'error' && !started.restart ? temporarySuggestions(file, start.clause.def.module) : [];
-  // A caller that expects the pid of the running process would get `:ignore` instead.
-  const isExpected = codeAround(file, project)
-    .gatherIn(started.path, expectingIn)
-    .some((range) => contains(range, started.range));
-  return isExpected ? [] : ignoreSuggestions(file, start.call, taken.at);
-}
-
-/** The suggestion for a `start_link` that passes on the name that it is given. */
-const standbyIn = (file: FileFacts) =>
-  perModule(file, (module) => {
-    const [start, other] = startsWithGivenName(file, module);
-    const [found] = start && !other ? standbySuggestions(file, module, start, start) : [];
-    return found && { path: file.path, ...found };
-  });
 
 const foreign =
   'Remote pid returned to a local supervisor: when this node shuts down, it stops the process on the other node. Do not return the existing pid as the child.';
@@ -166,62 +122,6 @@ function dies({ kind }: Pick<TakenAnswer, 'kind'>, { isTakenOver }: StartedChild
   const loser = `Restart loop after a name conflict: \`${registry}\` stops the duplicate, its restarts fail, and the supervisor exits.`;
   return { severity, message: `${loser} ${isTakenOver ? 'Return `:ignore` if the name is taken.' : 'Use `restart: :temporary`.'}` };
 }
-
-/** The place where a supervisor starts the process on demand, and would start it again when it is stopped for having the name of another. */
-function onDemand(
-  file: FileFacts,
-  module: string,
-  registry: string,
-  shared: 'same' | 'given',
-  project: ProjectFacts | undefined,
-): StartedChild | undefined {
-  const code = codeAround(file, project);
-  const { restart, trapsExits, takesConflict } = described(file, code, module, serversIn) ?? {};
-  const started = startedOnDemand(code).filter((child) => child.module === module);
-  // Horde only tells a process that traps exits: it goes on, or stops for a reason after which only a permanent one is started again.
-  const isTold = registry !== ':global' && trapsExits;
-  return started.find((child) => {
-    const mode = child.restart ?? restart;
-    if (mode === 'temporary' || (isTold && (mode === 'transient' || !takesConflict))) return false;
-    // Without Horde, a name that is made for each process is started once, by the node that made it.
-    return child.isTakenOver || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
-  });
-}
-
-const serversIn = (file: FileFacts) =>
-  perModule(file, (module) => ({
-    restart: restartOf(module),
-    trapsExits: atomsIn(module, file).has('trap_exit'),
-    takesConflict: atomsIn(module, file).has('name_conflict'),
-    passesName: startsWithGivenName(file, module).length > 0,
-  }));
-
-/** The function clauses that expect that somebody else may have started a process, or whose callers do. */
-function expectingIn(file: FileFacts): readonly Range[] {
-  const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
-  const clauses = [...new Set(signs.flatMap((e) => functionClauseOf(file, e) ?? []))];
-  const called = clauses.flatMap((clause) => callsIn(file, clause)).flatMap((call) => calledFunction(file, call)?.clauses ?? []);
-  return [...clauses, ...called].map(({ clause }) => clause.range);
-}
-
-/** The places at which supervisors start the module on every node. */
-function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {
-  return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isWrapped(project, place));
-}
-
-/** Whether the child, or one of the supervisors above it, runs on one node of the cluster. */
-function isWrapped(project: ProjectFacts, place: ChildPlace, hops = 3): boolean {
-  const wrapped = singletons.flatMap((name) => project.children.get(name) ?? []);
-  if (wrapped.some((w) => w.path === place.path && contains(w.range, place.range))) return true;
-  const above = place.supervisor && hops > 0 ? (project.children.get(place.supervisor) ?? []) : [];
-  return above.length > 0 && above.every((each) => isWrapped(project, each, hops - 1));
-}
-
-/** Where children are listed with an argument that is the same on every node. */
-const givenTheSameIn = (file: FileFacts) =>
-  childrenIn(file)
-    .flatMap(({ range }) => exprsAt(file, range))
-    .flatMap((e) => (e.kind === 'tuple' && e.items[1] && isSharedName(file, e.items[1]) === 'same' ? e.range.start : []));
 
 /** Children that are given their name where they are listed: `{MyApp.Counter, name: {:global, :counter}}`. */
 function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
@@ -251,19 +151,4 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. Make `start_link` monitor the pid and take over.',
     };
   }
-}
-
-/** The results of `start_link` that start a process with the name that it is given. */
-const startsWithGivenName = (file: FileFacts, module: ModuleDef): readonly Call[] =>
-  resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
-
-function isGivenName(file: FileFacts, call: Call): boolean {
-  const last = call.name === 'start_link' ? call.args.at(-1) : undefined;
-  if (!last || last.kind === 'variable') return last !== undefined;
-  const name = optionsIn(file, last).get('name');
-  const given = name && definitionOf(file, name);
-  return isAtom(
-    given?.kind === 'access' ? given.key : given?.kind === 'call' && given.module === 'Keyword' ? given.args[1] : undefined,
-    'name',
-  );
 }

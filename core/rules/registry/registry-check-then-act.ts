@@ -6,8 +6,8 @@ import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy
 import { atomOrTagOf, type Call, descendants, type Expr, isUnderscored } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { type Lookup, lookupOf, lookups, registrationsIn } from '../../project/usage/cluster-names';
-import { starterOf, startRaceSuggestions } from './edits/start-race';
+import { type Lookup, lookupOf, lookups, registrationsIn, starterOf } from '../../project/usage/cluster-names';
+import { startRaceSuggestions } from './edits/start-race';
 
 /** The registry of one node. */
 const onThisNode = 'Registry.lookup/2';

@@ -1,16 +1,14 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { described, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
-import { clauseMatching } from '../../analysis/values/pattern-matching';
-import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
-import { type Call, type Expr, tagOf, tupleItems } from '../../elixir/ir';
-import { elixir, placedIn, suggest } from '../../lint/edits/code';
-import { addCallbackClause } from '../../lint/edits/definitions';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import { placedIn, suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
 import { startedOnDemand } from '../../project/on-demand';
-import type { TextEdit } from '../../text/positions';
+import { type MissingClauses, missingClausesOf } from './analysis/swarm';
+import { swarmClauses } from './edits/swarm';
 
 const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
 
@@ -51,58 +49,21 @@ function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code)
 const serversIn = (file: FileFacts) =>
   perModule(file, (module) => {
     if (!module.behaviours.includes('GenServer')) return undefined;
-    const message = mayHaveHiddenClauses(module) ? undefined : missing(module);
-    return { message, edits: message ? missingClauses(file, module) : [], place: { path: file.path, range: module.nameRange } };
+    const missing = missingClausesOf(module);
+    const message = mayHaveHiddenClauses(module) ? undefined : messageFor(missing);
+    return { message, edits: message ? swarmClauses(file, module, missing) : [], place: { path: file.path, range: module.nameRange } };
   });
 
 /** What the first message does that the process does not take. */
-function missing(module: ModuleDef): string | undefined {
-  const handoff = takerOf(module, 'handle_call', 3, ['swarm', 'begin_handoff']);
-  if (!handoff) {
+function messageFor({ handoff, die, conflict }: MissingClauses): string | undefined {
+  if (handoff) {
     return 'Unhandled Swarm handoff: when a node joins, `{:swarm, :begin_handoff}` crashes this process. Reply `:restart` or `{:resume, state}` in `handle_call`.';
   }
-  const die = takerOf(module, 'handle_info', 2, ['swarm', 'die']);
-  if (die ? goesOn(die.body) : !findFunction(module, 'handle_info', 2)) {
+  if (die === 'ignores') {
     return 'Unhandled `{:swarm, :die}`: Swarm sends it to stop a duplicate process, so both copies keep running. Add a `handle_info` clause that stops.';
   }
-  const isResumed = resultsOf(handoff.body).some((result) => answersWith(result, 'resume'));
-  if (isResumed && !takerOf(module, 'handle_cast', 2, ['swarm', 'resolve_conflict', undefined])) {
+  if (conflict) {
     return 'Unhandled Swarm conflict: after a netsplit, the cast `{:swarm, :resolve_conflict, state}` crashes the surviving process. Add a `handle_cast` clause.';
   }
   return undefined;
-}
-
-function missingClauses(file: FileFacts, module: ModuleDef): readonly TextEdit[] {
-  const handoff = takerOf(module, 'handle_call', 3, ['swarm', 'begin_handoff']);
-  const die = takerOf(module, 'handle_info', 2, ['swarm', 'die']);
-  const conflict = ['swarm', 'resolve_conflict', undefined];
-  const isResumed = handoff !== undefined && resultsOf(handoff.body).some((result) => answersWith(result, 'resume'));
-  const restart = elixir`
-    def handle_call({:swarm, :begin_handoff}, _from, state) do
-      # :restart starts afresh on the other node, {:resume, state} hands the state over.
-      {:reply, ${tabStop(':restart')}, state}
-    end`;
-  const merge = elixir`
-    def handle_cast({:swarm, :resolve_conflict, _other_state}, state) do
-      # Merge the state of the copy that ran on the other side of the partition.
-      {:noreply, ${tabStop('state')}}
-    end`;
-  const stop = 'def handle_info({:swarm, :die}, state), do: {:stop, :shutdown, state}';
-  return [
-    ...(handoff ? [] : addCallbackClause(file, module, 'handle_call', ['swarm', 'begin_handoff'], restart)),
-    ...(isResumed && !takerOf(module, 'handle_cast', 2, conflict) ? addCallbackClause(file, module, 'handle_cast', conflict, merge) : []),
-    ...(die && !goesOn(die.body) ? [] : addCallbackClause(file, module, 'handle_info', ['swarm', 'die'], stop)),
-  ];
-}
-
-/** The first clause of the callback that takes a tuple of these atoms. */
-function takerOf(module: ModuleDef, name: string, arity: number, message: readonly (string | undefined)[]) {
-  return clauseMatching(findFunction(module, name, arity), message)?.clause;
-}
-
-const goesOn = (body: Expr): boolean => resultsOf(body).every((result) => tagOf(result) === 'noreply');
-
-/** `{:reply, {tag, …}, state}`. */
-function answersWith(result: Expr, tag: string): boolean {
-  return tagOf(tupleItems(result)[1]) === tag;
 }

@@ -11,24 +11,6 @@ import type { Related, Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import type { ProjectFacts } from '../../project/project';
 
-/** Functions that choose some of the nodes that they are given. */
-const choosing = [
-  'Enum.random/1',
-  'Enum.take_random/2',
-  'Enum.at/2',
-  'List.first/1',
-  'Kernel.hd/1',
-  ...functionsThat('spreads work over nodes').map((name) => `${name}/2`),
-];
-/** Functions that start something on the node that they are given, as such or as `{name, node}`. */
-const starting = [
-  ...functionsWhere(({ node }) => node !== undefined),
-  'Task.Supervisor.async',
-  'Task.Supervisor.async_nolink',
-  'Task.Supervisor.start_child',
-  'DynamicSupervisor.start_child',
-];
-
 export default {
   id: 'hidden-node-given-work',
   summary: 'Work can be sent to a remote console or another node that is not a cluster member.',
@@ -66,6 +48,25 @@ export default {
       };
   },
 } satisfies Rule;
+
+/** Functions that choose some of the nodes that they are given. */
+const choosing = [
+  'Enum.random/1',
+  'Enum.take_random/2',
+  'Enum.at/2',
+  'List.first/1',
+  'Kernel.hd/1',
+  ...functionsThat('spreads work over nodes').map((name) => `${name}/2`),
+];
+
+/** Functions that start something on the node that they are given, as such or as `{name, node}`. */
+const starting = [
+  ...functionsWhere(({ node }) => node !== undefined),
+  'Task.Supervisor.async',
+  'Task.Supervisor.async_nolink',
+  'Task.Supervisor.start_child',
+  'DynamicSupervisor.start_child',
+];
 
 /** None for `:hidden` alone: then hidden nodes are meant. */
 function visibleOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {

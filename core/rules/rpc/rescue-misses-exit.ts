@@ -1,12 +1,9 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { usesOfPattern } from '../../analysis/values/bindings';
-import { type FileFacts, parentOf, textOf } from '../../elixir/facts';
-import { type Call, type Expr, soleStatementOf, type Try } from '../../elixir/ir';
+import { type Call, type Expr, soleStatementOf } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
-import { replace } from '../../lint/fix';
-import type { Fix, Rule } from '../../lint/rule';
-import { rescueToCatchSuggestions } from './edits/exit';
+import type { Rule } from '../../lint/rule';
+import { rescueToCatchFix, rescueToCatchSuggestions } from './edits/exit';
 
 export default {
   id: 'rescue-misses-exit',
@@ -30,7 +27,7 @@ export default {
       const call = soleStatementOf(e.body);
       if (call?.kind !== 'call' || !exits(call)) continue;
       const isProcess = waiterOf(codeAround(file, undefined), file, call)?.kind === 'process';
-      const fix = fixOf(file, e);
+      const fix = rescueToCatchFix(file, e);
       yield {
         range: call.callee,
         message: `\`rescue\` does not catch exits: if the called process is dead or times out, ${isProcess ? 'this process' : 'the caller'} crashes. Use \`catch :exit, _\`.`,
@@ -56,19 +53,4 @@ function exits(call: Call): boolean {
 function isPlain(e: Expr): boolean {
   if (e.kind === 'tuple') return e.items.every(isPlain);
   return e.kind !== 'call' || (e.module === 'Kernel' && e.args.length === 0);
-}
-
-function fixOf(file: FileFacts, { body, rescue }: Try): Fix | undefined {
-  const [clause, ...others] = rescue;
-  const pattern = clause?.patterns[0];
-  if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
-  // The reason of an exit is no exception: only what hands it on can do with it.
-  if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
-  const between = { start: body.range.end, end: pattern.range.start };
-  const at = between.start + textOf(file, between).lastIndexOf('rescue');
-  if (at < between.start) return undefined;
-  return {
-    title: 'Replace `rescue` with `catch :exit`',
-    edits: [replace({ start: at, end: at + 'rescue'.length }, 'catch'), replace(pattern.range, `:exit, ${textOf(file, pattern.range)}`)],
-  };
 }

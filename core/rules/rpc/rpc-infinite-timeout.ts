@@ -1,15 +1,14 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, isAlias, isAtom, tagOf, tupleItems } from '../../elixir/ir';
+import { type Call, type Expr, isAlias, isAtom } from '../../elixir/ir';
 import { suggest } from '../../lint/edits/code';
-import { appendArgument, replace } from '../../lint/fix';
-import type { Context, Finding, Fix, Rule } from '../../lint/rule';
+import { replace } from '../../lint/fix';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
-import { checksLiveness, timeoutAbove, timeoutSuggestions } from './edits/timeout';
+import { timeoutAbove, timeoutFix, timeoutSuggestions } from './edits/timeout';
 
 export default {
   id: 'rpc-infinite-timeout',
@@ -28,7 +27,7 @@ export default {
       // A large number is as likely a size, unless the function waits.
       const isTime = ownLimit && (ownLimit.kind !== 'integer' || takesItsTime(call));
       const timeout = isTime ? timeoutAbove(file, ownLimit) : asksServer(call) ? '10_000' : takesItsTime(call) ? '60_000' : '5_000';
-      const fix = ownLimit || timeout !== '5_000' || checksLiveness(call) ? undefined : limited(file, call);
+      const fix = ownLimit || timeout !== '5_000' ? undefined : timeoutFix(file, call);
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
@@ -99,17 +98,4 @@ function isLimit(e: Expr): boolean {
     default:
       return false;
   }
-}
-
-/** A limit for a named function, where a clause takes the failure that it brings. */
-function limited(file: FileFacts, call: Call): Fix | undefined {
-  const [module, name] = call.args.slice(-3, -1);
-  const isNamed = name?.kind === 'atom' && (module?.kind === 'alias' || module?.kind === 'atom') && name.value !== 'apply';
-  const isTaken = patternsMatching(file, call).some(takesEveryFailure);
-  return isNamed && isTaken ? appendArgument(file, call, '5_000', 'Add a 5-second timeout') : undefined;
-}
-
-/** `{:badrpc, reason}`. */
-function takesEveryFailure(pattern: Expr): boolean {
-  return tagOf(pattern) === 'badrpc' && tupleItems(pattern)[1]?.kind === 'variable';
 }

@@ -1,24 +1,15 @@
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { entriesOf, isNil, lookUp, textOf } from '../../analysis/values/evaluation/value';
-import {
-  callsTo,
-  exprsIn,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  onceFor,
-  parentOf,
-  stepsUpFrom,
-} from '../../elixir/facts';
+import { textOf } from '../../analysis/values/evaluation/value';
+import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import { application, gossip, supervisor } from '../../libraries/libcluster';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { environmentsAt, environmentsOfPath, isInProduction } from '../../project/environment';
+import { environmentsAt, environmentsOfPath } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
 import { readMix } from '../../project/mix';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { isInteractive } from '../../project/usage/remote';
+import { isConditional, isOpenGossip } from './analysis/gossip';
 import { untrustedSource } from './analysis/untrusted';
 import { withAllowList, withGossipSecret } from './edits/access';
 import { cookieFromEnvironment, withoutManifestCookie, withoutReleaseCookie } from './edits/cookie';
@@ -112,63 +103,14 @@ function showsDistribution({ project }: Context): boolean {
 }
 
 function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
-  const { strategy, strategyName, config } = topology;
-  if (!strategy || strategyName !== gossip || !isInProduction(topology)) return;
-  const value = config && evaluate(file, config.value);
-  if (value ? value.kind !== 'list' || value.open || !entriesOf(value) : topology.open) return;
-  const secret = lookUp(value, 'secret');
-  const isLocal = /^127\./.test(textOf(lookUp(value, 'if_addr')) ?? '');
-  if ((secret && !isNil(secret)) || isLocal || isCompleted(context, topology.name) || isReplaced(context, file, topology.name)) return;
-  if (context.project && !context.project.code.names(supervisor)) return;
-  if (hasAlternative(file, topology)) return;
+  if (!topology.strategy || !isOpenGossip(file, context, topology)) return;
   yield {
-    range: strategy.value.range,
+    range: topology.strategy.value.range,
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
     message:
       'Gossip without a secret: any datagram is decoded with `binary_to_term`, and libcluster connects to the node that it names. Set `secret:` under `config:`.',
     suggestions: () => withGossipSecret(file, topology),
   };
-}
-
-/** Whether something else than Mix's environment decides if the expression is reached. */
-function isConditional(file: FileFacts, e: Expr): boolean {
-  for (const [parent, at] of stepsUpFrom(file, e)) {
-    const isBranching = parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond';
-    if (isBranching && environmentsAt(file, at) === environmentsAt(file, parent)) return true;
-  }
-  return false;
-}
-
-/** Whether the file has another strategy to choose instead, which does not find nodes by datagrams: then this one is mostly for those who try it out. */
-function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
-  const listOf = (e: Expr): Expr | undefined => {
-    const entry = parentOf(file, e);
-    return entry && parentOf(file, entry);
-  };
-  return topologiesIn(file).some(
-    (other) =>
-      other.strategyName !== undefined &&
-      other.strategyName !== gossip &&
-      isInProduction(other) &&
-      listOf(other.options) !== listOf(options),
-  );
-}
-
-/** Whether another file of the configuration adds the secret. */
-function isCompleted({ project }: Context, name: string): boolean {
-  const path = ['topologies', name, 'config', 'secret'];
-  return (project?.config ?? []).some(
-    ({ app, keys }) => app === application && keys.length === 4 && keys.every((key, i) => key === path[i]),
-  );
-}
-
-/** Whether a file that is read later in production says anew what this topology is: then that is looked at. */
-function isReplaced({ project }: Context, file: FileFacts, name: string): boolean {
-  const isLater = (path: string): boolean => /(?:^|\/)config\/(?:runtime|releases|prod)\b/.test(path);
-  return (
-    !isLater(file.path) &&
-    (project?.topologies ?? []).some((other) => other.name === name && isLater(other.path) && other.strategy !== undefined)
-  );
 }
 
 function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {

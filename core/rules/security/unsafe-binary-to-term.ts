@@ -1,11 +1,10 @@
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, collect, type FileFacts, onceFor } from '../../elixir/facts';
-import { arrowValuesOf, type Call, type Expr, isAtom } from '../../elixir/ir';
+import { arrowValuesOf, type Expr, isAtom } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
-import { insertAt, replace } from '../../lint/fix';
-import type { Context, Fix, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { signedSource, type Untrusted, untrustedSource } from './analysis/untrusted';
-import { withSafeDecoder } from './edits/decoder';
+import { decodeSafely, withSafeDecoder } from './edits/decoder';
 
 export default {
   id: 'unsafe-binary-to-term',
@@ -56,15 +55,4 @@ function messageFor({ from }: Untrusted, isSafe: boolean): string {
   return isSafe
     ? `Unsafe deserialization: \`[:safe]\` still decodes functions from the ${from}, which can run code. Use \`${decoder}/2\`.`
     : `Unsafe deserialization: ${from} data can exhaust the atom table or carry code. Use \`${decoder}/2\` with \`[:safe]\`.`;
-}
-
-function decodeSafely({ project }: Context, call: Call, isSafe: boolean): Fix | undefined {
-  if (!project?.dependencies.has('plug_crypto') || call.applied || !call.parens || (call.args.length > 1 && !isSafe)) return undefined;
-  const last = call.args.at(-1);
-  const edits = [replace(call.callee, decoder)];
-  if (call.args.length === 1) {
-    const at = call.piped ? call.parens.end : (last?.range.end ?? call.parens.end);
-    edits.push(insertAt(at, call.piped ? '[:safe]' : ', [:safe]'));
-  }
-  return { title: 'Reject new atoms and functions when decoding', edits };
 }

@@ -1,6 +1,6 @@
 import type { FileFacts } from '../../elixir/facts';
-import type { Finding, Fix, Rule, SuppressedRule, Suppression } from '../../lint/rule';
-import type { Range } from '../../text/positions';
+import type { Finding, Rule, SuppressedRule, Suppression } from '../../lint/rule';
+import { removal, replaceBy, wholeComment } from './edits/comments';
 
 export default {
   id: 'unused-suppression',
@@ -42,31 +42,4 @@ function* findingFor(file: FileFacts, suppression: Suppression, rule: Suppressed
       fix: removal(file.text, suppression, rule),
     };
   }
-}
-
-function replaceBy(range: Range, newText: string): Fix {
-  return { title: `Replace with \`${newText}\``, safety: 'unsafe', edits: [{ range, newText }] };
-}
-
-/** Takes out the rule's name; the whole comment when none of its rules turns anything off. */
-function removal(text: string, suppression: Suppression, rule: SuppressedRule): Fix {
-  if (suppression.rules.every(({ effect, nearest }) => effect === 'unused' || (effect === 'unknown rule' && nearest === undefined))) {
-    return { title: 'Remove this suppression', edits: [{ range: wholeComment(text, suppression.range), newText: '' }] };
-  }
-  const index = suppression.rules.indexOf(rule);
-  const next = suppression.rules[index + 1];
-  const previous = suppression.rules[index - 1];
-  const range = next
-    ? { start: rule.range.start, end: next.range.start }
-    : { start: previous?.range.end ?? rule.range.start, end: rule.range.end };
-  return { title: `Remove \`${rule.id}\` from this suppression`, edits: [{ range, newText: '' }] };
-}
-
-/** The comment with the white space before it, and with its line when nothing else stands there. */
-function wholeComment(text: string, { start, end }: Range): Range {
-  let before = start;
-  while (text[before - 1] === ' ' || text[before - 1] === '\t') before--;
-  const standsAlone = before === 0 || text[before - 1] === '\n' || text[before - 1] === '\r';
-  const after = (standsAlone ? /^[ \t]*(?:\r\n|\n|\r|$)/ : /^[ \t]*/).exec(text.slice(end))?.[0].length ?? 0;
-  return { start: before, end: end + after };
 }

@@ -1,20 +1,15 @@
-import { branchesAround, definitionOf } from '../../analysis/values/data-flow';
+import { branchesAround } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { entriesOf, textOf as knownText, lookUp, type Value } from '../../analysis/values/evaluation/value';
+import { textOf as knownText, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { keywordValue, type Pair } from '../../elixir/ir';
+import type { Pair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
 import { suggest } from '../../lint/edits/code';
-import { appendItem, replace } from '../../lint/fix';
-import type { Context, Finding, Fix, Rule } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
-import type { TextEdit } from '../../text/positions';
-
-const interval = 'timeout: 30_000';
-const title = 'Reconnect every 30 seconds';
+import { addInterval, reconnectTitle, replacedInfinity } from './edits/reconnect';
 
 export default {
   id: 'libcluster-never-reconnects',
@@ -99,18 +94,8 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   return {
     range: strategy.value.range,
     message: `No reconnect after a netsplit: this libcluster strategy connects only once, at boot. ${advice}`,
-    ...(fix ? { fix } : { suggestions: () => suggest(readsTimeout ? title : `${title} (needs libcluster 3.3.3 or later)`, ...edits) }),
+    ...(fix
+      ? { fix }
+      : { suggestions: () => suggest(readsTimeout ? reconnectTitle : `${reconnectTitle} (needs libcluster 3.3.3 or later)`, ...edits) }),
   };
-}
-
-function addInterval(file: FileFacts, { config, options }: TopologyExpr): Fix | undefined {
-  const list = config ? config.value : options;
-  if (list.kind !== 'list' || entriesOf(evaluate(file, list))?.some(({ name }) => name === 'timeout')) return undefined;
-  const edit = appendItem(file, list, config ? interval : `config: [${interval}]`);
-  return edit && { title, edits: [edit] };
-}
-
-function replacedInfinity(file: FileFacts, { config }: TopologyExpr): TextEdit | undefined {
-  const timeout = config && keywordValue(definitionOf(file, config.value), 'timeout');
-  return timeout && replace(timeout.range, tabStop('30_000'));
 }

@@ -16,8 +16,8 @@ import {
   startsDiscovery,
   supervisorCallsIn,
 } from '../../project/usage/discovery-order';
-import { nodeListFunctions, nodeListReadFor } from './analysis/node-list-reads';
-import { configuredPeersSuggestions, lazyOptionOf, nodesFromVariableSuggestions, readAtStartSuggestions } from './edits/node-list';
+import { lazyOptionOf, nodeListFunctions, nodeListReadFor } from './analysis/node-list-reads';
+import { configuredPeersSuggestions, nodesFromVariableSuggestions, readAtStartSuggestions } from './edits/node-list';
 
 export default {
   id: 'node-list-before-discovery',

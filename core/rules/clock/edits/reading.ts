@@ -1,6 +1,7 @@
 /** Suggestions that change the unit or the clock of a reading, together with the readings that it is compared with. */
 
-import { ingredientsOf } from '../../../analysis/values/data-flow';
+import { isOnlyUse } from '../../../analysis/values/bindings';
+import { definitionOf, ingredientsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
@@ -10,6 +11,7 @@ import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 import { connectedTo, operationsIn, readingsOf } from '../analysis/time-checks';
 import { isDuration, traceOf, wallReadingIn } from '../analysis/time-flow';
+import { parenthesised } from './monotonic-fix';
 
 export const toSystemTime = (file: FileFacts, { callee }: Call): TextEdit =>
   replace(callee, textOf(file, callee).replace('monotonic_time', 'system_time'));
@@ -62,4 +64,19 @@ export function systemTimeSuggestions(file: FileFacts, value: Expr): readonly Su
   const readings = group.readings.filter((reading) => clockOf(reading) === 'monotonic');
   const title = 'Use system time (all readers must also use it, and allow for clock skew)';
   return [{ title, edits: readings.map((reading) => toSystemTime(file, reading)) }];
+}
+
+/** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
+export function dateSuggestion(file: FileFacts, e: Expr, reading: Call): Suggestion {
+  if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
+    return { title: 'Use the system time', edits: [toSystemTime(file, reading)] };
+  }
+  const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
+  const unit = conversion?.kind === 'call' ? conversion.args[2] : reading.args[0];
+  const sum = `${textOf(file, e.range)} + System.time_offset(${unit ? textOf(file, unit.range) : ''})`;
+  const isPiped = e.kind === 'call' && e.piped;
+  const code = isPiped
+    ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
+    : parenthesised(file, e, sum);
+  return { title: 'Convert it to system time with `System.time_offset`', edits: [replace(e.range, code)] };
 }

@@ -1,6 +1,6 @@
 /** The suggestion that runs a Quantum scheduler on one node. */
 
-import { descendants, type Expr, keywordValue } from '../../../elixir/ir';
+import { descendants, keywordValue } from '../../../elixir/ir';
 import { randomStrategy } from '../../../libraries/quantum';
 import { addDependency, addSettingAfter, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import { insertAt, replace } from '../../../lint/fix';
@@ -9,14 +9,9 @@ import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import { isOnOneNode } from '../../../project/single';
 import type { Place } from '../../../text/positions';
+import { strategyOf } from '../analysis/quantum';
 
 const local = 'Quantum.RunStrategy.Local';
-
-/** `Module` or `{Module, options}`. */
-export function strategyOf(e: Expr | undefined): string | undefined {
-  const module = e?.kind === 'tuple' ? e.items[0] : e;
-  return module?.kind === 'alias' ? module.name : undefined;
-}
 
 /** `ignored` is a `global: true`, which goes in the same edit. */
 export function onOneNode(project: ProjectFacts, scheduler: string, ownPath: string, ignored?: Place): readonly Suggestion[] {

@@ -1,17 +1,19 @@
-/** Suggestions that complete or correct the options of a libcluster topology. */
+/** Suggestions that complete or correct a libcluster topology, and the supervisor that starts it. */
 
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import type { Entry } from '../../../analysis/values/evaluation/value';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordPair, type List, type Pair, pairsOf } from '../../../elixir/ir';
 import { baseNames, strategies } from '../../../libraries/libcluster';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addItemAfter, addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import { replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import type { TopologyExpr } from '../../../project/topologies';
-import type { TextEdit } from '../../../text/positions';
+import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
+import type { Range, TextEdit } from '../../../text/positions';
+import { addChildren, appAt } from './child';
 
 function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
   const list = config && evaluate(file, config.value).expr;
@@ -65,6 +67,13 @@ export function withoutKey(file: FileFacts, entry: Expr, name: string): readonly
   return suggestionOf(`Remove \`${name}\``, parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range)] : []);
 }
 
+export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: string, isKnown: boolean): Fix | undefined {
+  const written = textOf(file, key.expr.range);
+  if (expr.kind !== 'pair' || !/^:?\w+:?$/.test(written)) return undefined;
+  const fix = { title: `Rename it to \`${meant}\``, edits: [replace(key.expr.range, written.replace(name, meant))] };
+  return isKnown ? fix : { ...fix, safety: 'unsafe' };
+}
+
 /** Moves a key that stands beside `config:` into it, under the name that the strategy reads. */
 export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: Pair, name: string): readonly Suggestion[] {
   if (keywordPair(configOf(file, topology), name)) return withoutKey(file, pair, name);
@@ -109,4 +118,31 @@ export function withStrategy(
     const title = `Use \`${name}\`${missing.length > 0 ? ` (fill in ${listed(missing)})` : ''}`;
     return suggestionOf(title, [replace(given.range, name), ...renamed.values(), ...added]);
   });
+}
+
+/** After its strategy, where that tells the two apart. */
+export function withOwnName(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
+  const kind = strategyName
+    .replace(/^.*\./, '')
+    .replace(/(?<=[a-z])(?=[A-Z])/g, '_')
+    .toLowerCase();
+  const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
+  const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
+  return suggestionOf(`Rename it to \`${fresh}\``, [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);
+}
+
+export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
+  const id = tabStop(`:cluster_supervisor_${number}`);
+  const edit = given
+    ? replace(given.range, id)
+    : replaceCode(file, child.range, `Supervisor.child_spec(${codeOf(file, child.range)}, id: ${id})`);
+  return suggestionOf('Give this child its own id', [edit]);
+}
+
+/** In the application that depends on libcluster. */
+export function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
+  const app = appAt(project, project.dependencies.get('libcluster')?.place?.path ?? '');
+  const topologies = 'Application.get_env(:libcluster, :topologies, [])';
+  const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
+  return suggestionOf('Start `Cluster.Supervisor` with the application', [child]);
 }

@@ -4,11 +4,11 @@ import { callingClausesOf, callSitesOf, everyCallSeen, reachedFrom } from '../..
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
 import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, hasPart } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, hasPart, isAtom, isVariable } from '../../../elixir/ir';
 import { placedIn } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { insertAt, replace } from '../../../lint/fix';
-import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
@@ -172,4 +172,28 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
 function nameFor({ module = '', name }: Call): string {
   if (name === 'self' || name === 'node') return name === 'self' ? 'pid' : 'origin';
   return /uuid|make_ref|unique|generate/i.test(module + name) ? 'id' : /rand/.test(module + name) ? 'random' : 'input';
+}
+
+/** For all readings of the clock at once. */
+export function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
+  const fixes = calls.flatMap((call) => useMetaAt(file, machine, call) ?? []);
+  const [first] = fixes;
+  // Calls in one clause share the edit of its head.
+  const edits = new Map(fixes.flatMap((fix) => fix.edits).map((edit) => [edit.range.start, edit]));
+  return first && fixes.length === calls.length ? { ...first, edits: [...edits.values()] } : undefined;
+}
+
+/** `System.system_time(:millisecond)` in a clause of `apply/3` itself becomes `meta.system_time`. */
+function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
+  const clause = functionClauseOf(file, call);
+  const [unit] = call.args;
+  const millis = isAtom(unit, 'millisecond') && /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(`${call.module}.${call.name}`);
+  if (!millis || call.piped || clause?.def.module !== machine || clause.def.name !== 'apply') return undefined;
+  const [meta] = clause.clause.patterns;
+  if (meta?.kind !== 'variable') return undefined;
+  const name = meta.name.replace(/^_+/, '') || 'meta';
+  const isTaken = [...descendants(clause.clause)].some((e) => e !== meta && isVariable(e, name));
+  if (name !== meta.name && isTaken) return undefined;
+  const edits = [replace(call.range, `${name}.system_time`), ...(name === meta.name ? [] : [replace(meta.range, name)])];
+  return { title: `Use \`${name}.system_time\``, edits };
 }

@@ -1,14 +1,15 @@
-/** Sets all neighbours of a delta CRDT in one call. */
+/** Sets all neighbours of a delta CRDT in one call, and those of both of two replicas. */
 
 import { bindingOf, bindingsUsedIn, usesOf } from '../../../analysis/values/bindings';
 import { statementOf } from '../../../analysis/values/result-branches';
-import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
 import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { insertAt, replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
-import { contains, type TextEdit } from '../../../text/positions';
+import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/fix';
+import type { Fix, Suggestion } from '../../../lint/rule';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
+import { localReplica, type Neighbours } from '../analysis/neighbours';
 
 /** `only` is the one element of the list that `call` is given. */
 export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr): readonly Suggestion[] {
@@ -47,4 +48,60 @@ function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[
   const isUnused = usesOf(file, node).every(({ range }) => contains(only.range, range));
   const list = `for ${node.name} <- Node.list(), do: ${codeOf(file, only.range)}`;
   return [...(isUnused ? [insertAt(node.at.range.start, '_')] : []), setAll(file, call, call, list)];
+}
+
+export function addMirrors(
+  file: FileFacts,
+  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
+  set: Neighbours,
+  missing: readonly Expr[],
+): Fix | undefined {
+  const { call, crdt } = set;
+  const self = textOf(file, crdt.range);
+  const edits: TextEdit[] = [];
+  const lines: string[] = [];
+  for (const other of missing) {
+    const theirs = byReplica.get(localReplica(file, other))?.[0];
+    const last = theirs?.neighbours?.items.at(-1);
+    if (theirs && functionClauseOf(file, theirs.call) !== functionClauseOf(file, call)) return undefined;
+    if (last) edits.push(insertAt(last.range.end, `, ${self}`));
+    else if (theirs) return undefined;
+    else lines.push(`${textOf(file, call.callee)}(${textOf(file, other.range)}, [${self}])`);
+  }
+  if (lines.length > 0) {
+    if (!standsAlone(file, set)) return undefined;
+    edits.push(insertLinesAfter(file, call.range.end, lines, indentationAt(file.text, call.range.start)));
+  }
+  return { title: 'Set the neighbours of both', edits };
+}
+
+/** Where the fix does not reach: an empty list, a list in another function, and a call that is not alone on its lines. */
+export function mirrorSuggestions(
+  file: FileFacts,
+  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
+  { call, crdt }: Neighbours,
+  missing: readonly Expr[],
+): readonly Suggestion[] {
+  const self = codeOf(file, crdt.range);
+  const edits: TextEdit[] = [];
+  const lines: string[] = [];
+  for (const other of missing) {
+    const theirs = byReplica.get(localReplica(file, other))?.[0];
+    const isInScope = crdt.kind !== 'variable' || !theirs || functionClauseOf(file, theirs.call) === functionClauseOf(file, call);
+    if (!isInScope) return [];
+    if (theirs?.neighbours) edits.push(appendItem(file, theirs.neighbours, self) ?? replace(theirs.neighbours.range, `[${self}]`));
+    else lines.push(`${textOf(file, call.callee)}(${codeOf(file, other.range)}, [${self}])`);
+  }
+  const { range } = statementOf(file, call);
+  if (lines.length > 0) edits.push(replaceCode(file, range, [...lines, codeOf(file, range)].join('\n')));
+  return [{ title: 'Set the neighbours of both', edits }];
+}
+
+/** Alone on its lines. */
+function standsAlone(file: FileFacts, { call }: Neighbours): boolean {
+  if (parentOf(file, call)?.kind !== 'block' || call.piped) return false;
+  const { start, end } = call.range;
+  const before = file.text.slice(file.text.lastIndexOf('\n', start - 1) + 1, start);
+  const next = file.text.indexOf('\n', end);
+  return before.trim() === '' && file.text.slice(end, next < 0 ? undefined : next).trim() === '';
 }

@@ -1,14 +1,14 @@
 /** The calls of `delta_crdt` that do what an invented type, function or operation was meant to do. */
 
-import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
-import { argumentCodeOf, codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
+import { argumentCodeOf, codeOf, prefixOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { insertAt, replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { Range, TextEdit } from '../../../text/positions';
 
@@ -112,4 +112,11 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
   else if (holder?.kind === 'clause' && branch?.kind === 'case' && branch.subject === call && statementOf(file, branch) === branch)
     edit = replaceCode(file, branch.range, `${code}\n${codeOf(file, holder.body.range).trim()}`);
   return suggest('Remove the match on `:ok` (the call exits on failure)', edit);
+}
+
+/** `put` and `delete` answer the CRDT where `mutate` answers `:ok`: only where nobody looks at it. */
+export function modernCallFix(file: FileFacts, call: Call, name: string, args: readonly Expr[]): Fix | undefined {
+  if (call.piped || call.applied || !call.parens || isResultUsed(file, call)) return undefined;
+  const edits = [replace(call.range, `${prefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
+  return { title: `Call \`DeltaCrdt.${name}\``, edits };
 }

@@ -2,12 +2,12 @@
 
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { libraries } from '../../../libraries/index';
-import { codeOf, replaceCode, spliceArguments } from '../../../lint/edits/code';
+import { codeOf, renameCall, replaceCode, spliceArguments } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { meantFunction, type UnknownFunction } from '../analysis/exports';
+import { instead, meantFunction, type UnknownFunction } from '../analysis/exports';
 
 const replacements = libraries.flatMap((library) => library.replacements ?? []);
 
@@ -30,4 +30,12 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
   const edit =
     isTimeout && exports.get(name)?.includes(arity - 1) && !leavesUnusedVariable(file, last) && spliceArguments(file, at, arity - 1, 1, []);
   return edit ? [{ title: `Remove the last argument, which \`${name}\` does not accept`, edits: [edit] }] : [];
+}
+
+/** The nearest name, where it takes as many arguments. */
+export function renameFix(file: FileFacts, unknown: UnknownFunction): Fix | undefined {
+  const { at, name, arity, exports } = unknown;
+  const meant = exports.has(name) || instead[`${unknown.module}.${name}`] ? undefined : meantFunction(unknown);
+  if (meant === undefined || at.kind !== 'call' || at.applied || !exports.get(meant)?.includes(arity)) return undefined;
+  return textOf(file, at.callee).endsWith(name) ? { title: `Call \`${meant}\``, edits: [renameCall(at, meant)] } : undefined;
 }

@@ -1,12 +1,15 @@
-/** Clauses of `handle_info/2` that take node events and do nothing with them. */
+/** Makes the clauses of a process fit the node events that it subscribes to. */
 
-import type { FileFacts, FunctionClause } from '../../../elixir/facts';
-import { insertAt } from '../../../lint/fix';
+import { type FileFacts, type FunctionClause, type ModuleDef, textOf } from '../../../elixir/facts';
+import { children, isUnderscored } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { indentationAt, lineEnding, type TextEdit } from '../../../text/positions';
-import type { NodeEvent, Subscription } from '../analysis/node-events';
+import type { UnhandledEvents } from '../analysis/event-clauses';
+import { type EventPattern, eventPatternsOf, type NodeEvent, type Subscription } from '../analysis/node-events';
 
 /** Adds a clause for each of the events behind another one of the same function, with a blank line between where that one has several lines. */
-export function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events: readonly NodeEvent[], { size }: Subscription): TextEdit {
+function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events: readonly NodeEvent[], { size }: Subscription): TextEdit {
   const { start, end } = clause.range;
   const newline = lineEnding(file.text);
   const info = size === 3 ? ', _info' : '';
@@ -14,4 +17,52 @@ export function ignoreEvents(file: FileFacts, { clause }: FunctionClause, events
   const clauses = events.map((event) => `${indentation}def handle_info({:${event}, _node${info}}, state), do: {:noreply, state}`);
   const gap = file.text.slice(start, end).includes('\n') ? newline + newline : newline;
   return insertAt(end, gap + clauses.join(newline));
+}
+
+/** Clauses after the last one of `handle_info/2`. */
+export function ignoreEventsFix(
+  file: FileFacts,
+  module: ModuleDef,
+  { subscription, handler, events, ofOneNode }: UnhandledEvents,
+): Fix | undefined {
+  const last = handler.clauses.at(-1);
+  if (!last || !module.behaviours.includes('GenServer')) return undefined;
+  if (events.includes('nodedown') && !eventPatternsOf(file, module).some(({ event }) => event === 'nodedown')) return undefined;
+  const names = events.map((event) => `\`:${event}\``).join(' and ');
+  return {
+    title: `Ignore ${names}${ofOneNode.length > 0 ? ' of other nodes' : ''}`,
+    edits: [ignoreEvents(file, last, events, subscription)],
+  };
+}
+
+export function resizeFix(tuple: EventPattern['tuple'], size: 2 | 3): Fix | undefined {
+  const [, node, info] = tuple.items;
+  if (!node) return undefined;
+  if (size === 3) return { title: 'Match the third element', edits: [insertAt(node.range.end, ', _info')] };
+  // What the body uses of the third element cannot be had from the pair.
+  if (info?.kind !== 'variable' || !info.name.startsWith('_')) return undefined;
+  return { title: 'Match the 2-tuple', edits: [replace({ start: node.range.end, end: info.range.end }, '')] };
+}
+
+/** Subscribes to the 3-tuples that the clauses match, if they agree. */
+export function subscribeAsMatched(
+  file: FileFacts,
+  { call, info }: Subscription,
+  patterns: readonly EventPattern[],
+): readonly Suggestion[] {
+  const [on, options] = call.args;
+  const thirds = patterns.map(({ tuple }) => tuple.items[2]);
+  const kinds = new Set(thirds.flatMap((e) => (isUnderscored(e) ? [] : (e?.kind ?? 'none'))));
+  const wanted = kinds.has('map') ? 'map' : 'list';
+  // A variable is used as what the subscription sends today.
+  if (!on || kinds.has('none') || wanted === info || (kinds.size > 1 && (info !== undefined || wanted === 'map'))) return [];
+  const written = options && info ? children(options).map((option) => textOf(file, option.range)) : [':nodedown_reason'];
+  const entries = written.map((option) =>
+    option.replace(/^:nodedown_reason$/, 'nodedown_reason: true').replace(/^\{:(\w+), (.*)\}$/, '$1: $2'),
+  );
+  const isReason = (entry: string): boolean => entry === 'nodedown_reason: true';
+  const list = [...entries.filter(isReason).map(() => ':nodedown_reason'), ...entries.filter((entry) => !isReason(entry))];
+  const code = wanted === 'map' ? `%{${entries.join(', ')}}` : `[${list.join(', ')}]`;
+  const edit = options ? replace(options.range, code) : insertAt(on.range.end, `, ${code}`);
+  return [{ title: `Subscribe with a ${wanted} of options${wanted === 'map' ? ' (needs OTP 25.1)' : ''}`, edits: [edit] }];
 }

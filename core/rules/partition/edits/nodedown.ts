@@ -1,9 +1,19 @@
-/** A clause for `:nodedown` that undoes what the one for `:nodeup` does. */
+/** Completes what a process does on `:nodeup`: undoes it on `:nodedown`, and does it at the start for the connected nodes. */
 
 import { bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
-import { resultsOf } from '../../../analysis/values/data-flow';
+import { precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { descendants, type Expr, isVariable, statementsOf, tagOf, type Variable } from '../../../elixir/ir';
+import {
+  type Call,
+  descendants,
+  type Expr,
+  isAtom,
+  isVariable,
+  keywordValue,
+  statementsOf,
+  tagOf,
+  type Variable,
+} from '../../../elixir/ir';
 import { clauseOf, codeOf, elixir, insertAfter, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
 import { insertAt, replace } from '../../../lint/fix';
@@ -115,4 +125,18 @@ function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefi
     ${signature} do
       ${body}
     end`;
+}
+
+/** `at` adds a node on `:nodeup`, and `start` is the empty collection of `init/1`. */
+export function startWithNodes(file: FileFacts, subscription: Call, at: Expr, start: Expr): readonly Suggestion[] {
+  const clause = functionClauseOf(file, at)?.clause;
+  const [, node] = clause?.patterns[0]?.kind === 'tuple' ? clause.patterns[0].items : [];
+  if (!clause || node?.kind !== 'variable' || clause.guard || resultsOf(clause.body).length > 1 || !precedes(file, subscription, start))
+    return [];
+  if (![...descendants(at)].some((e) => removalOf(file, e, node.name) !== undefined)) return [];
+  const type = keywordValue(subscription.args[1], 'node_type');
+  const nodes = `Node.list(${isAtom(type, 'all') ? ':connected' : isAtom(type, 'hidden') ? ':hidden' : ''})`;
+  const doesMore = clause.body.kind === 'block' && clause.body.body.some((e) => e.kind === 'call' && e.module !== 'Logger');
+  const title = `Start with the connected nodes${doesMore ? ' (also run the `:nodeup` logic for them)' : ''}`;
+  return suggest(title, replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
 }

@@ -1,13 +1,14 @@
-/** Replaces the number of visible nodes in a quorum with the configured size of the cluster. */
+/** Replaces the visible nodes in a quorum, or their number, with those of the configuration. */
 
-import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { shrinkingSourceOf, visibleListBehind } from '../../../analysis/nodes/visible-nodes';
 import { isOnlyUse, parameterBehind } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { operationOf } from '../../../analysis/values/evaluation/functions';
-import { type FileFacts, isInGuard, parentOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
-import { replaceCode, suggest } from '../../../lint/edits/code';
+import { type FileFacts, isInGuard, moduleOf, parentOf } from '../../../elixir/facts';
+import { type Expr, keywordValue } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
+import { configuredNodes } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { Range } from '../../../text/positions';
@@ -51,4 +52,19 @@ function withThisNode(file: FileFacts, e: Expr): Expr {
   const parent = parentOf(file, e);
   const sum = parent && operationOf(parent);
   return parent && sum?.name === '+' && sum.operands.some((operand) => operand.kind === 'integer' && operand.value === 1) ? parent : e;
+}
+
+export function configuredMembers(file: FileFacts, members: Expr, name: string | undefined, project: ProjectFacts | undefined) {
+  const title = 'Take the members from the configuration (list the nodes there)';
+  const nodes = configuredNodes(file, project, 'cluster_nodes');
+  const visible = visibleListBehind(file, members);
+  if (visible && members.kind !== 'variable') return suggest(title, replaceCode(file, visible.range, nodes));
+  if (name === undefined) return [];
+  return suggest(title, replaceCode(file, members.range, `Enum.map(${nodes}, &{${name}, &1})`), ...withoutLeftovers(file, [members]));
+}
+
+/** The name of the supervisor whose option this is. */
+export function nameBeside(file: FileFacts, option: Expr, callback: string | undefined): string | undefined {
+  const name = keywordValue(parentOf(file, option), 'name');
+  return name ? codeOf(file, name.range) : callback !== undefined && callback === moduleOf(file, option)?.name ? '__MODULE__' : undefined;
 }

@@ -1,13 +1,23 @@
 /** Turns the number that is half of a total into its majority. */
 
-import { halfBased, namedValuesIn, needsOnly, quorumComparisonsIn } from '../../../analysis/nodes/quorum';
+import {
+  boundIsUsedOnce,
+  halfBased,
+  isMajorityAfter,
+  isOperand,
+  isWhole,
+  namedValuesIn,
+  needsOnly,
+  oppositeAtEquality,
+  quorumComparisonsIn,
+} from '../../../analysis/nodes/quorum';
 import type { HalfBased, QuorumComparison } from '../../../analysis/nodes/quorum-comparison';
 import { countsNodesWithoutSelf } from '../../../analysis/nodes/visible-nodes';
 import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { children, type Expr } from '../../../elixir/ir';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
-import { replace } from '../../../lint/fix';
+import { insertAt, replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 
@@ -34,8 +44,23 @@ export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumCom
 /** The count has to exceed the number, rather than reach it. */
 const mustExceed = ({ operator, refuses }: QuorumComparison): boolean => /^[<>]$/.test(operator) !== refuses;
 
+/** An edit after which exactly a majority is enough: of the quorum's definition where it has a name, else the smallest one. */
+export function majorityFix(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
+  const { operatorRange, bound } = comparison;
+  if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
+    return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
+  }
+  const definition = definitionFix(file, comparison);
+  if (definition) return definition;
+  const operator = oppositeAtEquality(comparison);
+  if (operator !== undefined && isMajorityAfter(file, comparison, { operator })) {
+    return { title: 'Require more than half', edits: [replace(operatorRange, operator)] };
+  }
+  return undefined;
+}
+
 /** Corrects a named quorum where it is defined, so that every reader gets a majority. Undefined if one of them relies on it being half. */
-export function definitionFix(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
+function definitionFix(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
   const { bound, through } = comparison;
   const named = [bound, ...ancestorsOf(file, bound)].map((e) => namedByValue(file).get(e)).find(Boolean);
   const uses = named?.uses() ?? [];
@@ -50,8 +75,6 @@ export function definitionFix(file: FileFacts, comparison: QuorumComparison): Fi
   const [suggestion] = majoritySuggestions(file, comparison);
   return suggestion && { title: 'Define the quorum as more than half', edits: suggestion.edits };
 }
-
-export const isOperand = (of: Expr | undefined): boolean => of?.kind === 'binary' || (of?.kind === 'call' && /^\W/.test(of.name));
 
 /** A value that is called half has to stay half. */
 const namedByValue = onceFor(

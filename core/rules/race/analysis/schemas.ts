@@ -1,9 +1,8 @@
 /** Ecto schemas: which one a row is of, its table and its primary key. */
 
 import { perModule } from '../../../analysis/summaries/descriptions';
-import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import type { FileFacts, ModuleDef } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
 
 /** The schema that a queryable or a changeset is of: the struct or source at its beginning, else the module that makes it. */
@@ -42,14 +41,4 @@ function primaryKeyOf(module: ModuleDef): PrimaryKey | undefined {
   const isNumber = isAtom(type, 'id');
   const autogenerate = keywordValue(options, 'autogenerate');
   return { name: name.value, generated: !isNumber && autogenerate !== undefined && !isAtom(autogenerate, 'false') };
-}
-
-/** Code for the schema of a row: as its pattern or its query names it, or else asked of the struct. */
-export function schemaOfRow(file: FileFacts, row: Expr): string {
-  const binding = bindingOf(file, row);
-  const head = binding && parentOf(file, binding.at);
-  const struct = head?.kind === 'match' ? [head.pattern, head.value].find((e) => e.kind === 'map')?.struct : undefined;
-  const read = binding?.source.from === 'value' ? binding.source.expr : undefined;
-  const named = struct ?? (read?.kind === 'call' && /^get(?:_by)?!?$/.test(read.name) ? read.args[0] : undefined);
-  return named?.kind === 'alias' ? textOf(file, named.range) : `${textOf(file, row.range)}.__struct__`;
 }

@@ -11,8 +11,8 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo } from '../analysis/commits';
 import type { FieldUpdate } from '../analysis/row-updates';
-import { schemaOf, schemaOfRow, schemasDefinedIn } from '../analysis/schemas';
-import { queryMacro } from './ecto-query';
+import { schemaOf, schemasDefinedIn } from '../analysis/schemas';
+import { queryMacro, schemaOfRow } from './ecto-query';
 
 const fieldsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
   groupBy(exprsIn(file, clause), (e) => (e.kind === 'field' ? textOf(file, e.range) : undefined)),

@@ -11,9 +11,8 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
-import { schemaOfRow } from '../analysis/schemas';
 import { exportsOf, exprsOf, type Section, sectionOf, withResult } from './critical-section';
-import { queryMacro } from './ecto-query';
+import { queryMacro, schemaOfRow } from './ecto-query';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
 

@@ -1,15 +1,23 @@
-/** Children that another process starts again through their supervisor. */
+/** Whether a child is started again: by its supervisor, or by another process through that. */
 
 import { callersOf, type Spot, someWayTo, spotOf, stepAt } from '../../../analysis/calls/call-graph';
 import { type Makeup, makeupOf } from '../../../analysis/calls/value-composition';
-import { callsTo, collect, type FileFacts, moduleOf } from '../../../elixir/facts';
+import { resultsOfFunction } from '../../../analysis/values/data-flow';
+import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
 import { makeupInProject } from '../../../project/child-arguments';
+import { restartIn } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
 
 const restarting = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
 const starting = ['Supervisor.start_child/2', 'DynamicSupervisor.start_child/2', ':supervisor.start_child/2'];
 const watching = /^(?::net_kernel\.monitor_nodes|Node\.monitor|Process\.monitor|:erlang\.monitor(?:_node)?)$/;
+
+export function restartOf(module: ModuleDef): string | undefined {
+  const spec = findFunction(module, 'child_spec', 1);
+  const written = spec ? resultsOfFunction(spec) : module.uses.flatMap(({ options }) => options ?? []);
+  return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
+}
 
 interface Restart {
   readonly module: string;

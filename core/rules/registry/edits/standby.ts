@@ -1,7 +1,8 @@
 /** What `start_link` of a cluster-wide singleton returns when another node has the name. */
 
+import { perModule } from '../../../analysis/summaries/descriptions';
+import { codeAround } from '../../../analysis/summaries/project-code';
 import { usesOfPattern } from '../../../analysis/values/bindings';
-import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
@@ -12,16 +13,15 @@ import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import { appendItem, insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
-import { restartIn } from '../../../project/on-demand';
-import type { Place, TextEdit } from '../../../text/positions';
+import type { StartedChild } from '../../../project/on-demand';
+import type { ProjectFacts } from '../../../project/project';
+import type { TakenAnswer } from '../../../project/usage/already-started';
+import type { NamedStart } from '../../../project/usage/cluster-names';
+import { contains, type Place, type TextEdit } from '../../../text/positions';
+import { restartOf } from '../analysis/restarted-children';
+import { expectingIn, startsWithGivenName } from '../analysis/supervised-starts';
 
 type Edits = readonly (TextEdit | undefined)[];
-
-export function restartOf(module: ModuleDef): string | undefined {
-  const spec = findFunction(module, 'child_spec', 1);
-  const written = spec ? resultsOfFunction(spec) : module.uses.flatMap(({ options }) => options ?? []);
-  return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
-}
 
 /**
  * Gives the supervisor a task that exits after the other process, so that it calls `start_link` again. Only a permanent child is restarted.
@@ -53,12 +53,12 @@ export function wrapSuggestions(file: FileFacts, { path, range }: Place): readon
 }
 
 /** For a supervisor that moves the child to another node by itself. */
-export function ignoreSuggestions(file: FileFacts, start: Call, result: Expr): readonly Suggestion[] {
+function ignoreSuggestions(file: FileFacts, start: Call, result: Expr): readonly Suggestion[] {
   const title = 'Return `:ignore` if the name is taken (callers of `start_child` must accept it)';
   return suggest(title, ...whenTaken(file, start, result, () => ':ignore', false));
 }
 
-export function temporarySuggestions(file: FileFacts, module: ModuleDef): readonly Suggestion[] {
+function temporarySuggestions(file: FileFacts, module: ModuleDef): readonly Suggestion[] {
   const use = module.uses.find((each) => /^(?:GenServer|Agent)$/.test(each.module));
   if (!use || findFunction(module, 'child_spec', 1)) return [];
   const title = 'Use `restart: :temporary` (callers must start it again on demand)';
@@ -106,3 +106,26 @@ function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | u
   const success = clauseOf(codeOf(file, parent.pattern.range), rest.code);
   return replaceCode(file, rest.range, caseOn(file, start, [success, clause, 'other -> other']));
 }
+
+export function onDemandSuggestions(
+  file: FileFacts,
+  start: NamedStart,
+  taken: TakenAnswer,
+  started: StartedChild,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  if (!started.isTakenOver) return taken.kind === 'error' && !started.restart ? temporarySuggestions(file, start.clause.def.module) : [];
+  // A caller that expects the pid of the running process would get `:ignore` instead.
+  const isExpected = codeAround(file, project)
+    .gatherIn(started.path, expectingIn)
+    .some((range) => contains(range, started.range));
+  return isExpected ? [] : ignoreSuggestions(file, start.call, taken.at);
+}
+
+/** The suggestion for a `start_link` that passes on the name that it is given. */
+export const standbyIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    const [start, other] = startsWithGivenName(file, module);
+    const [found] = start && !other ? standbySuggestions(file, module, start, start) : [];
+    return found && { path: file.path, ...found };
+  });

@@ -1,14 +1,13 @@
 /** Lets the caller that loses the race to start a named process use the winner's process. */
 
-import { callBehind } from '../../../analysis/values/bindings';
 import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
-import { argumentOf } from '../../../libraries/functions';
 import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
+import { starterOf } from '../../../project/usage/cluster-names';
 import { contains } from '../../../text/positions';
 
 export interface Race {
@@ -16,12 +15,6 @@ export interface Race {
   readonly start: Call;
   /** Where the process gets its name, if not when it starts. */
   readonly registration: Call | undefined;
-}
-
-/** The call that starts the process which a registration names. */
-export function starterOf(file: FileFacts, registration: Call): Call | undefined {
-  const call = callBehind(file, argumentOf(registration, 'process'));
-  return call && /^(?:start|spawn)/.test(call.name) ? call : undefined;
 }
 
 export function startRaceSuggestions(file: FileFacts, race: Race): readonly Suggestion[] {

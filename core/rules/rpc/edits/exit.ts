@@ -11,7 +11,7 @@ import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { restOfBlock } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, indentationAt } from '../../../text/positions';
 import { continuesAfter, fallbackFor } from './failure-flow';
@@ -114,6 +114,21 @@ export function missingExitSuggestions(
     return suggest('Handle a missing process in the same way', insertAfter(file, clause.range, copy));
   }
   return suggest('Handle a missing process too (choose the result)', insertAfter(file, last.range, `:exit, {:noproc, _call} -> ${result}`));
+}
+
+export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | undefined {
+  const [clause, ...others] = rescue;
+  const pattern = clause?.patterns[0];
+  if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
+  // The reason of an exit is no exception: only what hands it on can do with it.
+  if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
+  const between = { start: body.range.end, end: pattern.range.start };
+  const at = between.start + textOf(file, between).lastIndexOf('rescue');
+  if (at < between.start) return undefined;
+  return {
+    title: 'Replace `rescue` with `catch :exit`',
+    edits: [replace({ start: at, end: at + 'rescue'.length }, 'catch'), replace(pattern.range, `:exit, ${textOf(file, pattern.range)}`)],
+  };
 }
 
 /** For a `rescue` that reads its variable. An exit reason is no exception: only `inspect` and a message carry over. */

@@ -2,16 +2,16 @@
 
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { mayMatch, namesTag } from '../../../analysis/values/pattern-matching';
-import { answersOf, isStatement, isTruthTest, usesOfValue } from '../../../analysis/values/result-branches';
+import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { type Call, type Case, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { assigned, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, failureAt } from '../../../lint/edits/statements';
 import { appendArgument, replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
@@ -25,12 +25,25 @@ function remoteFunctionOf(call: Call): string {
 }
 
 /** Whether the call asks if a process is alive: then a timeout must not count as "no". */
-export const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(call));
+const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(call));
 
 /** A timeout that is longer than the one that the remote function is given. */
 export function timeoutAbove(file: FileFacts, inner: Expr): string {
   const known = numberOf(file, inner);
   return known === undefined ? `${codeOf(file, inner.range)} + 5_000` : (known + 5_000).toLocaleString('en-US').replaceAll(',', '_');
+}
+
+/** A limit for a named function, where a clause takes the failure that it brings. */
+export function timeoutFix(file: FileFacts, call: Call): Fix | undefined {
+  const [module, name] = call.args.slice(-3, -1);
+  const isNamed = name?.kind === 'atom' && (module?.kind === 'alias' || module?.kind === 'atom') && name.value !== 'apply';
+  const isTaken = patternsMatching(file, call).some(takesEveryFailure);
+  return isNamed && isTaken && !checksLiveness(call) ? appendArgument(file, call, '5_000', 'Add a 5-second timeout') : undefined;
+}
+
+/** `{:badrpc, reason}`. */
+function takesEveryFailure(pattern: Expr): boolean {
+  return tagOf(pattern) === 'badrpc' && tupleItems(pattern)[1]?.kind === 'variable';
 }
 
 export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {

@@ -1,13 +1,14 @@
-/** The suggestion for a `binary_to_term` that has no fix: `plug_crypto` is missing, or the call has options of its own. */
+/** Replaces `binary_to_term` with the decoder of `plug_crypto`. */
 
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, isAtom } from '../../../elixir/ir';
 import { decoder } from '../../../libraries/phoenix';
 import { addDependency, addItems, suggestionOf } from '../../../lint/edits/lists';
-import { appendArgument, replace } from '../../../lint/fix';
-import type { Suggestion } from '../../../lint/rule';
+import { appendArgument, insertAt, replace } from '../../../lint/fix';
+import type { Context, Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
+/** Where there is no fix: `plug_crypto` is missing, or the call has options of its own. */
 export function withSafeDecoder(file: FileFacts, project: ProjectFacts | undefined, call: Call): readonly Suggestion[] {
   const [, options] = call.args;
   if (call.applied || (options && options.kind !== 'list')) return [];
@@ -20,4 +21,15 @@ export function withSafeDecoder(file: FileFacts, project: ProjectFacts | undefin
   return dependency
     ? suggestionOf(`${title} (run \`mix deps.get\`)`, [...edits, dependency], file.path)
     : suggestionOf(`${title} (needs \`:plug_crypto\`)`, edits);
+}
+
+export function decodeSafely({ project }: Context, call: Call, isSafe: boolean): Fix | undefined {
+  if (!project?.dependencies.has('plug_crypto') || call.applied || !call.parens || (call.args.length > 1 && !isSafe)) return undefined;
+  const last = call.args.at(-1);
+  const edits = [replace(call.callee, decoder)];
+  if (call.args.length === 1) {
+    const at = call.piped ? call.parens.end : (last?.range.end ?? call.parens.end);
+    edits.push(insertAt(at, call.piped ? '[:safe]' : ', [:safe]'));
+  }
+  return { title: 'Reject new atoms and functions when decoding', edits };
 }

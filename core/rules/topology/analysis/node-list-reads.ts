@@ -7,7 +7,8 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
 import { definitionsOf, inputsOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { type FileFacts, fullNameOf, functionsIn } from '../../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
+import { type Call, calledName, type Expr, isAtom, keywordValue } from '../../../elixir/ir';
+import { mnesiaCache } from '../../../libraries/pow';
 
 export const nodeListFunctions: readonly string[] = ['Node.list', ':erlang.nodes'];
 
@@ -53,4 +54,9 @@ function returnsNodeList(code: Code, name: string, hops = depth - 1): boolean {
 export function nodeListReadFor(code: Code, file: FileFacts, value: Expr): Call | undefined {
   const calls = eagerCallsOf(file, value);
   return calls.find(isNodeList) ?? calls.find((call) => definitionsOf(file, call).length === 0 && returnsNodeList(code, calledName(call)));
+}
+
+/** The value of the option in which the child accepts a function that lists the nodes. */
+export function lazyOptionOf(child: string, spec: Expr): Expr | undefined {
+  return child === mnesiaCache.child && spec.kind === 'tuple' ? keywordValue(spec.items[1], mnesiaCache.option) : undefined;
 }

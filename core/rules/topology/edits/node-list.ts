@@ -4,7 +4,7 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
+import type { Call, Expr } from '../../../elixir/ir';
 import { mnesiaCache } from '../../../libraries/pow';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -13,11 +13,7 @@ import { configuredNodes } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
-
-/** The value of the option in which the child accepts a function that lists the nodes. */
-export function lazyOptionOf(child: string, spec: Expr): Expr | undefined {
-  return child === mnesiaCache.child && spec.kind === 'tuple' ? keywordValue(spec.items[1], mnesiaCache.option) : undefined;
-}
+import { lazyOptionOf } from '../analysis/node-list-reads';
 
 const caveat = '(discovery must connect during its own start)';
 

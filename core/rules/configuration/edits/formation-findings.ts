@@ -1,4 +1,4 @@
-/** The contradictions in how the nodes of a project meet, as findings. */
+/** The contradictions in how the nodes of a project meet, which `core/project/formation` finds, as findings with their remedies. */
 import type { FileFacts } from '../../../elixir/facts';
 import { suggestionOf } from '../../../lint/edits/lists';
 import type { ProjectFinding, Suggestion } from '../../../lint/rule';

@@ -1,0 +1,47 @@
+/** Quantum: the schedulers of a project, and the jobs that are meant for one node. */
+
+import { findInFunction, placeOf, searchFor } from '../../../analysis/calls/call-graph';
+import { hasEffect } from '../../../analysis/calls/external-effects';
+import { onceFor } from '../../../elixir/facts';
+import { descendants, type Expr, keywordValue, tupleItems } from '../../../elixir/ir';
+import type { Related } from '../../../lint/rule';
+import { isInProduction } from '../../../project/environment';
+import type { ProjectFacts } from '../../../project/project';
+
+/** `Module` or `{Module, options}`. */
+export function strategyOf(e: Expr | undefined): string | undefined {
+  const module = e?.kind === 'tuple' ? e.items[0] : e;
+  return module?.kind === 'alias' ? module.name : undefined;
+}
+
+/** Modules that `use Quantum`. */
+export const schedulersOf = onceFor((project: ProjectFacts): ReadonlySet<string> => {
+  const modules = project.dependencies.has('quantum') ? project.code.filesWith(['Quantum']).flatMap((file) => file.modules) : [];
+  return new Set(modules.filter(({ uses }) => uses.some(({ module }) => /^Quantum(?:\.Scheduler)?$/.test(module))).map(({ name }) => name));
+});
+
+/** A row more, a mail more, a request more. */
+const addingUp = searchFor(/./, (_, step) => hasEffect(step) && !/\.(?:update|delete|put|patch)/.test(step.calls));
+
+/** What shows that a job of the scheduler should run once in the cluster. */
+export function jobForOne(project: ProjectFacts, scheduler: string): Related | undefined {
+  const settings = project.config.filter((entry) => entry.keys[0] === scheduler && isInProduction(entry));
+  const byDefault = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'run_strategy')?.value;
+  for (const { keys, value, path } of settings) {
+    if (keys.length !== 2 || keys[1] !== 'jobs') continue;
+    const parts = [...descendants(value)];
+    const jobs = new Map(parts.map((job) => [keywordValue(job, 'task'), job]));
+    for (const task of parts) {
+      const [module, name, args] = tupleItems(task);
+      if (module?.kind !== 'alias' || name?.kind !== 'atom' || args?.kind !== 'list') continue;
+      const strategy = strategyOf(keywordValue(jobs.get(task), 'run_strategy') ?? byDefault);
+      if (strategy === 'Quantum.RunStrategy.Local') continue;
+      if (strategy === 'Quantum.RunStrategy.Random') return { message: 'This job is meant for one node.', path, range: task.range };
+      for (const runs of project.code.functionsNamed(`${module.name}.${name.value}`)) {
+        const does = runs.arity === args.items.length && findInFunction(addingUp, project.code, runs);
+        if (does) return { message: 'A job does this once per node.', ...placeOf(does) };
+      }
+    }
+  }
+  return undefined;
+}

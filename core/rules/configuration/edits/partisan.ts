@@ -1,0 +1,65 @@
+/** Fixes and suggestions that rename, move and remove the settings of Partisan. */
+
+import { type FileFacts, textOf } from '../../../elixir/facts';
+import { hyparviewKeys, oldHyparviewKeys, partisanManagerFor, partisanManagers } from '../../../libraries/partisan';
+import { addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
+import { replace } from '../../../lint/fix';
+import type { Fix, Suggestion } from '../../../lint/rule';
+import type { ConfigEntry } from '../../../project/project';
+import { contains, type TextEdit } from '../../../text/positions';
+import { valueName } from '../analysis/partisan';
+
+/** The key's new name, and with it the manager that the value stands for. */
+export function renameSetting(file: FileFacts, entry: ConfigEntry, name: string, meant: string): Fix | undefined {
+  const written = textOf(file, entry.keyRange);
+  if (!/^:?\w+:?$/.test(written)) return undefined;
+  const edits: TextEdit[] = [replace(entry.keyRange, written.replace(name, meant))];
+  const value = valueName(entry);
+  if (meant === 'peer_service_manager' && !partisanManagers.has(value ?? '')) {
+    const manager = partisanManagerFor(value ?? '');
+    if (manager === undefined || !contains(entry.range, entry.value.range)) return undefined;
+    edits.push(replace(entry.value.range, `:${manager}`));
+  }
+  return { title: `Use \`${meant}\``, edits };
+}
+
+/** All of HyParView's keys as one list under `hyparview:`, where they stand side by side. */
+export function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix | undefined {
+  const top = entries.filter((entry) => entry.keys.length === 1);
+  if (top.some(({ keys }) => keys[0] === 'hyparview')) return undefined;
+  const moved = top.filter(({ keys }) => hyparviewKeys.has(keys[0] ?? '') || (keys[0] ?? '') in oldHyparviewKeys);
+  const [first, last] = [moved[0], moved.at(-1)];
+  const gaps = moved.slice(1).map((entry, i) => textOf(file, { start: (moved[i] as ConfigEntry).range.end, end: entry.range.start }));
+  if (!first || !last || !gaps.every((gap) => /^,\s*$/.test(gap))) return undefined;
+  const texts = moved.map((entry) => {
+    const [name = ''] = entry.keys;
+    return textOf(file, entry.range).replace(name, oldHyparviewKeys[name] ?? name);
+  });
+  if (!texts.every((text) => /^\w+: /.test(text) && !text.includes('\n'))) return undefined;
+  const edits = [replace({ start: first.range.start, end: last.range.end }, `hyparview: [${texts.join(', ')}]`)];
+  return { title: 'Move it under `hyparview:`', edits };
+}
+
+export const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
+
+export const withoutSetting = (file: FileFacts, entry: ConfigEntry, name: string): readonly Suggestion[] =>
+  suggestionOf(`Remove \`${name}\``, isPair(file, entry) ? [removeItem(file.text, entry.range)] : []);
+
+/** One key, into the `hyparview:` that is there or a new one. */
+export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
+  const key = oldHyparviewKeys[name] ?? name;
+  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return withoutSetting(file, entry, name);
+  if (!isPair(file, entry)) return [];
+  const pair = textOf(file, entry.range).replace(name, key);
+  const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
+  if (list && list.kind !== 'list') return [];
+  const edits = list
+    ? [addItems(file.text, list, [pair]), removeItem(file.text, entry.range)]
+    : [replace(entry.range, `hyparview: [${pair}]`)];
+  return suggestionOf('Move it under `hyparview:`', edits);
+}
+
+export const workingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
+  [...partisanManagers.keys()]
+    .filter((manager) => !manager.includes('static'))
+    .flatMap((manager) => suggestionOf(`Use \`:${manager}\``, [replace(value.range, `:${manager}`)]));

@@ -1,0 +1,34 @@
+/** Rewrites a call of `:ra` that lacks the system. */
+
+import { visibleListBehind } from '../../../analysis/nodes/visible-nodes';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, textOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
+import type { Suggestion } from '../../../lint/rule';
+
+export function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, hasFix: boolean): Iterable<Suggestion> {
+  if (call.applied || (timed && leavesUnusedVariable(file, call.args[3] as Expr))) return;
+  const args = call.args.slice(0, timed ? 3 : undefined).map((arg) => codeOf(file, arg.range));
+  const callWith = (all: readonly string[]) => [replaceCode(file, call.range, `${textOf(file, call.callee)}(:default, ${all.join(', ')})`)];
+  const [name, , members] = call.args;
+  if (
+    call.name.endsWith('cluster') &&
+    name &&
+    members &&
+    /^(?:atom|alias|attribute|variable)$/.test(name.kind) &&
+    areNodeNames(file, members)
+  ) {
+    const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
+    yield { title: 'Pass the default system, and convert the nodes to `{name, node}` server ids', edits: callWith(ids) };
+  }
+  if (!hasFix) yield { title: `Pass the default system${timed ? ', and remove the timeout' : ''}`, edits: callWith(args) };
+}
+
+function areNodeNames(file: FileFacts, members: Expr): boolean {
+  const value = definitionOf(file, members);
+  if (visibleListBehind(file, value) === value) return true;
+  if (value.kind === 'list') return value.items.length > 0 && value.items.every((item) => item.kind === 'atom' && item.value.includes('@'));
+  return value.kind === 'variable' && value.name.endsWith('nodes');
+}

@@ -1,0 +1,94 @@
+/** Where the default cookie is set to reach a node: the connection that follows, and whether every node does the same. */
+
+import {
+  callersOf,
+  findInFunction,
+  onEveryWayTo,
+  placeOf,
+  type Spot,
+  searchFor,
+  spotsOf,
+  stepAt,
+} from '../../../analysis/calls/call-graph';
+import { acrossFiles, makeupOf } from '../../../analysis/calls/value-composition';
+import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
+import type { Step, Summary } from '../../../analysis/summaries/summary';
+import { precedes } from '../../../analysis/values/data-flow';
+import { collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, isEnumeration } from '../../../elixir/ir';
+import { argumentOf, libraryFunctionOf, splitName } from '../../../libraries/functions';
+import type { ProjectFacts } from '../../../project/project';
+import { connectFunctions, startsBeforeDiscovery } from '../../../project/usage/discovery-order';
+import { contains } from '../../../text/positions';
+
+export function isOwnCookie(code: Code, file: FileFacts, { args }: Call): boolean {
+  const { calls, texts } = acrossFiles(code, makeupOf(file, args.slice(-1)));
+  return calls.some((name) => name.endsWith('.get_cookie')) || texts.includes('RELEASE_COOKIE');
+}
+
+const startsDistribution = searchFor(/\bNode\b|net_kernel/, (_code, { calls }) => calls === 'Node.start' || calls === ':net_kernel.start');
+
+const startsNode = onceInCode<Summary, Spot | undefined>();
+
+/** Whether every node runs this before it meets its peers, so that all end up with the same cookie. */
+export function isNodeSetup(project: ProjectFacts, spot: Spot): boolean {
+  const { code } = project;
+  const isSetup = (way: Spot): boolean | undefined => {
+    const { by } = way;
+    if (startsNode(code, by, () => findInFunction(startsDistribution, code, by))) return true;
+    if (by.callback === undefined) return undefined;
+    if (code.moduleNamed(by.module)?.behaviours.includes('Application')) return precedesChildren(code, way);
+    return by.name === 'init' && startsBeforeDiscovery(project, by.module) === true;
+  };
+  return onEveryWayTo(code, spot, isSetup) !== undefined;
+}
+
+const closuresIn = (file: FileFacts) =>
+  collect(file.exprs, (e) => (parentOf(file, e)?.kind === 'tuple' && (e.kind === 'fn' || e.kind === 'capture') ? [e.range] : []));
+
+/** Whether a call in `start/2` runs before the supervision tree starts: not after it, and not in a `{Task, fun}` child. */
+function precedesChildren(code: Code, spot: Spot): boolean {
+  const { path, range } = placeOf(spot);
+  const isAfterStart = spot.by.steps.slice(0, spot.at).some(({ calls }) => calls === 'Supervisor.start_link');
+  return !isAfterStart && !code.gatherIn(path, closuresIn).some((closure) => contains(closure, range));
+}
+
+const nodeIndexOf = ({ calls, arity }: Pick<Step, 'calls' | 'arity'>): number | undefined =>
+  connectFunctions.includes(calls) ? 0 : libraryFunctionOf({ ...splitName(calls), arity })?.node;
+
+export const dials = searchFor(/connect|ping|rpc|spawn/i, (_code, step) => nodeIndexOf(step) !== undefined);
+
+/** How many expressions after the call are searched for the connection. */
+const lookAhead = 200;
+
+export function laterCalls(file: FileFacts, call: Call): readonly Call[] {
+  const clause = functionClauseOf(file, call);
+  const later = file.byId.slice(call.id + 1, Math.min(clause?.ids.end ?? 0, call.id + lookAhead));
+  return later.filter((e) => e.kind === 'call').filter((each) => precedes(file, call, each));
+}
+
+/** A connection that a caller makes afterwards, or that another function of the module makes. */
+export function dialElsewhere(code: Code, spot: Spot): Spot | undefined {
+  const after = callersOf(code, spot).flatMap(({ by, at }) => spotsOf(by).slice(at + 1));
+  const siblings = code.functionsOf(spot.by.module).flatMap((by) => (by === spot.by ? [] : spotsOf(by)));
+  return after.map((each) => dials(code, each)).find(Boolean) ?? siblings.map((each) => dials(code, each, 0)).find(Boolean);
+}
+
+const loopsIn = (file: FileFacts) => file.exprs.filter(isEnumeration).map(({ range }) => range);
+
+/** False where one cookie is set for a list of nodes: that is how a node joins its own cluster. */
+export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: Call | undefined, dial: Spot): boolean {
+  const places = [placeOf(dial), ...(direct ? [{ path: file.path, range: direct.callee }] : [])];
+  return !places.some(({ path, range }) =>
+    code.gatherIn(path, loopsIn).some((loop) => contains(loop, range) && !(path === file.path && contains(loop, set.range))),
+  );
+}
+
+/** The node, as the function that sets the cookie names it. */
+export function targetOf(direct: Call, dial: Spot): Expr | undefined {
+  if (connectFunctions.includes(`${direct.module}.${direct.name}`)) return direct.args[0];
+  const step = stepAt(dial);
+  const parameter = step.args[nodeIndexOf(step) ?? -1]?.parameter;
+  const isCalled = dial.by.module === direct.module && dial.by.name === direct.name;
+  return argumentOf(direct, 'node') ?? (isCalled && parameter !== undefined ? direct.args[parameter] : undefined);
+}

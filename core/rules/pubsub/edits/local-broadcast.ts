@@ -1,0 +1,24 @@
+/** Turns a broadcast to all nodes into one to this node. */
+
+import { callSitesOf, everyCallSeen, reachedFrom } from '../../../analysis/values/data-flow';
+import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../../elixir/facts';
+import type { Call } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
+import { renameCall } from '../../../lint/edits/code';
+import type { Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
+
+/** Also in private functions, as long as only the callback leads there. */
+export function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
+  const defsOf = (calls: readonly Call[]) => calls.flatMap((call) => functionClauseOf(file, call)?.def ?? []);
+  const callers = reachedFrom(defsOf(broadcasts), (def) => (def === callback ? [] : defsOf(callSitesOf(file, def))));
+  const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
+  const isOwn = [...callers].every((def) => def === callback || everyCallSeen(file, def));
+  return isOwn && edits.length === broadcasts.length ? [{ title: 'Broadcast to this node only', edits }] : [];
+}
+
+/** The local functions cannot fail, and have no name with `!`. */
+export function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {
+  const local = libraryFunctionOf(call)?.locally;
+  return local && textOf(file, call.callee).endsWith(call.name) ? renameCall(call, local) : undefined;
+}

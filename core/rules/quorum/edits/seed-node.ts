@@ -1,0 +1,34 @@
+/** Lets only a configured node form the cluster. */
+
+import { branchesAround } from '../../../analysis/values/data-flow';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, statementsOf } from '../../../elixir/ir';
+import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { requireLogger } from '../../../lint/edits/definitions';
+import { appAtomOf } from '../../../lint/edits/settings';
+import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
+
+/** Wraps the branch that forms the cluster, so that what follows the call there is skipped with it. */
+export function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const { branch, within } = [...branchesAround(file, forms)].find((around) => around.branch === parentOf(file, asked)) ?? {};
+  if (!branch || !within) return [];
+  const body = within.kind === 'clause' ? within.body : within;
+  const statements = statementsOf(body);
+  const range = { start: (statements[0] ?? body).range.start, end: (statements.at(-1) ?? body).range.end };
+  const isReturned = statementsAfter(file, statementOf(file, branch)).length === 0;
+  const code = elixir`
+    if node() == Application.fetch_env!(${appAtomOf(file, project)}, ${tabStop(':seed_node')}) do
+      ${codeOf(file, range)}
+    else
+      # Retry until the seed node is visible, then join it.
+      ${tabStop(isReturned ? '{:error, :seed_not_visible}' : 'Logger.warning("The seed node is not visible yet")')}
+    end`;
+  return suggest(
+    'Let only a seed node form the cluster (set :seed_node in config)',
+    replaceCode(file, range, code),
+    ...(isReturned ? [] : requireLogger(file, moduleOf(file, forms))),
+  );
+}

@@ -1,0 +1,42 @@
+/** Adds this node to a count of the other nodes. */
+
+import { visibleNodesOf } from '../../../analysis/nodes/visible-nodes';
+import { isOnlyUse } from '../../../analysis/values/bindings';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { insertAt, replace } from '../../../lint/fix';
+import type { Fix, Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
+import { pipedIncrement } from './majority';
+
+const title = 'Count this node too';
+
+/** Counts this node too, where all visible nodes are counted. */
+export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextEdit[]): Fix | undefined {
+  const [nodes] = visibleNodesOf(file, count);
+  const counted = count.kind === 'call' ? count : definitionOf(file, count, 1);
+  if (!nodes || nodes.part || nodes.at.args.length > 0 || counted.kind !== 'call') return undefined;
+  const alone = count === counted || isOnlyUse(file, count);
+  const parent = parentOf(file, counted);
+  const isFactor = parent?.kind === 'binary' && /^[*/]$/.test(parent.operator);
+  const inList = counted.piped || isFactor || !/^(?:length|count)$/.test(counted.name);
+  if (!alone || (inList && counted.args[0] !== nodes.at)) return undefined;
+  const edits = [
+    inList ? replace(nodes.at.range, `[node() | ${textOf(file, nodes.at.range)}]`) : insertAt(counted.range.end, ' + 1'),
+    ...others,
+  ];
+  return { title, edits };
+}
+
+export const thisNodeSuggestions = (file: FileFacts, count: Expr, others: readonly TextEdit[] = []): readonly Suggestion[] =>
+  suggest(title, plusOne(file, count), ...others);
+
+function plusOne(file: FileFacts, count: Expr): TextEdit {
+  const parent = parentOf(file, count);
+  const isFactor = parent?.kind === 'binary' && /^[-*/]$/.test(parent.operator);
+  const isPiped = (count.kind === 'call' && count.piped) || (parent?.kind === 'call' && parent.piped && parent.args[0] === count);
+  if (isFactor && !isPiped) return replaceCode(file, count.range, `(${codeOf(file, count.range)} + 1)`);
+  return insertAt(count.range.end, isPiped ? pipedIncrement(textOf(file, count.range)) : ' + 1');
+}

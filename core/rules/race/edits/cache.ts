@@ -1,0 +1,52 @@
+/** Suggestions for a cache: a wider key, and the same change on every node. */
+
+import { bindingOf } from '../../../analysis/values/bindings';
+import { dependenciesOf } from '../../../analysis/values/data-flow';
+import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { type FileFacts, type FunctionClause, onceFor } from '../../../elixir/facts';
+import { type Expr, hasPart } from '../../../elixir/ir';
+import { argumentCodeOf, codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
+import { insertBefore } from '../../../lint/edits/statements';
+import type { Suggestion } from '../../../lint/rule';
+import type { Range } from '../../../text/positions';
+import { argumentsBehind, askedFor } from '../analysis/cache-keys';
+import { hasTableOption, tableOf } from '../analysis/stores';
+
+/** The key with each argument that the query uses and the key lacks; of `user.id` only that field. */
+export function widerKey(
+  file: FileFacts,
+  clause: FunctionClause,
+  key: Expr,
+  known: ReadonlySet<string>,
+  code: readonly Expr[],
+): readonly Suggestion[] {
+  const [make] = code;
+  const takesKey =
+    make?.kind === 'fn' && make.clauses.some(({ patterns }) => patterns.some((e) => e.kind !== 'variable' || !e.name.startsWith('_')));
+  const inputs = code.flatMap(askedFor).flatMap((asked) => [...dependenciesOf(file, asked)]);
+  const missing = inputs.flatMap((e) => {
+    if (bindingOf(file, e)?.source.from !== 'parameter') return [];
+    const field = inputs.find((each) => each.kind === 'field' && each.subject === e);
+    return [...argumentsBehind(file, clause, e)].some((name) => !known.has(name)) ? codeOf(file, (field ?? e).range) : [];
+  });
+  const added = [...new Set(missing)];
+  const parts = (key.kind === 'tuple' ? key.items : [key]).map(({ range }) => codeOf(file, range));
+  const title = `Add \`${added.join('`, `')}\` to the key (also where the entry is evicted)`;
+  return takesKey || added.length === 0 ? [] : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
+}
+
+const callsByStart = onceFor((file: FileFacts) => new Map([...file.calls.values()].flat().map((call) => [call.callee.start, call])));
+
+export function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
+  const call = callsByStart(file).get(callee.start);
+  if (!call || call.local || call.module === 'Map') return [];
+  const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
+  if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];
+  const statement = statementOf(file, call);
+  // The arguments are evaluated twice.
+  const isRepeatable = call.args.every((arg) => !hasPart(arg, 'call', 'fn'));
+  if (!isRepeatable || /fetch|store/.test(call.name) || !isWholeOf(statement, call)) return [];
+  const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
+  const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
+  return suggest('Make the same change on the other nodes (one that is disconnected misses it)', insertBefore(file, call, remote));
+}

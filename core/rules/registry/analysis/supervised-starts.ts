@@ -1,0 +1,95 @@
+/** Who starts a process that has a cluster-wide name: every node, or a supervisor on demand. */
+
+import { roleOf } from '../../../analysis/sources/file-role';
+import { described, perModule } from '../../../analysis/summaries/descriptions';
+import { codeAround } from '../../../analysis/summaries/project-code';
+import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
+import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { type Call, isAtom } from '../../../elixir/ir';
+import { singletons } from '../../../libraries/functions';
+import { childrenIn } from '../../../project/children';
+import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
+import type { ChildPlace, ProjectFacts } from '../../../project/project';
+import { isSharedName, lookupOf, placeOfClusterName } from '../../../project/usage/cluster-names';
+import { contains, type Range } from '../../../text/positions';
+import { restartOf } from './restarted-children';
+
+/** The places at which supervisors start the module on every node. */
+export function staticChildren(project: ProjectFacts, module: string): readonly ChildPlace[] {
+  return (project.children.get(module) ?? []).filter((place) => roleOf(place.path) !== 'test' && !isWrapped(project, place));
+}
+
+/** Whether the child, or one of the supervisors above it, runs on one node of the cluster. */
+function isWrapped(project: ProjectFacts, place: ChildPlace, hops = 3): boolean {
+  const wrapped = singletons.flatMap((name) => project.children.get(name) ?? []);
+  if (wrapped.some((w) => w.path === place.path && contains(w.range, place.range))) return true;
+  const above = place.supervisor && hops > 0 ? (project.children.get(place.supervisor) ?? []) : [];
+  return above.length > 0 && above.every((each) => isWrapped(project, each, hops - 1));
+}
+
+/** Where children are listed with an argument that is the same on every node. */
+export const givenTheSameIn = (file: FileFacts) =>
+  childrenIn(file)
+    .flatMap(({ range }) => exprsAt(file, range))
+    .flatMap((e) => (e.kind === 'tuple' && e.items[1] && isSharedName(file, e.items[1]) === 'same' ? e.range.start : []));
+
+/** How many children with a cluster-wide name share a supervisor with one of these. */
+export function singletonsBeside(file: FileFacts, places: readonly ChildPlace[], project: ProjectFacts | undefined): number {
+  const isBeside = (other: ChildPlace) => places.some(({ supervisor }) => supervisor === other.supervisor);
+  return [...(project?.children ?? [])].filter(
+    ([child, at]) => project && at.some(isBeside) && placeOfClusterName(file, project.code, child),
+  ).length;
+}
+
+/** The place where a supervisor starts the process on demand, and would start it again when it is stopped for having the name of another. */
+export function onDemand(
+  file: FileFacts,
+  module: string,
+  registry: string,
+  shared: 'same' | 'given',
+  project: ProjectFacts | undefined,
+): StartedChild | undefined {
+  const code = codeAround(file, project);
+  const { restart, trapsExits, takesConflict } = described(file, code, module, serversIn) ?? {};
+  const started = startedOnDemand(code).filter((child) => child.module === module);
+  // Horde only tells a process that traps exits: it goes on, or stops for a reason after which only a permanent one is started again.
+  const isTold = registry !== ':global' && trapsExits;
+  return started.find((child) => {
+    const mode = child.restart ?? restart;
+    if (mode === 'temporary' || (isTold && (mode === 'transient' || !takesConflict))) return false;
+    // Without Horde, a name that is made for each process is started once, by the node that made it.
+    return child.isTakenOver || shared === 'same' || code.gatherIn(child.path, expectingIn).some((range) => contains(range, child.range));
+  });
+}
+
+export const serversIn = (file: FileFacts) =>
+  perModule(file, (module) => ({
+    restart: restartOf(module),
+    trapsExits: atomsIn(module, file).has('trap_exit'),
+    takesConflict: atomsIn(module, file).has('name_conflict'),
+    passesName: startsWithGivenName(file, module).length > 0,
+  }));
+
+/** The function clauses that expect that somebody else may have started a process, or whose callers do. */
+export function expectingIn(file: FileFacts): readonly Range[] {
+  const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
+  const clauses = [...new Set(signs.flatMap((e) => functionClauseOf(file, e) ?? []))];
+  const called = clauses.flatMap((clause) => callsIn(file, clause)).flatMap((call) => calledFunction(file, call)?.clauses ?? []);
+  return [...clauses, ...called].map(({ clause }) => clause.range);
+}
+
+/** The results of `start_link` that start a process with the name that it is given. */
+export const startsWithGivenName = (file: FileFacts, module: ModuleDef): readonly Call[] =>
+  resultsOfFunction(findFunction(module, 'start_link', 1)).filter((e): e is Call => e.kind === 'call' && isGivenName(file, e));
+
+function isGivenName(file: FileFacts, call: Call): boolean {
+  const last = call.name === 'start_link' ? call.args.at(-1) : undefined;
+  if (!last || last.kind === 'variable') return last !== undefined;
+  const name = optionsIn(file, last).get('name');
+  const given = name && definitionOf(file, name);
+  return isAtom(
+    given?.kind === 'access' ? given.key : given?.kind === 'call' && given.module === 'Keyword' ? given.args[1] : undefined,
+    'name',
+  );
+}

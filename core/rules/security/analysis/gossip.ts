@@ -1,0 +1,64 @@
+/** Whether a Gossip topology of production accepts any datagram. */
+
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { entriesOf, isNil, lookUp, textOf } from '../../../analysis/values/evaluation/value';
+import { type FileFacts, parentOf, stepsUpFrom } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { application, gossip, supervisor } from '../../../libraries/libcluster';
+import type { Context } from '../../../lint/rule';
+import { environmentsAt, isInProduction } from '../../../project/environment';
+import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
+
+export function isOpenGossip(file: FileFacts, context: Context, topology: TopologyExpr): boolean {
+  const { strategy, strategyName, config } = topology;
+  if (!strategy || strategyName !== gossip || !isInProduction(topology)) return false;
+  const value = config && evaluate(file, config.value);
+  if (value ? value.kind !== 'list' || value.open || !entriesOf(value) : topology.open) return false;
+  const secret = lookUp(value, 'secret');
+  const isLocal = /^127\./.test(textOf(lookUp(value, 'if_addr')) ?? '');
+  if ((secret && !isNil(secret)) || isLocal || isCompleted(context, topology.name) || isReplaced(context, file, topology.name))
+    return false;
+  if (context.project && !context.project.code.names(supervisor)) return false;
+  return !hasAlternative(file, topology);
+}
+
+/** Whether something else than Mix's environment decides if the expression is reached. */
+export function isConditional(file: FileFacts, e: Expr): boolean {
+  for (const [parent, at] of stepsUpFrom(file, e)) {
+    const isBranching = parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond';
+    if (isBranching && environmentsAt(file, at) === environmentsAt(file, parent)) return true;
+  }
+  return false;
+}
+
+/** Whether the file has another strategy to choose instead, which does not find nodes by datagrams: then this one is mostly for those who try it out. */
+function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
+  const listOf = (e: Expr): Expr | undefined => {
+    const entry = parentOf(file, e);
+    return entry && parentOf(file, entry);
+  };
+  return topologiesIn(file).some(
+    (other) =>
+      other.strategyName !== undefined &&
+      other.strategyName !== gossip &&
+      isInProduction(other) &&
+      listOf(other.options) !== listOf(options),
+  );
+}
+
+/** Whether another file of the configuration adds the secret. */
+function isCompleted({ project }: Context, name: string): boolean {
+  const path = ['topologies', name, 'config', 'secret'];
+  return (project?.config ?? []).some(
+    ({ app, keys }) => app === application && keys.length === 4 && keys.every((key, i) => key === path[i]),
+  );
+}
+
+/** Whether a file that is read later in production says anew what this topology is: then that is looked at. */
+function isReplaced({ project }: Context, file: FileFacts, name: string): boolean {
+  const isLater = (path: string): boolean => /(?:^|\/)config\/(?:runtime|releases|prod)\b/.test(path);
+  return (
+    !isLater(file.path) &&
+    (project?.topologies ?? []).some((other) => other.name === name && isLater(other.path) && other.strategy !== undefined)
+  );
+}

@@ -1,0 +1,28 @@
+/** Gives a libcluster topology the interval at which it connects again. */
+
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { entriesOf } from '../../../analysis/values/evaluation/value';
+import type { FileFacts } from '../../../elixir/facts';
+import { keywordValue } from '../../../elixir/ir';
+import { appendItem, replace } from '../../../lint/fix';
+import type { Fix } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+import type { TopologyExpr } from '../../../project/topologies';
+import type { TextEdit } from '../../../text/positions';
+
+const interval = 'timeout: 30_000';
+
+export const reconnectTitle = 'Reconnect every 30 seconds';
+
+export function addInterval(file: FileFacts, { config, options }: TopologyExpr): Fix | undefined {
+  const list = config ? config.value : options;
+  if (list.kind !== 'list' || entriesOf(evaluate(file, list))?.some(({ name }) => name === 'timeout')) return undefined;
+  const edit = appendItem(file, list, config ? interval : `config: [${interval}]`);
+  return edit && { title: reconnectTitle, edits: [edit] };
+}
+
+export function replacedInfinity(file: FileFacts, { config }: TopologyExpr): TextEdit | undefined {
+  const timeout = config && keywordValue(definitionOf(file, config.value), 'timeout');
+  return timeout && replace(timeout.range, tabStop('30_000'));
+}
