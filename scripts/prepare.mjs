@@ -7,12 +7,15 @@ import { fileURLToPath } from 'node:url';
 
 const root = realpathSync(path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..'));
 const { env } = process;
+const isGitClone = /[\\/]_cacache[\\/]tmp[\\/]git-clone[^\\/]*$/.test(root);
 
 // npm 10 runs `prepare` for `npm pack --ignore-scripts` too.
 if (env.npm_config_ignore_scripts !== 'true') {
   if (!existsSync(path.join(root, 'node_modules/esbuild'))) installDependencies();
-  execFileSync(process.execPath, ['scripts/run.mjs', 'build', '--quiet'], { cwd: root, stdio: 'inherit' });
-  if (isPackingGitClone()) unlinkFromGlobalFolder();
+  // In its clone of a git dependency npm runs `prepare` twice: in a nested `npm install`, which has this variable set, and then to pack the clone.
+  const isNested = env._PACOTE_NO_PREPARE_ !== undefined;
+  if (!(isGitClone && isNested)) execFileSync(process.execPath, ['scripts/run.mjs', 'build', '--quiet'], { cwd: root, stdio: 'inherit' });
+  if (isGitClone && !isNested) unlinkFromGlobalFolder();
 }
 
 /**
@@ -24,14 +27,6 @@ function installDependencies() {
   const args = [env.npm_execpath, 'ci', ...local, '--include=dev', '--include=optional', '--ignore-scripts'];
   // Standard output belongs to the outer npm, which may be writing JSON.
   execFileSync(process.execPath, args, { cwd: root, stdio: ['ignore', process.stderr, process.stderr] });
-}
-
-/**
- * npm runs `prepare` twice in its temporary clone: in a nested `npm install`, which has `_PACOTE_NO_PREPARE_` set, and then to pack the clone.
- * @returns {boolean}
- */
-function isPackingGitClone() {
-  return /[\\/]_cacache[\\/]tmp[\\/]git-clone[^\\/]*$/.test(root) && env._PACOTE_NO_PREPARE_ === undefined;
 }
 
 /**
