@@ -5,13 +5,15 @@ import { root } from '../root';
 import { bundle } from './bundle';
 import { browser, commonjs, modules } from './options';
 
-/** Bundles test files, given relative to the repository, into `out/test` and returns the files to run. */
-export async function buildTests(files: string[]): Promise<string[]> {
+/** Where `buildTests` puts a test file. */
+export const bundleOf = (file: string): string => path.join('out', file.replace(/\.ts$/, '.mjs'));
+
+/** Bundles test files, given relative to the repository. */
+export async function buildTests(files: string[]): Promise<void> {
   const shared = { splitting: true, chunkNames: 'shared/[hash]', sourcesContent: false };
   await bundle({ ...modules, ...shared, entryPoints: files, outdir: 'out/test', outbase: 'test' });
   await bundle({ ...commonjs, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' });
   await bundle({ ...modules, entryPoints: ['test/support/totals-reporter.ts'], outfile: 'out/test/totals-reporter.mjs' });
-  return files.map((file) => path.join('out', file.replace(/\.ts$/, '.mjs')));
 }
 
 /** Bundles what the tests in VS Code are made of beside their test files: what runs within VS Code, and what starts it. */
