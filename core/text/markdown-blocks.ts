@@ -1,6 +1,8 @@
 /** The blocks and sections of a Markdown file. Only the build and the tests read Markdown: the product carries the result, and no parser. */
-import { lexer, type Token } from 'marked';
+import { lexer, type Token, type Tokens } from 'marked';
 import type { Range } from './positions';
+
+export type ListItem = Tokens.ListItem;
 
 export interface Block extends Range {
   readonly token: Token;

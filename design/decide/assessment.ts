@@ -1,4 +1,4 @@
-/** What an option guarantees and what it takes to run it. Types only: each file in `options` fills them for its own option. */
+/** What an option guarantees and what it takes to run it. Types only: each Markdown file in `options` fills them for its own option. */
 
 import type { KindId } from './ids';
 import type { Answers } from './questions';

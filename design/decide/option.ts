@@ -1,4 +1,4 @@
-/** What an option and a kind say of themselves; each is a file in `options` or `kinds`, and `rank.ts` compares them. */
+/** What an option and a kind say of themselves; each is a file in `options` or `kinds`, and `rank.ts` compares them. An option's words are Markdown: see `option-page.ts`. */
 import type { Assessment, NamedUse, Use } from './assessment';
 import type { OptionId } from './ids';
 import type { Answers, Held, lateness, NumberId, Service } from './questions';
@@ -19,6 +19,8 @@ export interface Option {
   readonly postgresOnly?: string;
   /** Who settles it when two nodes want the same: something outside of the cluster, most of the nodes, each side of a partition or each node for itself, or nobody has to. */
   readonly decides: 'outside' | 'majority' | 'each-side' | 'each-node' | 'nobody';
+  /** At most so many nodes vote, also an even number. Without this: the voters that are recommended for one Raft group. */
+  readonly mostVoters?: number;
   /** The nodes must be connected: by distributed Erlang, which trusts every node, or by links that admit only some. */
   readonly connected?: 'trusted' | 'any';
   /** What a restart of all nodes, one after the other, leaves of it: `memory` is lost, `copies` are at risk, and `shared` memory is filled again by a service or by other nodes. */
@@ -92,7 +94,7 @@ export interface Kind {
 export type Difference = Partial<Option> | ((answers: Answers) => Partial<Option> | false | undefined);
 
 /** What the answers rule out for an option. One that needs a service brings a database along when none is there, unless nothing can be added. */
-export function absentFor({ on = [] }: Option, { runs = ['postgres'], network, nodes }: Answers): readonly Absent[] {
+export function absentFor({ on = [] }: Pick<Option, 'on'>, { runs = ['postgres'], network, nodes }: Answers): readonly Absent[] {
   const comesAlong = on.length > 0 && !on.some((service) => runs.includes(service));
   return [
     ...(network === 'none' ? ['no-cluster' as const] : []),

@@ -1,4 +1,4 @@
-/** `scripts/bundling/prose.ts` generates these modules. */
+/** `scripts/bundling/plugins.ts` generates these modules. */
 declare module '*.md' {
   const document: import('./prose').Document;
   export default document;

@@ -32,12 +32,13 @@ export type Facts = Readonly<Record<string, string | number | boolean>>;
 
 export const tag = /\{\{([a-z][\w -]*)\}\}/;
 export const itemPrefix = /^\*(?:If ([\w -]+)|Otherwise):\* /;
-export const conditionOf = ({ title }: Section): string | undefined => /^If ([\w -]+)$/.exec(title)?.[1];
+export const conditionOf = ({ title }: Pick<Section, 'title'>): string | undefined => /^If ([\w -]+)$/.exec(title)?.[1];
 export const isName = (label: string): boolean => /^[a-z]/.test(label);
 
 /** The fields of a section that apply. One that is missing or has the wrong form throws, with its file and line. */
 export class Prose<Label extends string> {
-  private readonly fields = new Map<string, Field>();
+  /** The fields of the sections that apply, the last first. */
+  private readonly applying: Section['fields'][] = [];
 
   /** `shared` has the named texts of several documents. */
   constructor(
@@ -49,14 +50,9 @@ export class Prose<Label extends string> {
     this.collect(section);
   }
 
-  /** In the order of the file. */
-  get labels(): readonly string[] {
-    return [...this.fields.keys()];
-  }
-
   /** A field that says `none` takes away the one that it replaces. */
   has(label: Label): boolean {
-    return this.fields.has(label) && this.field(label)[1] !== 'none';
+    return (this.find(label)?.[1] ?? 'none') !== 'none';
   }
 
   text(label: Label): string {
@@ -83,12 +79,12 @@ export class Prose<Label extends string> {
   }
 
   fail(label: string, problem: string): never {
-    throw new Error(`${this.document.file}:${this.fields.get(label)?.[0] ?? this.section.line}: \`**${label}:**\` ${problem}.`);
+    throw new Error(`${this.document.file}:${this.find(label)?.[0] ?? this.section.line}: \`**${label}:**\` ${problem}.`);
   }
 
   private field(label: string): Field {
     const named = () => (isName(label) ? (this.document.fields[label] ?? this.shared.fields[label]) : undefined);
-    return this.fields.get(label) ?? named() ?? this.fail(label, 'is missing');
+    return this.find(label) ?? named() ?? this.fail(label, 'is missing');
   }
 
   private textOf(label: string): string {
@@ -114,7 +110,7 @@ export class Prose<Label extends string> {
   private fill(text: string): string {
     const open: boolean[] = [];
     let filled = '';
-    for (const [index, piece] of text.split(tag).entries()) {
+    for (const [index, piece] of piecesOf(text).entries()) {
       if (index % 2 === 0) filled += open.includes(false) ? '' : piece;
       else if (piece.startsWith('if ')) open.push(this.holds(piece.slice(3)));
       else if (piece === 'else') open.push(!open.pop());
@@ -125,16 +121,30 @@ export class Prose<Label extends string> {
   }
 
   private holds(condition: string): boolean {
-    const { facts } = this;
-    const isTrue = (term: string) => (term.startsWith('not ') ? !facts[term.slice(4)] : facts[term]);
-    return condition.split(' or ').some((terms) => terms.split(' and ').every(isTrue));
+    return termsOf(condition).some((terms) => terms.every(([name, wanted]) => (this.facts[name] === true) === wanted));
   }
 
   private collect({ fields, sections }: Section): void {
-    for (const [label, field] of Object.entries(fields)) this.fields.set(label, field);
-    for (const section of sections) {
-      const condition = conditionOf(section);
-      if (condition !== undefined && this.holds(condition)) this.collect(section);
-    }
+    this.applying.unshift(fields);
+    for (const section of sections) if (this.holds(conditionIn(section.title))) this.collect(section);
+  }
+
+  private find(label: string): Field | undefined {
+    return this.applying.find((fields) => fields[label])?.[label];
   }
 }
+
+/** A decision reads the guarantee of every option, so each text is taken apart only once. */
+function remembered<Parts>(parse: (text: string) => Parts): (text: string) => Parts {
+  const known = new Map<string, Parts>();
+  return (text) => known.get(text) ?? (known.set(text, parse(text)).get(text) as Parts);
+}
+
+const piecesOf = remembered((text) => text.split(tag));
+/** Empty, which never holds, for another title. */
+const conditionIn = remembered((title) => conditionOf({ title }) ?? '');
+const termsOf = remembered((condition) =>
+  condition
+    .split(' or ')
+    .map((terms) => terms.split(' and ').map((term) => [term.replace(/^not /, ''), !term.startsWith('not ')] as const)),
+);

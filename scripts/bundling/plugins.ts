@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib';
 import type { Plugin } from 'esbuild';
 import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
+import { readDocument } from '../../design/shared/read-prose';
 import { root } from '../root';
-import { readDocument } from './prose';
 
 /** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
 export const decoders = {

@@ -1,5 +1,5 @@
 import type { Kind } from '../option';
-import { primary } from '../options/postgres';
+import { postgres } from '../options/postgres';
 
 const renew = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
 const release = 'Release it when the work ends.';
@@ -54,7 +54,7 @@ export const concurrency: Kind = {
         held: { moment: 'Each request costs two writes.' },
         most: { writesPerSecond: [500, 'each slot is a transaction under a lock'] },
         sentence: (it) => `Limit ${it} with rows in Postgres: each holder takes a slot, renews it and gives it back.`,
-        partition: primary.partition,
+        partition: postgres.partition,
         steps: ['In one transaction, lock the client, delete expired slots, count, and insert one.', renew, release],
         watch: [crash, 'The `limit` of an Oban queue holds for each node. Only Oban Pro has one for the cluster.'],
       },

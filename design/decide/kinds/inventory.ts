@@ -1,5 +1,5 @@
 import type { Kind } from '../option';
-import { primary } from '../options/postgres';
+import { postgres } from '../options/postgres';
 import { durableRedis, needsManyGroups } from '../variants';
 
 export const inventory: Kind = {
@@ -32,7 +32,7 @@ export const inventory: Kind = {
       {
         sentence: (it) => `Reserve ${it} with a row that has an expiry: an unpaid reservation then frees its units.`,
         held: { moment: 'An immediate sale needs no reservation.' },
-        partition: primary.partition,
+        partition: postgres.partition,
         steps: [
           'Lock the item’s row, and sum its sales and unexpired reservations.',
           'Insert a reservation with an expiry if enough is left.',

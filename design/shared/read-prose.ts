@@ -1,7 +1,6 @@
-// Turns the Markdown that `design` imports into plain data. design/shared/prose.ts describes the format.
-import type { Tokens } from 'marked';
-import { type Block, blocksOf, sectionsOf, withLineFeeds } from '../../core/text/markdown-blocks';
-import type { Document, Field, Item, Section } from '../../design/shared/prose';
+/** Turns Markdown in the format of `prose.ts` into plain data. The build and the tests do; the product carries the result, and no parser. */
+import { type Block, blocksOf, type ListItem, sectionsOf, withLineFeeds } from '../../core/text/markdown-blocks';
+import type { Document, Field, Item, Section } from './prose';
 
 type Fail = (line: number, problem: string) => never;
 
@@ -40,16 +39,16 @@ function fieldsOf(blocks: readonly Block[], fail: Fail): Record<string, Field> {
     if (label in fields) fail(line, `This section has “${label}” already.`);
     const next = text.trim() === '' ? rest[0]?.token : undefined;
     if (next?.type === 'code') fields[label] = [line, next.text, next.lang ?? ''];
-    else if (next?.type === 'list') fields[label] = [line, next.items.map((item: Tokens.ListItem) => itemOf(item, line, fail))];
+    else if (next?.type === 'list') fields[label] = [line, next.items.map((item: ListItem) => itemOf(item, line, fail))];
     else fields[label] = [line, textOf(text, line, fail)];
     if (next?.type === 'code' || next?.type === 'list') rest.shift();
   }
   return fields;
 }
 
-function itemOf(item: Tokens.ListItem, line: number, fail: Fail): Item {
+function itemOf(item: ListItem, line: number, fail: Fail): Item {
   const [text, nested, ...more] = item.tokens.filter(({ type }) => type !== 'space');
-  const details: readonly Tokens.ListItem[] = nested?.type === 'list' ? nested.items : [];
+  const details: readonly ListItem[] = nested?.type === 'list' ? nested.items : [];
   if (!text || more.length > 0 || (nested && details.length !== 1))
     return fail(line, 'An item is one paragraph, with at most one nested item.');
   return details[0] ? [textOf(text.raw, line, fail), textOf(details[0].text, line, fail)] : [textOf(text.raw, line, fail)];

@@ -1,0 +1,44 @@
+/** What the Markdown of an option may name in its placeholders and conditions, beside the id of a kind: `## If cache`. */
+import { fullMeshEnd, fullMeshLimit } from '../../core/libraries/erlang';
+import { quorumDefect } from '../../core/libraries/horde';
+import { majority, recommendedVoters } from '../../core/libraries/quorum';
+import type { Facts } from '../shared/prose';
+import type { NamedUse } from './assessment';
+import { absentFor, type Option } from './option';
+
+/** The sentence of an option knows no kind, and only its assessment knows `module` and `repo`. */
+export function factsOf(
+  option: Pick<Option, 'on' | 'mostVoters'>,
+  { kind, it = '', module = '', repo = '', answers = {} }: Partial<NamedUse>,
+): Facts {
+  const { nodes = 3, network, lives } = answers;
+  const voters = option.mostVoters === undefined ? recommendedVoters(nodes) : Math.min(option.mostVoters, nodes);
+  return {
+    it,
+    module,
+    repo,
+    voters,
+    majority: majority(voters),
+    minority: voters - majority(voters),
+    fullMeshEnd,
+    lastHordeWithQuorumDefect: quorumDefect.until,
+    oneNode: nodes === 1,
+    oneVoter: voters === 1,
+    twoVoters: voters === 2,
+    fewVoters: voters < 3,
+    nonVoters: nodes > voters,
+    largeMesh: nodes > fullMeshLimit,
+    regions: answers.regions === true,
+    noCluster: network === 'none',
+    openNetwork: network === 'open',
+    runsPostgres: answers.runs?.includes('postgres') === true,
+    noDatabase: absentFor(option, answers).includes('no-database'),
+    offline: answers.offline === true,
+    neverTwice: answers.twice === 'refused',
+    heldByJob: answers.held === 'job',
+    onDemand: lives === 'on-demand',
+    alwaysRunning: lives === 'always',
+    pinned: lives === 'pinned',
+    ...(kind && { [kind]: true }),
+  };
+}

@@ -1,0 +1,159 @@
+/** The Markdown that `design` imports: its format, and the labels and names that its files use. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import test from 'node:test';
+import { factsOf } from '../../design/decide/facts';
+import type { KindId } from '../../design/decide/ids';
+import { kinds } from '../../design/decide/kinds/index';
+import { assessmentLabels, guaranteeLabels, outlineLabels, withoutTitles } from '../../design/decide/option-page';
+import { options } from '../../design/decide/options/index';
+import type { Answers } from '../../design/decide/questions';
+import { causeLabels, facts as symptomFacts, symptomLabels } from '../../design/investigate/symptom-page';
+import { symptoms } from '../../design/investigate/symptoms';
+import { conditionOf, type Document, type Facts, isName, itemPrefix, Prose, type Section, tag } from '../../design/shared/prose';
+import { readDocument } from '../../design/shared/read-prose';
+
+interface Vocabulary {
+  readonly labels: readonly string[];
+  readonly facts: Facts;
+  readonly shared: Document;
+  /** What may be used below a heading. Without this, the section is a mistake. */
+  readonly below?: (section: Section) => Vocabulary | undefined;
+}
+
+const namesIn = ({ fields, sections }: Section): readonly string[] => [...Object.keys(fields).filter(isName), ...sections.flatMap(namesIn)];
+
+/** In all branches, whatever the facts are. */
+function mistakesIn(page: Document, { labels, facts, shared, below }: Vocabulary, section: Section = page): readonly string[] {
+  const names = [...namesIn(page), ...namesIn(shared), ...Object.keys(facts), 'else', 'end'];
+  const inCondition = (condition: string | undefined) =>
+    (condition?.split(/ (?:and|or) /) ?? [])
+      .map((term) => term.replace(/^not /, ''))
+      .flatMap((name) => (typeof facts[name] === 'boolean' ? [] : `${name} is not a fact that is true or false`));
+  const inTag = (name: string) =>
+    name.startsWith('if ') ? inCondition(name.slice(3)) : names.includes(name) ? [] : `${name} is neither a fact nor a named text`;
+  const inText = (text = '') => [
+    ...inCondition(itemPrefix.exec(text)?.[1]),
+    ...text.split(tag).flatMap((piece, index) => (index % 2 === 1 ? inTag(piece) : [])),
+  ];
+  const at = (line: number, problems: readonly string[]) => problems.map((problem) => `${page.file}:${line}: ${problem}`);
+  return [
+    ...at(section.line, inCondition(conditionOf(section))),
+    ...Object.entries(section.fields).flatMap(([label, [line, content]]) =>
+      at(line, [
+        ...(isName(label) || labels.includes(label) ? [] : [`${label} is not one of: ${labels.join(', ')}`]),
+        ...(label in facts ? [`${label} is a fact already`] : []),
+        ...[content].flat(2).flatMap((text) => inText(text)),
+      ]),
+    ),
+    ...section.sections.flatMap((inner) => {
+      const vocabulary = below?.(inner);
+      return vocabulary ? mistakesIn(page, vocabulary, inner) : at(inner.line, [`the heading “${inner.title}” means nothing here`]);
+    }),
+  ];
+}
+
+const pageAt = (file: string): Document => readDocument(file, readFileSync(file, 'utf8'));
+const sharedTexts = pageAt('design/decide/shared-texts.md');
+const checks = pageAt('design/investigate/checks.md');
+const pagesIn = (folder: string): readonly Document[] =>
+  readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? pageAt(`${folder}/${name}`) : []));
+const idOf = ({ file }: Document): string => file.replace(/^.*\/|\.md$/g, '');
+
+const kindIds = Object.keys(kinds) as KindId[];
+const ofUse: Vocabulary = {
+  labels: [...guaranteeLabels, ...assessmentLabels],
+  facts: { ...factsOf({}, {}), ...Object.fromEntries(kindIds.map((kind) => [kind, false])) },
+  shared: sharedTexts,
+  below: (section) => (conditionOf(section) === undefined ? undefined : ofUse),
+};
+const ofOutline: Vocabulary = { labels: outlineLabels, facts: factsOf({}, {}), shared: sharedTexts };
+const ofOption: Vocabulary = {
+  ...ofUse,
+  labels: [...outlineLabels, ...ofUse.labels],
+  below: (section) => (Object.values(withoutTitles).includes(section.title) ? ofOutline : ofUse.below?.(section)),
+};
+
+test('every page of a symptom is in the catalogue, and uses only known labels and names', () => {
+  const pages = pagesIn('design/investigate/symptoms');
+  assert.deepEqual(pages.map(idOf).sort(), symptoms.map(({ id }) => id).sort());
+  const ofCause: Vocabulary = { labels: causeLabels, facts: symptomFacts, shared: checks };
+  const ofSymptom: Vocabulary = { ...ofCause, labels: symptomLabels, below: () => ofCause };
+  assert.deepEqual(
+    pages.flatMap((page) => mistakesIn(page, ofSymptom)),
+    [],
+  );
+});
+
+test('every page of an option is listed, and uses only known labels and names', () => {
+  const pages = pagesIn('design/decide/options');
+  assert.deepEqual(pages.map(idOf).sort(), Object.keys(options).sort());
+  assert.deepEqual(
+    pages.flatMap((page) => mistakesIn(page, ofOption)),
+    [],
+  );
+  assert.deepEqual(mistakesIn(sharedTexts, { ...ofUse, labels: [], facts: { ...ofUse.facts, refused: '' } }), []);
+});
+
+test('every option has all its fields for every kind, under answers that make each fact true and false', () => {
+  const variants: readonly Answers[] = [
+    {},
+    { nodes: 1, runs: ['postgres'], lives: 'on-demand', held: 'job', twice: 'refused' },
+    { nodes: 2, runs: [], network: 'none', lives: 'always', offline: true },
+    { nodes: 200, runs: ['store'], network: 'open', lives: 'pinned', regions: true },
+  ];
+  const facts = variants.map((answers) => factsOf({}, { answers }));
+  const untried = Object.entries(factsOf({}, {})).filter(
+    ([name, value]) => typeof value === 'boolean' && facts.every((each) => each[name] === value),
+  );
+  assert.deepEqual(untried, []);
+  for (const [id, option] of Object.entries(options))
+    for (const use of kindIds.flatMap((kind) => variants.map((answers) => ({ kind, answers, it: 'it', module: 'A.B', repo: 'A.Repo' })))) {
+      const texts = JSON.stringify([option.sentence(use.it, use.answers), option.guarantee(use), option.assessment(use)]);
+      assert.doesNotMatch(texts, /\{\{[a-z]|"\*(?:If|Otherwise)/, `${id} for ${use.kind}`);
+    }
+});
+
+const read = (...blocks: readonly string[]) => readDocument('page.md', ['# Page', ...blocks].join('\n\n'));
+
+test('conditions choose sections, items and parts of a text, and names stand for facts, texts and lists', () => {
+  const page = read(
+    '**Text:** {{it}} is\n{{if a and not b}}{{word}}{{else}}{{if b or c}}other{{end}}{{end}}, `{{:a, 1}, 2}`.',
+    '**List:**\n\n- *If a:* one\n- *Otherwise:* two\n- {{more}}',
+    '**word:** plain',
+    '**Optional:** yes',
+    '## If c',
+    '**word:** replaced',
+    '**Optional:** none',
+  );
+  const filled = (facts: Facts) => {
+    const prose = new Prose(page, read('**more:**\n\n- three\n- four'), { it: 'It', ...facts });
+    return [prose.text('Text'), prose.list('List').join(' '), prose.has('Optional')];
+  };
+  assert.deepEqual(filled({ a: true }), ['It is plain, `{{:a, 1}, 2}`.', 'one three four', true]);
+  assert.deepEqual(filled({ a: true, c: true }), ['It is replaced, `{{:a, 1}, 2}`.', 'one three four', false]);
+  assert.deepEqual(filled({ b: true }), ['It is other, `{{:a, 1}, 2}`.', 'two three four', true]);
+});
+
+test('a mistake names its file and line', () => {
+  assert.throws(() => read('No label.'), /page\.md:3: Begin this with a label/);
+  assert.throws(() => read('**Reads:** a', '**Reads:** b'), /page\.md:5: This section has “Reads” already/);
+  assert.throws(() => read('**Reads:** {{if regions}}far'), /page\.md:3: `\{\{if …\}\}` has no/);
+  assert.throws(() => read('**Reads:** near{{end}}'), /page\.md:3: `\{\{end\}\}` has no/);
+  assert.throws(() => read('### If cache'), /page\.md:3: Begin this heading with `##`/);
+  const prose = new Prose(read('**CAP:** CA', '**Failures:**\n\n- A node crashes'), sharedTexts, {});
+  assert.throws(() => prose.text('Reads'), /page\.md:1: `\*\*Reads:\*\*` is missing/);
+  assert.throws(() => prose.choice('CAP', ['CP', 'AP']), /page\.md:3: .* one of: CP, AP/);
+  assert.throws(() => prose.pairs('Failures'), /page\.md:5: .* needs a nested item/);
+  const page = read('**Reads:** {{modul}}', '## If cash', '**Read:** {{if it}}x{{end}}', '## For a cache');
+  assert.deepEqual(
+    mistakesIn(page, ofOption).map((mistake) => mistake.replace(/: CAP.*/, '')),
+    [
+      'page.md:3: modul is neither a fact nor a named text',
+      'page.md:5: cash is not a fact that is true or false',
+      'page.md:7: Read is not one of',
+      'page.md:7: it is not a fact that is true or false',
+      'page.md:9: the heading “For a cache” means nothing here',
+    ],
+  );
+});
