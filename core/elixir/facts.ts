@@ -1,4 +1,4 @@
-/** The facts of one file: plain data that rules read. Questions about where values come from are in `origins.ts` and `values.ts`. */
+/** The facts of one file: plain data that rules read. Questions about where values come from are in `core/analysis/values`. */
 
 import { answerOf, type Memo, memoOf } from '../incremental/reads';
 import { knownBehaviours } from '../libraries/functions';

@@ -351,6 +351,9 @@ export function* descendants(e: Expr): Generator<Expr> {
   }
 }
 
+/** The calls among `e` and its parts, parents first. */
+export const callsBelow = (e: Expr): readonly Call[] => [...descendants(e)].filter((part) => part.kind === 'call');
+
 /** The value of a keyword list's or map's atom key. */
 export function keywordValue(e: Expr | undefined, key: string): Expr | undefined {
   return keywordPair(e, key)?.value;

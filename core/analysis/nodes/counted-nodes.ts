@@ -4,7 +4,7 @@ import { type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import { definitionOf, ingredientsOf, sameValue } from '../values/data-flow';
-import { functionWords, wordsIn, wordsOf } from '../values/name-words';
+import { functionWords, hasWord, wordsOf } from '../values/name-words';
 import type { QuorumComparison } from './quorum-comparison';
 import { shrinkingSourceOf } from './visible-nodes';
 
@@ -27,7 +27,7 @@ export function decidesForNodes(file: FileFacts, comparison: QuorumComparison): 
   if (has(counted, voting) && has(totalled, voting)) return true;
   const asksNodes = ingredientsOf(file, count).some((e) => e.kind === 'call' && (doesAny(e, 'runs on other nodes') || e.name === 'ping'));
   if (asksNodes) return true;
-  const isModuleAboutIt = has(new Set(wordsIn(moduleOf(file, expr)?.name ?? '')), /^(?:quorum|election|consensus|raft|paxos)$/);
+  const isModuleAboutIt = hasWord(moduleOf(file, expr)?.name ?? '', /^(?:quorum|election|consensus|raft|paxos)$/);
   if (!has(counted, agreeing) && !has(counted, voting)) return false;
   // A helper may call its parameter `n`: then the argument says what is counted.
   const totals = [total, ...through.flatMap((name) => (name.kind === 'call' ? name.args : []))];
@@ -42,8 +42,7 @@ const countsCluster = (file: FileFacts, total: Expr): boolean =>
   has(wordsOf(total, ...boundOf(file, total)), cluster) || shrinkingSourceOf(file, total) !== undefined;
 
 /** Whether a threshold with this name, computed from this total, is one of votes or of nodes. */
-export const isAboutVotes = (file: FileFacts, name: string, total: Expr): boolean =>
-  has(new Set(wordsIn(name)), deciding) || countsCluster(file, total);
+export const isAboutVotes = (file: FileFacts, name: string, total: Expr): boolean => hasWord(name, deciding) || countsCluster(file, total);
 
 /** A `cond` that only grades the count: half is one of several bounds, and each gives an atom. */
 function choosesLabel(file: FileFacts, { expr, count, right }: QuorumComparison): boolean {

@@ -33,14 +33,17 @@ export function wordsIn(name: string): readonly string[] {
   return name.split(/[^A-Za-z0-9]+|(?<=[a-z0-9])(?=[A-Z])/).flatMap((word) => (word === '' ? [] : word.toLowerCase()));
 }
 
+/** Whether a word of the name matches. */
+export const hasWord = (name: string, word: RegExp): boolean => wordsIn(name).some((each) => word.test(each));
+
 /** `read_repo` of `ReadRepo`. */
 export const snakeCaseOf = (name: string): string => name.replace(/(?<=[a-z\d])(?=[A-Z])/g, '_').toLowerCase();
 
 /** `with_lock`, `lock_account`: a function that takes a lock in a way of its own. */
-export const namesLock = (name: string): boolean => wordsIn(name).some((word) => /^(?:lock(?:s|ed)?|mutex)$/.test(word));
+export const namesLock = (name: string): boolean => hasWord(name, /^(?:lock(?:s|ed)?|mutex)$/);
 
 /** What only one may hold at a time. */
-export const namesLease = (name: string): boolean => wordsIn(name).some((word) => /^(?:leases?|leader(?:ship)?|lock|mutex)$/.test(word));
+export const namesLease = (name: string): boolean => hasWord(name, /^(?:leases?|leader(?:ship)?|lock|mutex)$/);
 
 /** A process or a reference: what is kept or registered under it is nobody else's. */
 export const namesProcess = (name: string): boolean => /(?:^|_)(?:pid|ref|parent|caller)$/.test(name);

@@ -40,6 +40,12 @@ export function codeOf(file: FileFacts, { start, end }: Range, edits: readonly T
   return applyEdits(file.text.slice(start, end), moved).replace(new RegExp(`\\r?\\n[ \\t]{0,${length}}`, 'g'), '\n');
 }
 
+/** A block's own range includes the whitespace around its statements. */
+export function codeRangeOf(body: Expr): Range {
+  const [first = body, last = first] = body.kind === 'block' ? [body.body[0], body.body.at(-1)] : [];
+  return { start: first.range.start, end: last.range.end };
+}
+
 /** The code of an argument, for any position in a call or list: a bare keyword list gets its brackets. */
 export const argumentCodeOf = (file: FileFacts, e: Expr): string =>
   e.kind === 'list' && e.bare ? `[${codeOf(file, e.range)}]` : codeOf(file, e.range);

@@ -1,11 +1,10 @@
 import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Expr, keywordValue } from '../../elixir/ir';
 import { modulesThat } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import { readingOf } from './analysis/clocks';
+import { isMonotonic, readingOf } from './analysis/clocks';
 import { dateSuggestion, toSystemTime } from './edits/reading';
 
 const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
@@ -23,19 +22,17 @@ export default {
     for (const call of callsTo(file, [':telemetry.execute'])) {
       const measurements = call.args[1] && definitionOf(file, call.args[1]);
       const time = measurements && keywordValue(measurements, 'system_time');
-      if (time && isMonotonic(file, time)) yield finding(file, time, 'Monotonic time passed as `system_time`');
+      if (time && isUnconverted(file, time)) yield finding(file, time, 'Monotonic time passed as `system_time`');
     }
     for (const call of callsTo(file, fromUnix)) {
       const first = call.args[0];
-      if (first && isMonotonic(file, first)) yield finding(file, first, 'Monotonic time converted to a date');
+      if (first && isUnconverted(file, first)) yield finding(file, first, 'Monotonic time converted to a date');
     }
   },
 } satisfies Rule;
 
-function isMonotonic(file: FileFacts, e: Expr): boolean {
-  if (ingredientsOf(file, e).some((part) => part.kind === 'call' && part.name === 'time_offset')) return false;
-  return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === 'monotonic');
-}
+const isUnconverted = (file: FileFacts, e: Expr): boolean =>
+  !ingredientsOf(file, e).some((part) => part.kind === 'call' && part.name === 'time_offset') && isMonotonic(file, e);
 
 function finding(file: FileFacts, e: Expr, what: string): Finding {
   const reading = readingOf(file, e);

@@ -1,12 +1,11 @@
 import { containedIn } from '../../analysis/values/contained-values';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
-import { allOrigins, originsOf } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
-import { readingOf } from './analysis/clocks';
+import { isMonotonic, readingOf } from './analysis/clocks';
 import { systemTimeSuggestions } from './edits/reading';
 
 export default {
@@ -21,7 +20,7 @@ export default {
     const reported = new Set<number>();
     for (const sink of sinksIn(file, project?.code.versions)) {
       for (const value of sink.data.flatMap((data) => containedIn(file, data))) {
-        if (reported.has(value.id) || !allOrigins(originsOf(file, value), (o) => o.kind === 'clock' && o.clock === 'monotonic')) continue;
+        if (reported.has(value.id) || !isMonotonic(file, value)) continue;
         reported.add(value.id);
         const reading = readingOf(file, value);
         const deadline = isDeadline(file, value);

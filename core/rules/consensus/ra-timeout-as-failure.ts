@@ -1,8 +1,8 @@
 import { resultsOf } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { branchesFor } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../elixir/ir';
+import { callsTo, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 import { unknownOutcomeSuggestions } from './edits/ra-timeout';
@@ -77,10 +77,5 @@ function isFailure(result: Expr): boolean {
 
 function sendsAgain(file: FileFacts, body: Expr, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
-  return [...descendants(body)].some((e) => {
-    if (e.kind !== 'call') return false;
-    return (
-      (e.module === ':ra' && e.name === 'process_command') || (def !== undefined && e.module === def.module.name && e.name === def.name)
-    );
-  });
+  return callsBelow(body).some((e) => calledName(e) === ':ra.process_command' || (def !== undefined && calledName(e) === fullNameOf(def)));
 }

@@ -2,7 +2,7 @@ import { findIn, isRunBy, placeOf, searchFor, spotsIn } from '../../analysis/cal
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { capturesOf, dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -40,7 +40,7 @@ const rows = searchFor(/[Rr]epo/, (_, { calls }) => /(?:^|\.)\w*Repo\.insert(?:_
 function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
   const places = new Set(spotsIn(file, body).flatMap((spot) => (jobs(code, spot, 2) ? [placeOf(spot).range.end] : [])));
   if (places.size === 0) return [];
-  const found = [...descendants(body)].filter((e): e is Call => e.kind === 'call' && places.has(e.callee.end));
+  const found = callsBelow(body).filter((e) => places.has(e.callee.end));
   return found.filter((call) => !found.some((other) => other !== call && isWithin(other, call)));
 }
 

@@ -7,7 +7,7 @@ import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import { discoveryStartsIn } from '../../project/topologies';
-import { hasCrontab, moduleIn } from './analysis/oban';
+import { hasCrontab, isSetting, moduleIn } from './analysis/oban';
 import { poolerOf } from './analysis/oban-pooler';
 
 const title = 'Use `Oban.Notifiers.PG` (check that every deployment connects all its Oban nodes)';
@@ -24,14 +24,14 @@ export default {
   *check(file, { project }) {
     if (!project?.dependencies.has('oban') || coverageOf(project, 'oban') === 'incompatible') return;
     for (const entry of project.config.filter(isInProduction)) {
-      if (entry.path !== file.path || entry.keys.length !== 2 || entry.keys[1] !== 'repo') continue;
+      if (entry.path !== file.path || !isSetting('repo')(entry)) continue;
       const settings = project.config.filter(
         (other) => other.app === entry.app && other.keys[0] === entry.keys[0] && isInProduction(other),
       );
       const pooled = poolerOf(project, moduleIn(entry.evaluated));
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;
-      const given = settingsNamed(settings, 'notifier');
+      const given = settings.filter(isSetting('notifier'));
       const edits =
         given.length > 0
           ? given.map(({ path, value }) => ({ path, ...replace(value.range, 'Oban.Notifiers.PG') }))
@@ -55,13 +55,10 @@ function alwaysConnects({ signs, code }: ProjectFacts): boolean {
   return signs.length > 0 && (starts.length === 0 || starts.includes(true));
 }
 
-const settingsNamed = (settings: readonly ConfigEntry[], name: string): readonly ConfigEntry[] =>
-  settings.filter(({ keys }) => keys.length === 2 && keys[1] === name);
-
 /** Whether another notifier may be set, or be the default of the engine. */
 function hasOtherNotifier(settings: readonly ConfigEntry[]): boolean {
   const [notifiers = [], engines = []] = ['notifier', 'engine'].map((name) =>
-    settingsNamed(settings, name).map(({ evaluated }) => moduleIn(evaluated)),
+    settings.filter(isSetting(name)).map(({ evaluated }) => moduleIn(evaluated)),
   );
   if (notifiers.length > 0) return notifiers.some((notifier) => notifier !== 'Oban.Notifiers.Postgres');
   return engines.some((engine) => engine === undefined || enginesWithoutPostgres.includes(engine));

@@ -1,4 +1,4 @@
-import { textOf, type Value } from '../../analysis/values/evaluation/value';
+import { textOf } from '../../analysis/values/evaluation/value';
 import { type FileFacts, groupBy } from '../../elixir/facts';
 import { descendants, type Expr, isAlias, isAtom, stringValue } from '../../elixir/ir';
 import { otherPlugins } from '../../libraries/oban';
@@ -8,7 +8,7 @@ import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, versionOf } from '../../project/project';
 import type { Range } from '../../text/positions';
-import { hasCrontab, isDisabled, isProduction, type Worker, workersIn } from './analysis/oban';
+import { hasCrontab, isDisabled, isProduction, isSetting, moduleIn, type Worker, workersIn } from './analysis/oban';
 import { withLifeline } from './edits/oban';
 
 export default {
@@ -63,11 +63,6 @@ function reliesOn(workers: readonly Worker[], settings: readonly ConfigEntry[]):
   return lost.length > 1 || lost.some(({ isUnique }) => isUnique);
 }
 
-const isSetting =
-  (name: string) =>
-  ({ keys }: ConfigEntry): boolean =>
-    keys.length === 2 && keys[1] === name;
-
 const mayEnableLifeline = (settings: readonly ConfigEntry[]): boolean =>
   holding(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated));
 
@@ -101,8 +96,8 @@ function holding(settings: readonly ConfigEntry[]): readonly ConfigEntry[] {
 /** The modules of a list of plugins that is wholly known. */
 function pluginsOf({ evaluated: value }: ConfigEntry): readonly string[] | undefined {
   if (value.kind !== 'list' || value.open) return undefined;
-  const names = value.items.map((item: Value) => (item.kind === 'tuple' ? item.items[0] : item));
-  return names.every((name) => name?.kind === 'module') ? names.map((name) => (name?.kind === 'module' ? name.name : '')) : undefined;
+  const names = value.items.map(moduleIn);
+  return names.every((name) => name !== undefined) ? names : undefined;
 }
 
 function mayRescue(entry: ConfigEntry): boolean {

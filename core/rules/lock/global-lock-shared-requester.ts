@@ -3,7 +3,7 @@ import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../analysis/values/lock-arguments';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, descendants } from '../../elixir/ir';
+import { type Call, callsBelow } from '../../elixir/ir';
 import type { Fix, Rule } from '../../lint/rule';
 import { clusterNameOf } from '../../project/usage/cluster-names';
 import { contains } from '../../text/positions';
@@ -46,8 +46,8 @@ export default {
 
 /** Whether the lock is held to start a process under a name of the cluster, which only one can have, with a lock or without. */
 function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
-  const starts = work?.kind === 'fn' ? [...descendants(work)].filter((e) => e.kind === 'call' && e.name === 'start_link') : [];
-  return starts.length > 0 && starts.every((start) => start.kind === 'call' && hasClusterName(file, start));
+  const starts = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.name === 'start_link') : [];
+  return starts.length > 0 && starts.every((start) => hasClusterName(file, start));
 }
 
 function hasClusterName(file: FileFacts, { args }: Call): boolean {

@@ -1,5 +1,5 @@
 import { callsTo, type FileFacts, moduleOf, onceFor } from '../../elixir/facts';
-import { isAtom } from '../../elixir/ir';
+import { type Call, isAtom } from '../../elixir/ir';
 import { strategyBehaviour } from '../../libraries/libcluster';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -16,7 +16,7 @@ export default {
   *check(file, { project }) {
     if (project && (allowsOverlap(project) || isHidden(project) || (project.otp?.major ?? 25) < 25)) return;
     for (const call of callsTo(file, calls)) {
-      if (isOwnConnection(file, call) || isStrategy(file, call)) continue;
+      if (modulesThatConnect(file).has(moduleOf(file, call)) || isStrategy(file, call)) continue;
       yield {
         range: call.callee,
         message:
@@ -37,16 +37,12 @@ function allowsOverlap(project: ProjectFacts): boolean {
 /** `:global` takes no part in hidden connections. */
 const isHidden = ({ code }: ProjectFacts): boolean => code.mayCall(':net_kernel.hidden_connect_node');
 
-/** The module connects to nodes itself, or uses hidden connections. */
-function isOwnConnection(file: FileFacts, call: Parameters<typeof moduleOf>[1]): boolean {
-  return modulesThatConnect(file).has(moduleOf(file, call));
-}
-
 const connecting = ['Node.connect', ':net_kernel.connect_node', ':net_kernel.hidden_connect_node', 'Node.start', ':net_kernel.start'];
+/** Such a module has connections of its own, or hidden ones. */
 const modulesThatConnect = onceFor((file: FileFacts) => new Set(callsTo(file, connecting).map((call) => moduleOf(file, call))));
 
 /** A strategy of libcluster disconnects nodes that discovery no longer names. */
-function isStrategy(file: FileFacts, call: Parameters<typeof moduleOf>[1]): boolean {
+function isStrategy(file: FileFacts, call: Call): boolean {
   const module = moduleOf(file, call);
   return module !== undefined && [...module.behaviours, ...module.uses.map((use) => use.module)].includes(strategyBehaviour);
 }

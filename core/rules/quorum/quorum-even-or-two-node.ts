@@ -8,6 +8,7 @@ import { copyTypes, tableCreations } from '../../libraries/mnesia';
 import { clusterStarts } from '../../libraries/ra';
 import { quorumRing } from '../../libraries/swarm';
 import type { Finding, Related, Rule } from '../../lint/rule';
+import { placeOf } from '../../project/formation/problem';
 import { isManifest } from '../../project/manifests';
 import type { Place, Range } from '../../text/positions';
 
@@ -86,5 +87,3 @@ function* findings(voters: number, range: Range, related?: Related): Iterable<Fi
 }
 
 const failures = (n: number): string => (n === 1 ? 'one failure' : `${n} failures`);
-
-const placeOf = ({ path, range }: Place): Place => ({ path, range });

@@ -2,7 +2,7 @@ import { described } from '../../analysis/summaries/descriptions';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { type Branch, branchesFor, takesError } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
+import { type Call, callsBelow, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, readsOneRow } from './analysis/commits';
 import { schemaOf, schemasDefinedIn } from './analysis/schemas';
@@ -65,5 +65,5 @@ function nilTests({ pattern, guard }: Branch, key: string): readonly Expr[] {
 /** The search for a row of the schema in the branch of an error. */
 function lookupAfterError(file: FileFacts, { pattern, body }: Branch, schema: string | undefined): Call | undefined {
   if (!takesError(pattern) || schema === undefined) return undefined;
-  return [...descendants(body)].find((e): e is Call => e.kind === 'call' && readsOneRow(e) && schemaOf(file, e.args[0]) === schema);
+  return callsBelow(body).find((e) => readsOneRow(e) && schemaOf(file, e.args[0]) === schema);
 }

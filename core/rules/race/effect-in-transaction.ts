@@ -2,7 +2,7 @@ import { findIn, isCall, placeOf } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
-import { descendants, isEnumeration } from '../../elixir/ir';
+import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
 import { holdsRowLock } from './analysis/repo';
@@ -20,7 +20,7 @@ export default {
     const code = codeAround(file, project);
     for (const { body, steps } of collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
       // Rows can only be streamed in a transaction, and are often streamed to somebody. Whoever takes a lock means to hold it.
-      if (holdsRowLock(body) || [...descendants(body)].some((e) => e.kind === 'call' && isRepo(e) && e.name === 'stream')) continue;
+      if (holdsRowLock(body) || callsBelow(body).some((e) => isRepo(e) && e.name === 'stream')) continue;
       // Before the first write there are no locks to keep, and nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
       const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));

@@ -1,7 +1,7 @@
 import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { isStatement, isUnread } from '../../analysis/values/result-branches';
 import { type FileFacts, parentOf, stepsUpFrom } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr } from '../../elixir/ir';
+import { atomOrTagOf, type Call, callsBelow, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
@@ -30,10 +30,8 @@ export default {
 
 /** A name that nobody else can have: made of a UUID, a reference or a unique integer. */
 function isFresh(file: FileFacts, name: Expr): boolean {
-  return [...descendants(definitionOf(file, name))].some(
-    (e) =>
-      e.kind === 'call' &&
-      (idFunctions.test(`${e.module}.${e.name}`) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
+  return callsBelow(definitionOf(file, name)).some(
+    (e) => idFunctions.test(`${e.module}.${e.name}`) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name),
   );
 }
 

@@ -3,7 +3,7 @@ import { definitionsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { answersOf, branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, isUnderscored } from '../../elixir/ir';
+import { atomOrTagOf, type Call, callsBelow, type Expr, isUnderscored } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups, registrationsIn, starterOf } from '../../project/usage/cluster-names';
@@ -105,7 +105,7 @@ function isDropped(file: FileFacts, start: Call): boolean {
 
 /** Calls in the code that start a process or register one: directly, or through a function of the module that only does so. */
 function startsIn(file: FileFacts, code: Expr): readonly Call[] {
-  return [...descendants(code)].filter((e): e is Call => e.kind === 'call' && [e, ...definitionsOf(file, e)].some(isStart));
+  return callsBelow(code).filter((e) => [e, ...definitionsOf(file, e)].some(isStart));
 }
 
 function isStart(call: Expr): boolean {

@@ -1,5 +1,5 @@
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
+import { type Call, type Clause, callsBelow, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
@@ -71,7 +71,7 @@ function namedReasons(e: Try): ReadonlySet<string> | undefined {
 }
 
 function remoteCallIn(file: FileFacts, { body }: Try): Call | undefined {
-  return [...descendants(body)].find((e): e is Call => e.kind === 'call' && isRemoteCall(file, e));
+  return callsBelow(body).find((e) => isRemoteCall(file, e));
 }
 
 /** A call of a server on another node; of another module only where it is certainly given one. */

@@ -16,6 +16,7 @@ export default {
 
   *check(file) {
     for (const e of file.exprs) {
+      // Only `_` or `error`: not `error in ArgumentError`, nor the name of an exception.
       if (
         e.kind !== 'try' ||
         e.rescue.length === 0 ||

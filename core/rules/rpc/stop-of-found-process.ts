@@ -2,7 +2,7 @@ import { runnersOf } from '../../analysis/calls/call-graph';
 import { callBehind } from '../../analysis/values/bindings';
 import { statementsAfter } from '../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { type Call, callsBelow, type Expr } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { stopIfRunningSuggestions } from './edits/exit';
@@ -40,4 +40,4 @@ function hasMore(file: FileFacts, call: Call): boolean {
   return [call, ...ancestorsOf(file, call)].some((e) => statementsAfter(file, e).some(acts));
 }
 
-const acts = (e: Expr): boolean => [...descendants(e)].some((part) => part.kind === 'call' && !/^(?:IO|Logger)$/.test(part.module ?? ''));
+const acts = (e: Expr): boolean => callsBelow(e).some((part) => !/^(?:IO|Logger)$/.test(part.module ?? ''));

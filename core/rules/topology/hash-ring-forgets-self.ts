@@ -2,7 +2,7 @@ import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
 import { replace } from '../../lint/fix';
-import type { Fix, Rule } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './analysis/hash-rings';
 
 export default {
@@ -20,13 +20,12 @@ export default {
       const others = othersIn(file, filling.nodes);
       if (!others || reported.has(others) || !lacksSelf(file, filling)) continue;
       reported.add(others);
-      const fix = fixOf(file, others);
       yield {
         range: others.range,
         message:
           'Hash ring excludes the local node: each node builds a different ring, so they disagree on who owns a key. Add `node()` to the list.',
         related: [{ message: 'The nodes are added to the ring here.', range: filling.call.callee }],
-        ...(fix && { fix }),
+        fix: { title: 'Add the local node to the ring', edits: [replace(others.range, `[node() | ${textOf(file, others.range)}]`)] },
       };
     }
   },
@@ -34,8 +33,4 @@ export default {
 
 function lacksSelf(file: FileFacts, { call, ring }: RingFilling): boolean {
   return (ring === undefined || isEmptyRing(file, ring)) && !mentionsThisNode(file, moduleOf(file, call));
-}
-
-function fixOf(file: FileFacts, others: Call): Fix | undefined {
-  return { title: 'Add the local node to the ring', edits: [replace(others.range, `[node() | ${textOf(file, others.range)}]`)] };
 }

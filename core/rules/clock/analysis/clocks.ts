@@ -66,6 +66,10 @@ export function isShiftedReading(file: FileFacts, e: Expr, clock: Clock): boolea
   return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && o.shifted);
 }
 
+/** Whether the value is certainly of the monotonic clock, as it was read or moved. */
+export const isMonotonic = (file: FileFacts, e: Expr): boolean =>
+  allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === 'monotonic');
+
 /** The first reading of a clock from which the value comes. */
 export function readingOf(file: FileFacts, e: Expr): Call | undefined {
   const origin = originsOf(file, e).find((o) => o.kind === 'clock');

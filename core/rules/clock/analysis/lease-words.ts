@@ -2,7 +2,7 @@
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { reachedFrom } from '../../../analysis/values/data-flow';
-import { functionWords, namesLease, wordsIn } from '../../../analysis/values/name-words';
+import { hasWord, namesLease, wordsIn } from '../../../analysis/values/name-words';
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr, stringValue, tagOf } from '../../../elixir/ir';
@@ -17,9 +17,7 @@ const outside = /^(?:jwks|tokens?|sessions?|users?)$/;
 /** Whether the value is named after something whose expiry is decided elsewhere. */
 export function outsideWords(file: FileFacts, e: Expr): boolean {
   const clause = functionClauseOf(file, e);
-  return [...namesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) =>
-    wordsIn(name).some((word) => outside.test(word)),
-  );
+  return [...namesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) => hasWord(name, outside));
 }
 
 /** Certificates and tokens are valid between dates, and a replay window has to move with the dates that it accepts. */
@@ -60,7 +58,7 @@ export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   if (names.some((name) => /^(?:inserted|updated)_at$/.test(name)) && !isRecorded(trace)) return false;
   if (names.some(namesLease)) return isRecorded(trace) || decides(file, check) || names.some((name) => untilWords.test(name));
   if (!names.some((name) => untilWords.test(name)) && throttlesOutput(file, expr, names)) return false;
-  if (!trace.isStored && [...functionWords(file, expr)].some((word) => waitingWords.test(word))) return false;
+  if (!trace.isStored && hasWord(functionClauseOf(file, expr)?.def.name ?? '', waitingWords)) return false;
   return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
 }
 

@@ -1,7 +1,7 @@
 /** Tells a failure detector from an age or a throttle: events refresh the time, and its expiry removes, stops or marks something down. */
 
 import { branchesAround, callSitesOf, capturesOf } from '../../../analysis/values/data-flow';
-import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../../../elixir/ir';
 import { decides, namesOf } from './lease-words';
@@ -18,7 +18,7 @@ function headOf(own: FunctionClause | undefined): readonly string[] {
   return [own?.def.name ?? '', atomOrTagOf(own?.clause.patterns[0]) ?? ''];
 }
 
-const hasWord = (names: readonly string[], words: RegExp): boolean => names.flatMap(wordsIn).some((word) => words.test(word));
+const anyHasWord = (names: readonly string[], word: RegExp): boolean => names.some((name) => hasWord(name, word));
 
 /** Whether the check decides that a peer, a connection or a process is dead. */
 export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
@@ -28,17 +28,17 @@ export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   const heads = [expr, ...trace.readings].flatMap((e) => headOf(functionClauseOf(file, e)));
   const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
   const disconnects = callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
-  if (!disconnects && !hasWord(names, livenessWords)) return false;
+  if (!disconnects && !anyHasWord(names, livenessWords)) return false;
   const isRefreshed =
-    !hasWord([...trace.fields.keys()], startWords) && [...trace.readings].some((reading) => refreshes(file, reading, own));
-  return isRefreshed && hasWord(consequencesOf(file, expr, own), expiryWords);
+    !anyHasWord([...trace.fields.keys()], startWords) && [...trace.readings].some((reading) => refreshes(file, reading, own));
+  return isRefreshed && anyHasWord(consequencesOf(file, expr, own), expiryWords);
 }
 
 /** Not a reading at the start, nor one with which the checking clause resets its own throttle. */
 function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): boolean {
   if ([...branchesAround(file, reading)][0]?.branch.kind === 'receive') return true;
   const own = functionClauseOf(file, reading);
-  return own !== undefined && own !== checking && !hasWord([own.def.name], startWords);
+  return own !== undefined && own !== checking && !anyHasWord([own.def.name], startWords);
 }
 
 /** The names in the branches that the check chooses between; where it is no condition, those of its function and of the callers. */

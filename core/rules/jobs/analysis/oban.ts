@@ -34,6 +34,12 @@ export function moduleIn(value: Value): string | undefined {
 
 export const isDisabled = (value: Value): boolean => value.kind === 'atom' && (value.value === 'false' || value.value === 'nil');
 
+/** Of the settings of one instance, or of one repo: whether it is this option. */
+export const isSetting =
+  (name: string) =>
+  ({ keys }: ConfigEntry): boolean =>
+    keys.length === 2 && keys[1] === name;
+
 /** Whether a value of `unique:` makes an `executing` job block duplicates without a time limit. */
 function blocksForever(unique: Value): boolean {
   if (unique.kind === 'atom') return unique.value === 'true';

@@ -8,7 +8,7 @@ import { appendArgument, insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../../project/project';
-import { isDisabled, type Worker } from '../analysis/oban';
+import { isDisabled, isSetting, type Worker } from '../analysis/oban';
 
 /** Half as long again as the slowest job may take, so that it has timed out by then. */
 function rescueAfter(slowest: number, asTuple = false): string {
@@ -29,12 +29,12 @@ export function withLifeline(
   // At least the plugin's own default of an hour.
   const slowest = Math.max(40 * 60_000, ...workers.map(({ timeout }) => timeout?.milliseconds ?? 0));
   const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, rescue_after: ${rescueAfter(slowest)}}`;
-  const disabled = settings.filter(({ keys, evaluated }) => keys.length === 2 && keys[1] === 'lifeline' && isDisabled(evaluated)).at(-1);
+  const disabled = settings.filter((entry) => isSetting('lifeline')(entry) && isDisabled(entry.evaluated)).at(-1);
   if (disabled) {
     const edit = { path: disabled.path, ...replace(disabled.value.range, `[rescue_after: ${rescueAfter(slowest)}]`) };
     return suggestionOf('Enable Lifeline (set `rescue_after` above your longest job)', [edit], file.path);
   }
-  const queues = settings.find(({ keys }) => keys.length === 2 && keys[1] === 'queues');
+  const queues = settings.find(isSetting('queues'));
   const edits =
     lists.length === 0
       ? [queues && addSettingAfter(project, queues, `plugins: [${plugin}]`)]

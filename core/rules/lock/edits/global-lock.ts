@@ -3,13 +3,11 @@
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
+import { type Call, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
 import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-
-const callsIn = (e: Expr): readonly Call[] => [...descendants(e)].filter((part) => part.kind === 'call');
 
 /** For `set_lock` as the subject of a `case` or the condition of an `if`. None where that only reports the lock: the work is done elsewhere. */
 export function releaseSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
@@ -21,9 +19,9 @@ export function releaseSuggestions(file: FileFacts, call: Call): readonly Sugges
 }
 
 function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonly Expr[], code: string): string | undefined {
-  if (!id || !work.flatMap(callsIn).some(({ module }) => module !== 'Logger')) return undefined;
+  if (!id || !work.flatMap(callsBelow).some(({ module }) => module !== 'Logger')) return undefined;
   // The id is evaluated again, and has to be the same.
-  if (callsIn(id).some((part) => !/^(?:self|node)$/.test(part.name) && definitionOf(file, part) === part)) return undefined;
+  if (callsBelow(id).some((part) => !/^(?:self|node)$/.test(part.name) && definitionOf(file, part) === part)) return undefined;
   return elixir`
     try do
       ${code}

@@ -2,7 +2,7 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { resultsOf } from '../../../analysis/values/data-flow';
-import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { atomsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isVariable, pairsOf, tagOf } from '../../../elixir/ir';
@@ -61,7 +61,7 @@ export function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   const def = value && isThisNode(file, value) ? functionClauseOf(file, e)?.def : undefined;
   if (!key || !def) return undefined;
   const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
-  const isForLeader = namesLeader(def.module.name) || wordsIn(def.name).some((word) => role.test(word));
+  const isForLeader = namesLeader(def.module.name) || hasWord(def.name, role);
   return namesLeader([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
 }
 
@@ -102,7 +102,7 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
   const namesRole = args.some((arg) => isRole(file, arg));
   if (/^(?:set|put|change|switch|transition)_(?:role|to|mode|status)$/.test(name)) return namesRole;
   const takes = taking.test(name) || (/^(?:set|put|make)_/.test(name) && args.some((arg) => isThisNode(file, arg)));
-  return takes && (namesRole || wordsIn(name).some((word) => role.test(word)));
+  return takes && (namesRole || hasWord(name, role));
 }
 
 function isAboutRoles(file: FileFacts, e: Expr): boolean {

@@ -11,10 +11,10 @@ import {
   ingredientsOf,
   resultsOfFunction,
 } from '../../../analysis/values/data-flow';
-import { wordsIn } from '../../../analysis/values/name-words';
+import { hasWord } from '../../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, isVariable } from '../../../elixir/ir';
+import { type Call, calledName, callsBelow, descendants, type Expr, isVariable } from '../../../elixir/ir';
 import { modulesThat, registries } from '../../../libraries/functions';
 import { isThisNode } from './claims';
 import { losesMembers } from './shrinking-members';
@@ -28,7 +28,7 @@ export function isGuarded(exprs: Iterable<Expr>): boolean {
     if (e.kind === 'call' && [...registries, ...modulesThat('starts voters')].includes(e.module ?? '')) return true;
     const names = 'name' in e && typeof e.name === 'string' ? [e.name] : e.kind === 'atom' ? [e.value] : [];
     if (e.kind === 'call' && e.module !== undefined) names.push(e.module);
-    if (names.some((name) => wordsIn(name).some((w) => guarding.test(w)))) return true;
+    if (names.some((name) => hasWord(name, guarding))) return true;
   }
   return false;
 }
@@ -61,7 +61,7 @@ const quorumExprsIn = onceFor((file: FileFacts) => new Set(quorumComparisonsIn(f
 export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
   return file.modules.flatMap((module) => {
     const name = module.name.slice(module.name.lastIndexOf('.') + 1);
-    if (!wordsIn(name).some((word) => /^(?:elector|election)$/.test(word))) return [];
+    if (!hasWord(name, /^(?:elector|election)$/)) return [];
     const around = exprsIn(file, module);
     const nodes = around.find(
       (e) => e.kind === 'list' && allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && o.self && !o.counted),
@@ -111,9 +111,7 @@ export function pickOf(file: FileFacts, e: Expr, hops = 4): Pick | undefined {
 
 /** `Enum.max_by(nodes, &:erlang.phash2({key, &1}))` gives each key a node (rendezvous hashing): that is no election. */
 function isPlacement({ args: [, ranking] }: Call): boolean {
-  return (
-    ranking !== undefined && [...descendants(ranking)].some((e) => e.kind === 'call' && e.name === 'phash2' && e.args[0]?.kind === 'tuple')
-  );
+  return ranking !== undefined && callsBelow(ranking).some((e) => e.name === 'phash2' && e.args[0]?.kind === 'tuple');
 }
 
 /** Whether the call takes one out of its first argument: itself, or as a function of the module that does so with its parameter. */

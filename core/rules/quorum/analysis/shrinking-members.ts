@@ -2,7 +2,7 @@
 
 import { handlesNodedown, isRemoval } from '../../../analysis/nodes/visible-nodes';
 import { callSitesOf, dependenciesOf } from '../../../analysis/values/data-flow';
-import { wordsIn } from '../../../analysis/values/name-words';
+import { hasWord } from '../../../analysis/values/name-words';
 import {
   ancestorsOf,
   exprsIn,
@@ -32,7 +32,7 @@ const runsOnNodedown = onceFor((def: FunctionDef, file: FileFacts) => callSitesO
 const shrinkingSetsIn = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<string> => {
   const exprs = exprsIn(file, module);
   // A team or a lobby also has members who leave, and a leader.
-  const isAboutNodes = [module.name, ...exprs.map(nameOf)].some((name) => wordsIn(name).some((word) => /^(?:nodes?|cluster)$/.test(word)));
+  const isAboutNodes = [module.name, ...exprs.map(nameOf)].some((name) => hasWord(name, /^(?:nodes?|cluster)$/));
   const followsLoss = (e: Expr): boolean => {
     const def = functionClauseOf(file, e)?.def;
     if (!def) return false;

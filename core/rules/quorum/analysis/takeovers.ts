@@ -4,10 +4,21 @@ import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
 import { branchesAround, callSitesOf, definitionOf, definitionsOf, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
-import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, firstFound, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { atomOrTagOf, bothOrders, type Call, type Clause, descendants, type Expr, isAtom, isEmptyList, tagOf } from '../../../elixir/ir';
+import {
+  atomOrTagOf,
+  bothOrders,
+  type Call,
+  type Clause,
+  callsBelow,
+  descendants,
+  type Expr,
+  isAtom,
+  isEmptyList,
+  tagOf,
+} from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { claimsIn, isThisNode, mentionsRole, role } from './claims';
 
@@ -114,7 +125,7 @@ export function timersFor(file: FileFacts, clause: FunctionClause, message: Expr
 function isWatchdog(file: FileFacts, clause: FunctionClause, message: Expr): boolean {
   const { module } = clause.def;
   if (timersFor(file, clause, message).length === 0) return false;
-  const hears = (e: Expr) => e.kind === 'atom' && wordsIn(e.value).some((word) => heartbeat.test(word));
+  const hears = (e: Expr) => e.kind === 'atom' && hasWord(e.value, heartbeat);
   return callsTo(file, ['Process.cancel_timer', ':erlang.cancel_timer'], module).length > 0 && exprsIn(file, module).some(hears);
 }
 
@@ -200,7 +211,7 @@ function answersGone(file: FileFacts, subject: Expr, pattern: Expr, earlier: rea
 
 /** Code that asks the leader, or another node. */
 const isProbe = (file: FileFacts, e: Expr): boolean =>
-  mentionsRole(e) || [...descendants(definitionOf(file, e))].some((part) => part.kind === 'call' && doesAny(part, 'runs on other nodes'));
+  mentionsRole(e) || callsBelow(definitionOf(file, e)).some((part) => doesAny(part, 'runs on other nodes'));
 
 /** The visible nodes, or those of a list that come before or after this one: of a bully, the nodes that may object. */
 function areBetterNodes(file: FileFacts, e: Expr): boolean {

@@ -3,8 +3,8 @@
 import { branchesAround } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Expr, statementsOf } from '../../../elixir/ir';
-import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import type { Call, Expr } from '../../../elixir/ir';
+import { codeOf, codeRangeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { appAtomOf } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
@@ -16,8 +16,7 @@ export function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, proje
   const { branch, within } = [...branchesAround(file, forms)].find((around) => around.branch === parentOf(file, asked)) ?? {};
   if (!branch || !within) return [];
   const body = within.kind === 'clause' ? within.body : within;
-  const statements = statementsOf(body);
-  const range = { start: (statements[0] ?? body).range.start, end: (statements.at(-1) ?? body).range.end };
+  const range = codeRangeOf(body);
   const isReturned = statementsAfter(file, statementOf(file, branch)).length === 0;
   const code = elixir`
     if node() == Application.fetch_env!(${appAtomOf(file, project)}, ${tabStop(':seed_node')}) do

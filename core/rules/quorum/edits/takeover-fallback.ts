@@ -3,7 +3,7 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { callSitesOf, definitionsOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import { lossMessageOf, timersFor } from '../analysis/takeovers';
@@ -40,7 +40,7 @@ export function fallbackOf(
     return next && lines(before, `{:noreply, ${[next, ...serverTimeout(file, clause, isReturned)].join(', ')}}`);
   }
   if (shape === 'reply') return next && `{:reply, ${tabStop('{:error, :not_elected}')}, ${next}}`;
-  const loop = [...descendants(clause.clause.body)].some((e) => e.kind === 'call' && e.local && e.name === clause.def.name);
+  const loop = callsBelow(clause.clause.body).some((e) => e.local && e.name === clause.def.name);
   const parameters = clause.clause.patterns.map(variableOf);
   if (isReturned && (loop || branch?.kind === 'receive')) {
     const waits =

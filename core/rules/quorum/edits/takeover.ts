@@ -6,7 +6,7 @@ import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Clause, children, descendants, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
-import { codeOf, elixir, endOfLastLine, replaceCode } from '../../../lint/edits/code';
+import { codeOf, codeRangeOf, elixir, endOfLastLine, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { insertAt, replace } from '../../../lint/fix';
@@ -132,19 +132,15 @@ function isUnannounced(file: FileFacts, { clause }: FunctionClause, claim: Expr)
 function withFirstStatements(file: FileFacts, gate: TextEdit, statements: ReadonlyMap<Clause, string>): readonly TextEdit[] {
   let isMerged = false;
   const edits = [...statements].map(([{ body }, statement]) => {
-    const start = (statementsOf(body)[0] ?? body).range.start;
-    const range = {
-      start,
-      end: Math.max(resultEnd(body), contains(body.range, { start: gate.range.start, end: gate.range.start }) ? gate.range.end : 0),
-    };
+    const { start, end } = codeRangeOf(body);
+    const startsInBody = contains(body.range, { start: gate.range.start, end: gate.range.start });
+    const range = { start, end: Math.max(end, startsInBody ? gate.range.end : 0) };
     const holdsGate = contains(range, gate.range);
     isMerged ||= holdsGate;
     return replaceCode(file, range, `${statement}\n${codeOf(file, range, holdsGate ? [gate] : [])}`);
   });
   return isMerged ? edits : [gate, ...edits];
 }
-
-const resultEnd = (body: Expr): number => (statementsOf(body).at(-1) ?? body).range.end;
 
 /** The innermost branch around the site, or else the body of its function. */
 function bodyAround(file: FileFacts, { clause }: FunctionClause, site: Expr): { readonly branch?: Expr; readonly body: Expr } {

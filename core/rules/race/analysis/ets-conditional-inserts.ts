@@ -2,7 +2,19 @@
 
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { ancestorsOf, callsTo, type FileFacts, stepsUpFrom } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Clause, descendants, type Expr, type If, isAtom, isEmptyList, tupleItems } from '../../../elixir/ir';
+import {
+  atomOrTagOf,
+  type Call,
+  type Clause,
+  calledName,
+  callsBelow,
+  descendants,
+  type Expr,
+  type If,
+  isAtom,
+  isEmptyList,
+  tupleItems,
+} from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 
 /** A question for a row, and the insert in the branch for its absence. */
@@ -79,34 +91,22 @@ function branchOn(file: FileFacts, asked: Call): Branch | undefined {
 const starting =
   /^(?:Kernel\.(?:spawn\w*|send)|(?:Dynamic|Task\.)?Supervisor\.(?:start_child|async\w*)|\w+Supervisor\.start_child|Task\.(?:start\w*|async\w*)|(?:GenServer|Agent)\.(?:start\w*|cast)|Process\.send\w*|Port\.open|:gen_tcp\.connect|:gen_udp\.open|:ets\.new)$/;
 
+const startsWork = (call: Call): boolean =>
+  doesAny(call, 'starts child', 'inserts job') || starting.test(calledName(call)) || /(?:^|\.)Repo\.insert!?$/.test(calledName(call));
+
 /** What goes wrong when two callers both find the row absent; undefined where the second insert changes nothing of importance. */
 export function harmOf(
   file: FileFacts,
   { insert, table, branch }: ConditionalInsert,
 ): 'started twice' | 'counts lost' | 'counter replaced' | 'two winners' | undefined {
-  const others = [...descendants(branch.absent)].filter((e): e is Call => e.kind === 'call' && e !== insert);
-  if (
-    others.some(
-      (call) =>
-        doesAny(call, 'starts child', 'inserts job') ||
-        starting.test(`${call.module}.${call.name}`) ||
-        /(?:^|\.)Repo\.insert!?$/.test(`${call.module}.${call.name}`),
-    )
-  )
-    return 'started twice';
+  const others = callsBelow(branch.absent).filter((e) => e !== insert);
+  if (others.some(startsWork)) return 'started twice';
   if (others.some((call) => /^:(?:atomics|counters)$/.test(call.module ?? '') && call.name === 'new')) return 'counter replaced';
   if (!branch.present) return undefined;
-  for (const e of descendants(branch.present)) {
-    if (
-      e.kind === 'call' &&
-      e.module === ':ets' &&
-      /^update_(?:counter|element)$/.test(e.name) &&
-      e.args[0] &&
-      sameValue(file, e.args[0], table)
-    ) {
-      return e.name === 'update_counter' ? 'counts lost' : undefined;
-    }
-  }
+  const update = callsBelow(branch.present).find(
+    (e) => /^:ets\.update_(?:counter|element)$/.test(calledName(e)) && e.args[0] && sameValue(file, e.args[0], table),
+  );
+  if (update) return update.name === 'update_counter' ? 'counts lost' : undefined;
   const [won, lost] = [resultsOf(branch.absent), resultsOf(branch.present)];
   return won.every(isYes) && lost.every(isNo) ? 'two winners' : undefined;
 }

@@ -5,7 +5,7 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isTestSupport } from '../../../analysis/stores/single-writer';
 import { dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom } from '../../../analysis/values/data-flow';
-import { functionWords, wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { functionWords, hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
@@ -18,7 +18,7 @@ export function isHarmless(file: FileFacts, update: LostUpdate, all: readonly Lo
 
 /** Both calls stand in the closure of a transaction, or take its handle before the key. Poolboy's only checks a worker out. */
 function isInTransaction(file: FileFacts, { read, write }: LostUpdate): boolean {
-  const opens = (name: string) => !name.startsWith(':poolboy.') && wordsIn(lastPart(name)).some((word) => transactionWords.test(word));
+  const opens = (name: string) => !name.startsWith(':poolboy.') && hasWord(lastPart(name), transactionWords);
   const isInside = (call: Call) => runnersOf(file, call).some(opens);
   const takesHandle = ({ args: [first, key] }: Call) =>
     key && first?.kind === 'variable' && /^(?:tx|txn|trx|transaction)$/.test(first.name);

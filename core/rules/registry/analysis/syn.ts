@@ -11,7 +11,7 @@ import {
   sameValue,
 } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, type FunctionDef, findFunction, functionClauseOf } from '../../../elixir/facts';
-import { type Call, conditionOf, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, callsBelow, conditionOf, type Expr } from '../../../elixir/ir';
 import { servers } from '../../../libraries/functions';
 
 /** The functions of the file that resolve conflicts. */
@@ -40,7 +40,7 @@ export function endingsOnEveryNode(file: FileFacts, { clause }: FunctionClause):
 
 function asksForNode(e: Expr): boolean {
   const asked = e.kind === 'clause' ? e.guard : conditionOf(e);
-  return asked !== undefined && [...descendants(asked)].some((part) => part.kind === 'call' && part.name === 'node');
+  return asked !== undefined && callsBelow(asked).some((part) => part.name === 'node');
 }
 
 /** All that decides which process the clause answers: what the answer is made of and the conditions around it, also in functions of the module. */

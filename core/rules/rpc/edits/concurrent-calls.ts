@@ -3,15 +3,15 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, isVariable, soleStatementOf, statementsOf } from '../../../elixir/ir';
+import { type Call, callsBelow, descendants, type Expr, isVariable, soleStatementOf, statementsOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, codeRangeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { contains, type Range } from '../../../text/positions';
+import { contains } from '../../../text/positions';
 import { runsFirst } from './failure-flow';
 
 interface Loop {
@@ -48,9 +48,7 @@ function loopOf(whole: Expr): Loop | undefined {
 
 /** Several steps per node, a pause, or a restart: one node after the other is what such a loop is for. */
 function needsOrder(file: FileFacts, call: Call, { body }: Loop): boolean {
-  const hasSteps = [...descendants(body)].some(
-    (e) => e.kind === 'call' && e !== call && (libraryFunctionOf(e)?.waits || e.name === 'sleep'),
-  );
+  const hasSteps = callsBelow(body).some((e) => e !== call && (libraryFunctionOf(e)?.waits || e.name === 'sleep'));
   return hasSteps || /[:_](?:stop|restart|upgrade|drain|migrate)/.test(textOf(file, call.range));
 }
 
@@ -154,12 +152,6 @@ function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: 
   );
 }
 
-/** A block's own range includes the whitespace around its statements. */
-function codeRangeOf(body: Expr): Range {
-  const [first = body, last = first] = body.kind === 'block' ? [body.body[0], body.body.at(-1)] : [];
-  return { start: first.range.start, end: last.range.end };
-}
-
 const isCapture = ({ pattern }: Loop): boolean => isVariable(pattern, '&1');
 
 /** The loop's parameter, and the edits that give `&1` this name. */
@@ -173,7 +165,7 @@ function asTasks(file: FileFacts, call: Call, loop: Loop): readonly Suggestion[]
   const { whole, name, list, body } = loop;
   // A task has another pid, and its failure cannot be rescued by the caller.
   const isCaughtOutside = enclosing(file, whole, 'try');
-  if (isCaughtOutside || [...descendants(body)].some((e) => e.kind === 'call' && (e.name === 'self' || e.module === 'Process'))) return [];
+  if (isCaughtOutside || callsBelow(body).some((e) => e.name === 'self' || e.module === 'Process')) return [];
   const parent = parentOf(file, whole);
   const isPipedOn = parent?.kind === 'call' && parent.piped && parent.args[0] === whole;
   if (statementOf(file, whole) !== whole && parent?.kind !== 'match' && !isPipedOn) return [];

@@ -13,7 +13,7 @@ import { restOfBlock } from '../../../lint/edits/statements';
 import { insertAt, replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { contains, indentationAt } from '../../../text/positions';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { continuesAfter, fallbackFor } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
@@ -116,18 +116,23 @@ export function missingExitSuggestions(
   return suggest('Handle a missing process too (choose the result)', insertAfter(file, last.range, `:exit, {:noproc, _call} -> ${result}`));
 }
 
+/** Turns the `rescue` between the body and its first pattern into `catch`. */
+function rescueAsCatch(file: FileFacts, body: Expr, pattern: Expr): TextEdit | undefined {
+  const at = textOf(file, { start: body.range.end, end: pattern.range.start }).lastIndexOf('rescue');
+  return at < 0 ? undefined : replace({ start: body.range.end + at, end: body.range.end + at + 'rescue'.length }, 'catch');
+}
+
 export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | undefined {
   const [clause, ...others] = rescue;
   const pattern = clause?.patterns[0];
   if (pattern?.kind !== 'variable' || others.length > 0) return undefined;
   // The reason of an exit is no exception: only what hands it on can do with it.
   if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
-  const between = { start: body.range.end, end: pattern.range.start };
-  const at = between.start + textOf(file, between).lastIndexOf('rescue');
-  if (at < between.start) return undefined;
+  const keyword = rescueAsCatch(file, body, pattern);
+  if (!keyword) return undefined;
   return {
     title: 'Replace `rescue` with `catch :exit`',
-    edits: [replace({ start: at, end: at + 'rescue'.length }, 'catch'), replace(pattern.range, `:exit, ${textOf(file, pattern.range)}`)],
+    edits: [keyword, replace(pattern.range, `:exit, ${textOf(file, pattern.range)}`)],
   };
 }
 
@@ -141,15 +146,15 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   const messages = users.filter((by): by is Call => by?.kind === 'call' && by.module === 'Exception' && by.name === 'message');
   const carriesOver = (by: Expr | undefined) =>
     by?.kind === 'tuple' || (by?.kind === 'call' && (by.name === 'inspect' || messages.includes(by)));
-  const at = textOf(file, { start: body.range.end, end: pattern.range.start }).lastIndexOf('rescue');
-  if (other || at < 0 || !users.every(carriesOver)) {
+  const keyword = rescueAsCatch(file, body, pattern);
+  if (other || !keyword || !users.every(carriesOver)) {
     const outer = indentationAt(file.text, last.range.start).slice(2);
     const clause = indented(`\ncatch\n  :exit, reason -> ${tabStop('{:error, reason}')}`, outer);
     return suggest('Catch the exit too (choose the result)', insertAt(endOfLastLine(file, last.range), clause));
   }
   return suggest(
     'Catch the exit instead',
-    replace({ start: body.range.end + at, end: body.range.end + at + 'rescue'.length }, 'catch'),
+    keyword,
     insertAt(pattern.range.start, ':exit, '),
     ...messages.map(({ callee }) => replace(callee, 'Exception.format_exit')),
   );

@@ -2,7 +2,7 @@
 
 import { endsFunction, isStatement, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../../elixir/facts';
-import { descendants, type Expr, isUnderscored } from '../../../elixir/ir';
+import { callsBelow, type Expr, isUnderscored } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `:erpc` was added in OTP 23. */
@@ -38,9 +38,7 @@ export function fallbackFor(file: FileFacts, statement: Expr, reason: string): s
 export function continuesAfter(file: FileFacts, e: Expr, seen = new Set<FunctionDef>()): boolean {
   for (const [above, below] of stepsUpFrom(file, e)) {
     if (isStatement(file, below))
-      return statementsAfter(file, below).some((next) =>
-        [...descendants(next)].some((part) => part.kind === 'call' && part.module !== 'Logger'),
-      );
+      return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => part.module !== 'Logger'));
     const isBound = above.kind === 'match' && !isUnderscored(above.pattern);
     if (isBound || above.kind === 'arrow' || (above.kind === 'case' && above.subject === below)) return false;
   }
