@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { FrameLocator } from 'playwright-core';
 import { packageNeighbour } from './host/neighbour';
-import { folder, installWhileOpen, openWindow, step, workbench } from './window';
+import { folder, install, story, workbench } from './window';
 
 /** Two findings with safe fixes. */
 const votes = `defmodule Inventory.Votes do
@@ -16,8 +16,8 @@ end
 /** The code under "Try it" on the extension's page. */
 const example = /```elixir\n([^`]+)```/.exec(readFileSync('client/extension-page.md', 'utf8'))?.[1] ?? '';
 
-openWindow({
-  settings: { 'editor.minimap.enabled': false },
+const step = story('alone', {
+  settings: {},
   viewport: { width: 1600, height: 900 },
   prepare() {
     writeFileSync(path.join(folder, 'lib/votes.ex'), votes);
@@ -152,7 +152,7 @@ async function inspect(filter: { hasText: string; hasNotText: string }): Promise
 
 step('when an extension with a grammar is installed, only its colours remain', async () => {
   await inspect({ hasText: 'semantic token type', hasNotText: 'source.elixir' });
-  await installWhileOpen(packageNeighbour);
+  await install(packageNeighbour);
   // The grammar colours the parts of a module's name one by one; a semantic token would join them.
   await token('Leader').waitFor();
   await inspect({ hasText: 'source.elixir', hasNotText: 'semantic token type' });

@@ -13,7 +13,7 @@ export async function reloadWithTab(page: Page, title: string): Promise<void> {
         database.close();
         if (String(editors).includes(${JSON.stringify(title)})) return;
       }
-      await new Promise(requestAnimationFrame);
+      await new Promise((resolve) => setTimeout(resolve, 200));
     }
   })()`);
   await page.reload({ waitUntil: 'commit' });

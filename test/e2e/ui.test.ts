@@ -6,10 +6,9 @@ import { expand, snippet } from '../support/snippets';
 import { packageNeighbour } from './host/neighbour';
 import { serverProcesses } from './host/processes';
 import type { Settings } from './host/profile';
-import { folder, openWindow, step, workbench } from './window';
+import { folder, install, story, workbench } from './window';
 
 const settings: Settings = {
-  'editor.minimap.enabled': false,
   'workbench.colorTheme': 'Dark Modern',
   // Words of the file would be offered while placeholders are filled, and Tab would take one of them.
   'editor.wordBasedSuggestions': 'off',
@@ -27,15 +26,15 @@ const votesFile = path.join(folder, 'lib/inventory/votes.ex');
 const raftFile = path.join(folder, 'lib/inventory/raft.ex');
 const fenceFile = path.join(folder, 'lib/inventory/fence.ex');
 
-openWindow({
+const step = story('ui', {
   settings,
   viewport: { width: 1280, height: 760 },
-  prepare() {
+  async prepare() {
     writeFileSync(votesFile, votes);
     writeFileSync(fenceFile, '');
     writeFileSync(raftFile, '');
+    await install(packageNeighbour);
   },
-  neighbour: packageNeighbour,
 });
 
 step('findings of an opened file are underlined', async () => {

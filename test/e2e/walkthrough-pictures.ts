@@ -13,8 +13,6 @@ const themes = { light: 'Light Modern', dark: 'Dark Modern' };
 /** Nothing but the editor and the panel. */
 const settings: Settings = {
   'breadcrumbs.enabled': false,
-  'editor.cursorBlinking': 'solid',
-  'editor.minimap.enabled': false,
   'editor.occurrencesHighlight': 'off',
   'editor.stickyScroll.enabled': false,
   'workbench.activityBar.location': 'hidden',

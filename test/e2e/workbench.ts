@@ -1,10 +1,6 @@
 /** VS Code's window as a person uses it: keys, the mouse, and what is seen. */
-import { mkdirSync } from 'node:fs';
-import path from 'node:path';
 import type { Locator, Page } from 'playwright-core';
-
-/** Where pictures are kept that a run leaves for people to look at; not in the repository. */
-export const pictures = path.resolve('out/screenshots');
+import { keepPicture } from './host/browser';
 
 /** A workbench in which a folder is open. */
 export interface Workbench {
@@ -53,10 +49,16 @@ export function workbenchOf(page: Page): Workbench {
   /** Lines are made of spans in which spaces are non-breaking. */
   const line = (text: string) => editor.locator('.view-line').filter({ hasText: new RegExp(escaped(text).replaceAll(' ', '\\s')) });
 
-  async function search(query: string, row: string): Promise<void> {
-    await page.keyboard.press('F1');
+  async function take(query: string, row: string): Promise<void> {
     await input.fill(query);
     await rows.filter({ hasText: row }).first().click();
+    // The next list opens under the pointer, and the tooltip of a row would take the click.
+    await page.mouse.move(0, 0);
+  }
+
+  async function search(query: string, row: string): Promise<void> {
+    await page.keyboard.press('F1');
+    await take(query, row);
   }
 
   const hover = () => page.locator('.monaco-hover:visible');
@@ -99,10 +101,7 @@ export function workbenchOf(page: Page): Workbench {
       await page.locator(`.monaco-editor.focused[data-uri$="/${name}"]`).waitFor();
     },
     run: (title) => search(`>${title}`, title),
-    pick: async (choice) => {
-      await input.fill(choice);
-      await rows.filter({ hasText: choice }).first().click();
-    },
+    pick: (choice) => take(choice, choice),
     underlined: (severity) => editor.locator(`.squiggly-${severity}`).first(),
     hover,
     point,
@@ -114,10 +113,7 @@ export function workbenchOf(page: Page): Workbench {
     completions: () => page.locator('.suggest-widget.visible'),
     choose: async (title) => action(title).click(),
     quickFix,
-    picture: async (name) => {
-      mkdirSync(pictures, { recursive: true });
-      await page.screenshot({ path: path.join(pictures, `${name}.png`) });
-    },
+    picture: (name) => keepPicture(page, name),
   };
 }
 

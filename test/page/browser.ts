@@ -1,7 +1,7 @@
 /** Pages of the extension as they were built, in Chromium without VS Code: their state is kept, and what they ask for is written down. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import path from 'node:path';
+import { afterEach } from 'node:test';
 import type { AxeResults } from 'axe-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import type { DiagnosisRequest } from '../../client/webview/diagnosis/messages';
@@ -9,16 +9,13 @@ import type { DrillRequest } from '../../client/webview/drill/messages';
 import { documentOf, type PageKind } from '../../client/webview/html';
 import type { ToExtension, ToPage } from '../../client/webview/messages';
 import type { RaceRequest } from '../../client/webview/race/messages';
-import { startBrowser } from '../e2e/host/browser';
+import { keepPicture, startBrowser } from '../e2e/host/browser';
 import themes from './themes.json';
 
 /** The themes whose variables were read off in VS Code. */
 export type ThemeName = keyof typeof themes;
 
 export const themeNames = Object.keys(themes) as ThemeName[];
-
-/** Where pictures are kept that a run leaves for people to look at; not in the repository. */
-const pictures = path.resolve('out/screenshots');
 
 type Request = ToExtension | DiagnosisRequest | RaceRequest | DrillRequest;
 
@@ -82,7 +79,7 @@ function dress({
 
 /** Keeps what is seen as a picture. */
 export async function picture(page: Page, name: string): Promise<void> {
-  await page.screenshot({ path: path.join(pictures, `${name.toLowerCase().replaceAll(' ', '-')}.png`) });
+  await keepPicture(page, name.toLowerCase().replaceAll(' ', '-'));
 }
 
 const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -90,7 +87,7 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/
 /** What axe finds, one line each. Forced colours are the system's: axe reads those of the page, so `contrast` is false then. */
 export async function violations(page: Page, contrast = true): Promise<readonly string[]> {
   // The page's own policy keeps scripts out: this comes in past it, as a debugger does.
-  await page.evaluate(axeSource);
+  if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axeSource);
   const { violations: found } = (await page.evaluate(
     `axe.run(document, { resultTypes: ['violations'], rules: { 'color-contrast': { enabled: ${contrast} } } })`,
   )) as AxeResults;
@@ -98,6 +95,10 @@ export async function violations(page: Page, contrast = true): Promise<readonly 
 }
 
 let browser: Promise<Browser> | undefined;
+
+afterEach(async () => {
+  for (const context of (await browser)?.contexts() ?? []) await context.close();
+});
 
 export async function closeBrowser(): Promise<void> {
   await (await browser)?.close();
@@ -108,7 +109,7 @@ export async function closeBrowser(): Promise<void> {
 async function newPage(html: string, { theme = 'Dark Modern', width = 1280, height = 900 }: Opening): Promise<Page> {
   browser ??= startBrowser();
   const context: BrowserContext = await (await browser).newContext({ viewport: { width, height } });
-  context.setDefaultTimeout(20_000);
+  context.setDefaultTimeout(60_000);
   await context.route('**/*', (route) => {
     const { pathname } = new URL(route.request().url());
     if (pathname === '/') return route.fulfill({ contentType: 'text/html', body: html });

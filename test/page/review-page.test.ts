@@ -7,6 +7,7 @@ import { reviewHtml as pageOf, reviewOf } from './samples';
 after(closeBrowser);
 
 const inventory = reviewOf('examples/inventory');
+const mesh = reviewOf('test/fixtures/projects/mesh-of-120');
 
 for (const theme of themeNames) {
   test(`axe finds nothing in ${theme}, folded and unfolded`, async () => {
@@ -93,7 +94,7 @@ test('each count unfolds to that many items, and each component leads to its evi
 
 for (const theme of themeNames) {
   test(`how the nodes meet, and a command for each thing to check, in ${theme}`, async () => {
-    const page = await openStatic(pageOf(reviewOf('test/fixtures/projects/mesh-of-120')), { theme, width: 1092, height: 1500 });
+    const page = await openStatic(pageOf(mesh), { theme, width: 1092, height: 1500 });
     await page
       .getByRole('table', { name: 'demo in prod' })
       .getByRole('row', { name: /^Replicas 120/ })

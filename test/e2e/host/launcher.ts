@@ -8,7 +8,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { format, parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
-import { startBrowser } from './browser';
+import { drawPlainly, startBrowser } from './browser';
 import { createProfile } from './profile';
 import { type Opened, type Profile, pageAddress, remoteUri, type Server, scratchFolder, startServer } from './server';
 
@@ -42,6 +42,7 @@ async function main(): Promise<number> {
   const browser = await startBrowser();
   cleanups.push(() => browser.close());
   const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
+  await drawPlainly(page);
   const payload = [
     ['extensionDevelopmentPath', remoteUri(server, fromUri(extensionDevelopmentPath))],
     ['extensionTestsPath', remoteUri(server, fromUri(extensionTestsPath))],

@@ -6,9 +6,10 @@ import { findInstallation, unsupported } from './install';
 export { install, unsupported } from './install';
 
 /** Debian's packages. */
-export const debianPackages = ['chromium', 'fonts-liberation'];
+export const debianPackages = ['chromium-headless-shell', 'fonts-liberation'];
 
-const names = ['chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
+/** The first is Chromium without its own user interface, which takes less CPU. */
+const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome-stable', 'google-chrome'];
 
 /** The browser's executable: what CHROMIUM_PATH says, else the first on the PATH. */
 export function findChromium(): string | undefined {

@@ -1,8 +1,7 @@
 /** What another Elixir extension brings: the language once more, with its brackets and colours. */
-import { execFile } from 'node:child_process';
-import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { zipSync } from 'fflate';
 
 const manifest = {
   name: 'elixir-colours',
@@ -23,15 +22,14 @@ const language = {
   ],
 };
 
-/** Writes the extension below `folder` and returns its VSIX. */
-export async function packageNeighbour(folder: string): Promise<string> {
-  const sources = path.join(folder, 'neighbour');
-  mkdirSync(sources);
-  copyFileSync(path.resolve('node_modules/tm-grammars/grammars/elixir.json'), path.join(sources, 'elixir.json'));
-  writeFileSync(path.join(sources, 'language.json'), JSON.stringify(language));
-  writeFileSync(path.join(sources, 'package.json'), JSON.stringify(manifest));
+/** Writes the extension into `folder` and returns its VSIX. VS Code reads only `extension/` in it. */
+export function packageNeighbour(folder: string): string {
   const vsix = path.join(folder, 'neighbour.vsix');
-  const args = ['package', '--no-dependencies', '--allow-missing-repository', '--skip-license', '--out', vsix];
-  await promisify(execFile)(process.execPath, [path.resolve('node_modules/@vscode/vsce/vsce'), ...args], { cwd: sources });
+  const files = {
+    'extension/elixir.json': readFileSync('node_modules/tm-grammars/grammars/elixir.json'),
+    'extension/language.json': Buffer.from(JSON.stringify(language)),
+    'extension/package.json': Buffer.from(JSON.stringify(manifest)),
+  };
+  writeFileSync(vsix, zipSync(files));
   return vsix;
 }

@@ -1,7 +1,7 @@
 /** VS Code's server: the real extension host, and the workbench as a web page. It listens on this machine only, and asks the network for nothing. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -39,6 +39,13 @@ export interface Opened {
   readonly payload?: readonly (readonly [string, string])[];
 }
 
+/** The extensions of VS Code that a test or a picture needs. Each other one would be read, sent to the page and registered at every start. */
+const builtIns = [
+  ...['docker', 'json', 'log', 'markdown-basics', 'shellscript', 'yaml'],
+  ...['json-language-features', 'markdown-language-features'],
+  ...['theme-defaults', 'theme-modern-icons', 'theme-seti'],
+];
+
 const startLimit = 60_000;
 const stopLimit = 5_000;
 
@@ -56,6 +63,7 @@ export async function startServer({ profile, forExtensionTests = false, asksForT
     ...['--require', path.resolve('test/e2e/host/parent-watch.cjs'), server],
     ...['--host', '127.0.0.1', '--port', '0', '--without-connection-token', '--accept-server-license-terms'],
     ...['--server-data-dir', path.join(scratch, 'server'), '--user-data-dir', profile.userData, '--extensions-dir', profile.extensions],
+    ...['--builtin-extensions-dir', linkBuiltIns(server, path.join(scratch, 'built-in'))],
     ...['--disable-telemetry', '--disable-experiments', '--disable-getting-started-override'],
     ...(asksForTrust ? [] : ['--disable-workspace-trust']),
     ...['--force-disable-user-env', '--disable-file-downloads'],
@@ -105,6 +113,12 @@ export function pageAddress({ origin }: Server, { folder, workspace, payload = [
 /** A file of this machine as the page calls it. */
 export function remoteUri({ origin }: Server, file: string): string {
   return `vscode-remote://${new URL(origin).host}${encodeURI(file)}`;
+}
+
+function linkBuiltIns(server: string, folder: string): string {
+  mkdirSync(folder);
+  for (const name of builtIns) symlinkSync(path.resolve(server, '../../extensions', name), path.join(folder, name));
+  return folder;
 }
 
 function installation(): Installation {

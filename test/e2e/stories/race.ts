@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { after } from 'node:test';
-import { labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
-import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
-import { startPostgres } from '../support/postgres';
-import { fileWith, design as shown } from './design-window';
-import { dialog, expand, problem, row, runItem, slow } from './testing-view';
-import { folder, openWindow, step, workbench } from './window';
+import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../support/lab';
+import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../../support/lab-database';
+import { startPostgres } from '../../support/postgres';
+import { fileWith, design as shown } from '../design-window';
+import { dialog, expand, problem, row, runItem, slow } from '../testing-view';
+import { folder, story, workbench } from '../window';
 
-const postgres = await startPostgres();
-after(() => postgres.stop());
+let postgres: Awaited<ReturnType<typeof startPostgres>>;
+after(() => postgres?.stop());
 
 /** Mix writes this file whenever it loads the project. */
 const loaded = path.join(temporaryDirectory(), 'loaded');
@@ -61,16 +61,16 @@ end
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
-openWindow({
-  settings: {
-    'editor.minimap.enabled': false,
+const step = story('race', {
+  settings: () => ({
     'workbench.colorTheme': 'Dark Modern',
     'netsplit.race.callTimeout': '5m',
     'netsplit.race.env': { ...postgres.env, XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
-  },
+  }),
   viewport: { width: 1500, height: 900 },
-  prepare() {
-    rmSync(folder, { recursive: true });
+  empty: true,
+  async prepare() {
+    postgres = await startPostgres();
     writeProject(files, folder);
   },
 });

@@ -2,16 +2,19 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
-import { readSituation } from '../../design/decide/situation';
-import { storedAnswers } from '../support/stored-answers';
-import { design, fileWith } from './design-window';
-import { folder, openWindow, step, workbench } from './window';
+import { readSituation } from '../../../design/decide/situation';
+import { storedAnswers } from '../../support/stored-answers';
+import { design, fileWith } from '../design-window';
+import { folder, story, workbench } from '../window';
 
 /** Filled by `npm run pretest:all`. */
 const ra = path.resolve('node_modules/.cache/netsplit/ra');
+
+/** Idle schedulers do not spin, on the nodes of the partition tests either. */
+const env = { ...process.env, ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none' };
 
 /** Types "CAP" into the palette and `word` into the picker, and takes the kind that is offered first. */
 async function openWizard(word: string, kind: string, name: string): Promise<void> {
@@ -73,7 +76,7 @@ async function mixTest(): Promise<string> {
   const args = ['-r', path.resolve('test/e2e/mix/local_packages.exs'), '-S', 'mix', 'test', '--trace', '--warnings-as-errors'];
   const mix = spawn('elixir', args, {
     cwd: folder,
-    env: { ...process.env, ERL_LIBS: ra, MIX_ENV: 'test', TMPDIR: path.dirname(folder) },
+    env: { ...env, ERL_LIBS: ra, MIX_ENV: 'test', TMPDIR: path.dirname(folder) },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
@@ -86,12 +89,12 @@ async function mixTest(): Promise<string> {
 }
 
 function stories(): void {
-  openWindow({
-    settings: { 'editor.minimap.enabled': false, 'workbench.colorTheme': 'Light Modern' },
+  const step = story('new-project', {
+    settings: { 'workbench.colorTheme': 'Light Modern' },
     viewport: { width: 1280, height: 800 },
+    empty: true,
     prepare() {
-      rmSync(folder, { recursive: true });
-      execFileSync('mix', ['new', folder, '--app', 'shop', '--sup']);
+      execFileSync('mix', ['new', '.', '--app', 'shop', '--sup'], { cwd: folder, env });
     },
   });
 

@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { fileWith, design as shown } from './design-window';
-import { reloadWithTab } from './reload';
-import { folder, openWindow, step, workbench } from './window';
+import { fileWith, design as shown } from '../design-window';
+import { reloadWithTab } from '../reload';
+import { folder, story, workbench } from '../window';
 
 const log = [
   '03:00:00.000 [info] Running InventoryWeb.Endpoint',
@@ -19,8 +19,8 @@ const log = [
 
 const noise = '03:00:00.000 [info] Sent 200 in 1ms, request_id=F8xk2mQ0pZ7aBc0AAABh path=/api/stock/items\n';
 
-openWindow({
-  settings: { 'editor.minimap.enabled': false, 'workbench.colorTheme': 'Dark Modern' },
+const step = story('diagnosis', {
+  settings: { 'workbench.colorTheme': 'Dark Modern' },
   viewport: { width: 1440, height: 900 },
   prepare() {
     writeFileSync(path.join(folder, 'rel/env.sh.eex'), '#!/bin/sh\nexport RELEASE_DISTRIBUTION=sname\n');

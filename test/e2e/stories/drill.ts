@@ -1,12 +1,12 @@
 /** Drills in VS Code's window, on real nodes: from a finding to a run, a squiggle and the picture. */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ignoreFilter } from '../../core/text/ignore-filter';
-import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
-import { design as shown } from './design-window';
-import { dialog, expand, problem, row, runItem, slow } from './testing-view';
-import { folder, openWindow, step, workbench } from './window';
+import { ignoreFilter } from '../../../core/text/ignore-filter';
+import { labEnv, temporaryDirectory, writeProject } from '../../support/lab';
+import { design as shown } from '../design-window';
+import { dialog, expand, problem, row, runItem, slow } from '../testing-view';
+import { folder, story, workbench } from '../window';
 
 /** Mix writes this file whenever it loads the project. */
 const loaded = path.join(temporaryDirectory(), 'loaded');
@@ -17,17 +17,16 @@ const name = 'Election.Leader has one leader in a 3 | 2 split';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
-openWindow({
+const step = story('drill', {
   settings: {
-    'editor.minimap.enabled': false,
     'workbench.colorTheme': 'Dark Modern',
     // The example names its five nodes.
     'netsplit.drill.arguments': ['--nodes', '5', '--scenario', 'cut', '--history', history],
     'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
   },
   viewport: { width: 1600, height: 950 },
+  empty: true,
   prepare() {
-    rmSync(folder, { recursive: true });
     for (const part of ['lib', 'config']) cpSync(`examples/election/${part}`, path.join(folder, part), { recursive: true });
     const mixExs = readFileSync('examples/election/mix.exs', 'utf8').replace(ignoreFilter, '');
     writeProject({ 'mix.exs': `File.write!("${loaded}", "")\n${mixExs}`, [drillFile]: mine }, folder);

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { readSituation } from '../../design/decide/situation';
-import { storedAnswers } from '../support/stored-answers';
-import { design, fileWith } from './design-window';
-import { folder, openWindow, step, workbench } from './window';
+import { readSituation } from '../../../design/decide/situation';
+import { storedAnswers } from '../../support/stored-answers';
+import { design, fileWith } from '../design-window';
+import { folder, story, workbench } from '../window';
 
-openWindow({
-  settings: { 'editor.minimap.enabled': false, 'workbench.colorTheme': 'Dark Modern' },
+const step = story('design', {
+  settings: { 'workbench.colorTheme': 'Dark Modern' },
   viewport: { width: 1280, height: 800 },
   prepare() {
     const mixFile = path.join(folder, 'mix.exs');

@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import type { FrameLocator } from 'playwright-core';
-import { reloadWithTab } from './reload';
-import { openWindow, step, workbench } from './window';
+import { reloadWithTab } from '../reload';
+import { story, workbench } from '../window';
 
-openWindow({ settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
+const step = story('review', { settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
 
 /** The page of the tab that is seen. */
 function shown(): FrameLocator {

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { folder, openWindow, step, workbench } from './window';
+import { folder, story, workbench } from '../window';
 
 const edited = ['mix.exs', 'lib/inventory/application.ex'];
 const texts = () => edited.map((name) => readFileSync(path.join(folder, name), 'utf8'));
 const design = () => workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
 const message = (text: string) => workbench.messages().filter({ hasText: text });
 
-openWindow({
-  settings: { 'editor.minimap.enabled': false, 'files.autoSave': 'off' },
+const step = story('generated-code', {
+  settings: { 'files.autoSave': 'off' },
   viewport: { width: 1280, height: 800 },
   prepare() {
     rmSync(path.join(folder, 'mix.lock'), { force: true });

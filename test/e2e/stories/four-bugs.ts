@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { folder, openWindow, step, workbench } from './window';
+import { folder, story, workbench } from '../window';
 
 const added = path.join(folder, 'lib/depot');
 
-openWindow({
-  settings: { 'editor.minimap.enabled': false, 'workbench.colorTheme': 'Light Modern' },
+const step = story('four-bugs', {
+  settings: { 'workbench.colorTheme': 'Light Modern' },
   viewport: { width: 1280, height: 760 },
   prepare() {
     cpSync('test/fixtures/four-bugs/lib/depot', added, { recursive: true });

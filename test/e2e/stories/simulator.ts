@@ -1,8 +1,8 @@
 /** The simulator in VS Code's window: it shows the scenario that was asked for last, whatever state its page was in. */
 import type { FrameLocator } from 'playwright-core';
-import { openWindow, step, workbench } from './window';
+import { story, workbench } from '../window';
 
-openWindow({ settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
+const step = story('simulator', { settings: { 'workbench.colorTheme': 'Dark Modern' }, viewport: { width: 1440, height: 900 } });
 
 function shown(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');

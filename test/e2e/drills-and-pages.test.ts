@@ -1,0 +1,5 @@
+/** Stories that share one window. The drill is first, because its drill file has to activate the extension. */
+import './stories/drill';
+import './stories/simulator';
+import './stories/review';
+import './stories/diagnosis';

@@ -1,0 +1,6 @@
+/** Stories that share one window. The race is first, because its race file has to activate the extension. */
+import './stories/race';
+import './stories/generated-code';
+import './stories/four-bugs';
+import './stories/new-project';
+import './stories/design';
