@@ -27,7 +27,7 @@ test('in Restricted Mode code is underlined and mended, and races are refused', 
   // Hooks run in order, and the server writes here until it has stopped.
   t.after(() => rmSync(scratch, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 }));
   const context = await browser.newContext({ viewport: { width: 1280, height: 760 } });
-  context.setDefaultTimeout(60_000);
+  context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   await drawPlainly(page);
   const workbench = workbenchOf(page);

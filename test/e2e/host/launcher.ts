@@ -87,6 +87,7 @@ async function exitCode(page: Page, server: Server, what: Opened): Promise<numbe
 
 /** What the workbench itself says where the extension host's console is also heard. */
 function isChatter(text: string): boolean {
+  if (/^Creation of workbench contribution|authentication provider 'github'/.test(text)) return true;
   return /^(?:Resolv(?:ing|ed) connection token|Creating a socket|Ignoring fetching additional|Updating additional builtin|\[AgentHost|\[reconnection|\[Service Worker|\[AccountPolicyGate)/.test(
     text,
   );

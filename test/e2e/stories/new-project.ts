@@ -2,16 +2,14 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { readSituation } from '../../../design/decide/situation';
+import { raFolder, withRa } from '../../support/ra';
 import { storedAnswers } from '../../support/stored-answers';
 import { design, fileWith } from '../design-window';
 import { folder, story, workbench } from '../window';
-
-/** Filled by `npm run pretest:all`. */
-const ra = path.resolve('node_modules/.cache/netsplit/ra');
 
 /** Idle schedulers do not spin, on the nodes of the partition tests either. */
 const env = { ...process.env, ERL_AFLAGS: '+sbwt none +sbwtdcpu none +sbwtdio none' };
@@ -76,7 +74,7 @@ async function mixTest(): Promise<string> {
   const args = ['-r', path.resolve('test/e2e/mix/local_packages.exs'), '-S', 'mix', 'test', '--trace', '--warnings-as-errors'];
   const mix = spawn('elixir', args, {
     cwd: folder,
-    env: { ...env, ERL_LIBS: ra, MIX_ENV: 'test', TMPDIR: path.dirname(folder) },
+    env: { ...env, ERL_LIBS: raFolder, MIX_ENV: 'test', TMPDIR: path.dirname(folder) },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   let output = '';
@@ -150,5 +148,5 @@ function stories(): void {
   });
 }
 
-if (existsSync(ra) || process.env.CI === 'true') stories();
-else test('the two design stories', { skip: `:ra is not in ${ra}: npm run pretest:all fetches it on Debian` });
+if (withRa.skip) test('new-project', withRa);
+else stories();

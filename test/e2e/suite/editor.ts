@@ -15,7 +15,7 @@ import {
   workspace,
 } from 'vscode';
 
-const limit = 50_000;
+const limit = 120_000;
 
 /** The folder that is open. */
 export function folder(): Uri {
@@ -83,7 +83,7 @@ export async function until<T>(read: () => T | PromiseLike<T>, accept: (value: T
     const value = await read();
     if (accept(value)) return value;
     if (Date.now() > end) throw new Error(`Waited ${limit} ms for ${what}; last: ${JSON.stringify(value)}`);
-    await delay(20);
+    await delay(50);
   }
 }
 

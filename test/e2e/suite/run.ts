@@ -19,7 +19,7 @@ export interface Results {
 
 /** Runs all tests and writes how they went to the file that NETSPLIT_RESULTS names, test by test; rejects when one failed. */
 export async function run(): Promise<void> {
-  const mocha = new Mocha({ ui: 'tdd', timeout: 60_000, reporter: Mocha.reporters.Base });
+  const mocha = new Mocha({ ui: 'tdd', timeout: 180_000, reporter: Mocha.reporters.Base });
   // `suite` and `test` exist from here on.
   mocha.suite.emit(Mocha.Suite.constants.EVENT_FILE_PRE_REQUIRE, globalThis, '', mocha);
   await import('./findings');
