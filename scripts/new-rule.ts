@@ -1,6 +1,7 @@
-// npm run new-rule ID [FAMILY]: begins a rule: its file below core/rules, its page and its cases.
+// npm run new-rule ID [FAMILY]: begins a rule: its file below core/rules, its page and its cases. An id that begins with `race-` or `drill-`
+// is a finding of the lab.
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pageMarker } from '../core/lint/pages/read';
 import { root } from './root';
@@ -13,27 +14,43 @@ if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(id))
   stop(`${id ? `\`${id}\` is no id: ` : ''}an id is words in lower case with dashes between. ${usage}`);
 if (!/^[a-z][a-z0-9-]*$/.test(family)) stop(`\`${family}\` is no name for a folder. ${usage}`);
 
-const families = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
-if (process.argv.length < 4 && !families.includes(family)) stop(`Name the family: ${families.join(', ')}, or a new one. ${usage}`);
-const existing = families.find((name) => existsSync(path.join(folder, name, `${id}.ts`)));
-if (existing) stop(`The rule is there already: core/rules/${existing}/${id}.ts`);
-const [logic, page, cases] = [`core/rules/${family}/${id}.ts`, `docs/rules/${id}.md`, `test/rules/${id}.md`];
-for (const file of [page, cases]) if (existsSync(path.join(root, file))) stop(`The id is taken: ${file} is there already.`);
+const page = `docs/rules/${id}.md`;
+if (existsSync(path.join(root, page))) stop(`The id is taken: ${page} is there already.`);
 
-mkdirSync(path.join(folder, family), { recursive: true });
-writeFileSync(path.join(root, logic), logicTemplate());
+const isLab = /^(?:race|drill)-/.test(id);
+const next = isLab ? beginLabRule() : beginRule();
 writeFileSync(path.join(root, page), pageTemplate());
-writeFileSync(path.join(root, cases), `# ${id}\n\n${example('## In a comment', 'Not reported', '# :the.mistake(argument)')}`);
 process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'generate'], { cwd: root, stdio: 'inherit' }).status ?? 1;
+console.log(`\n${next}\n\ndocs/contributing.md has the remaining steps.`);
 
-console.log(`
-Now write, and run \`npm run cases -- ${id}\` as you go:
+/** Returns what to do next. */
+function beginRule(): string {
+  const families = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []));
+  if (process.argv.length < 4 && !families.includes(family)) stop(`Name the family: ${families.join(', ')}, or a new one. ${usage}`);
+  const [logic, cases] = [`core/rules/${family}/${id}.ts`, `test/rules/${id}.md`];
+  const taken = [...families.map((name) => `core/rules/${name}/${id}.ts`), cases].find((file) => existsSync(path.join(root, file)));
+  if (taken) stop(`The id is taken: ${taken} is there already.`);
+  mkdirSync(path.join(folder, family), { recursive: true });
+  writeFileSync(path.join(root, logic), logicTemplate());
+  writeFileSync(path.join(root, cases), `# ${id}\n\n${example('## In a comment', 'Not reported', '# :the.mistake(argument)')}`);
+  return `Now write, and run \`npm run cases -- ${id}\` as you go:
 
 1. ${page}: why it matters, the code that is reported, and the right code.
 2. ${logic}: \`check\`, and the \`triggers\` without which it has nothing to report.
-3. ${cases}: its other cases.
+3. ${cases}: its other cases.`;
+}
 
-docs/contributing.md has the remaining steps.`);
+/** A finding of `race` or `drill` has no logic of its own: an oracle reports it. */
+function beginLabRule(): string {
+  const list = 'core/lint/lab-rules.ts';
+  const text = readFileSync(path.join(root, list), 'utf8');
+  const ofCommand = [...text.matchAll(new RegExp(`^ {2}\\{\\n {4}id: '(${id.split('-')[0]}-[^']+)',\\n[^]*?^ {2}\\},\\n`, 'gm'))];
+  const before = ofCommand.filter(([, other = '']) => other < id).at(-1);
+  const at = before ? before.index + before[0].length : (ofCommand[0]?.index ?? stop(`${list} has no list of rules.`));
+  const entry = `  {\n    id: '${id}',\n    summary: 'What is wrong, as one sentence.',\n    category: 'availability',\n    severity: 'error',\n  },\n`;
+  writeFileSync(path.join(root, list), text.slice(0, at) + entry + text.slice(at));
+  return `Now write its summary in ${list}, and its page, ${page}.`;
+}
 
 function stop(message: string): never {
   console.error(message);
@@ -50,10 +67,10 @@ function pageTemplate(): string {
 Why it matters: what happens in a cluster, and to whom.
 
 When it does not matter.
-
+${isLab ? '\n## Why there is no quick fix\n\nThe run shows the failure, but not which remedy fits.\n' : ''}
 ## Examples
 
-${example('### The mistake', 'Reported', ':the.mistake(argument)', '# ^^^^^^^^^^^^')}
+${example('### The mistake', 'Reported', ':the.mistake(argument)', ...(isLab ? [] : ['# ^^^^^^^^^^^^']))}
 ${example('### What looks like it and is right', 'Not reported', ':the.right_way(argument)')}
 ## References
 

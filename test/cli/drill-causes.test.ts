@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import test from 'node:test';
-import { possibleCauseRules } from '../../cli/src/drill/cause-rules';
+import { possibleCauseRules } from '../../cli/src/drill/explaining-rules';
 import { findCandidates, possibleCausesOf } from '../../cli/src/drill/possible-causes';
 import { labRules } from '../../core/lint/lab-rules';
 import { rules } from '../../core/rules/index';
@@ -17,6 +17,7 @@ test('the table of possible causes has each rule of a drill, and only rules that
   assert.deepEqual(
     Object.keys(possibleCauseRules),
     labRules.map(({ id }) => id).filter((id) => id.startsWith('drill-')),
+    'Give each rule of a drill a row in cli/src/drill/explaining-rules.ts, in the order of core/lint/lab-rules.ts.',
   );
   const known = new Set(rules.map(({ id }) => id));
   const named = Object.values(possibleCauseRules).flat();

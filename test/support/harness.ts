@@ -289,8 +289,10 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
     }
     const fixed = applyEdits(bad, edits);
     const good = lineBreaks(example.good);
-    if (fixed !== good)
-      yield `the fix does not give “Fixed”. If it is right: npm run cases -- ${rule.id} --update\nFixed:\n${fixed}\nExpected:\n${good}`;
+    if (fixed !== good) {
+      yield `the fix does not give “Fixed”. If it is right: npm run cases -- ${rule.id} --update\nGot:\n${fixed}\nExpected:\n${good}`;
+      return;
+    }
   }
 }
 
@@ -331,7 +333,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
       );
       const [got, wanted] = [shown(results.map(({ files }) => files ?? {})), shown(expected)];
       if (got !== wanted) {
-        yield `the suggestions do not give “Suggested”. If they are right: npm run cases -- ${rule.id} --update\nSuggested:\n${got}\nExpected:\n${wanted}`;
+        yield `the suggestions do not give “Suggested”. If they are right: npm run cases -- ${rule.id} --update\nGot:\n${got}\nExpected:\n${wanted}`;
         return;
       }
     }

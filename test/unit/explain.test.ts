@@ -114,7 +114,8 @@ test('a page reads the same with a byte order mark and CRLF', () => {
 test('what cannot be read is refused with its line, so that no case is silently left out', () => {
   const code = '\n\n```\nf()\n```\n\n';
   for (const [text, error] of [
-    [`# r\n\n## A\n\nReportd:${code}`, /a\.md:7: Put a label above this code/],
+    [`# r\n\n## A\n\nReportd:${code}`, /a\.md:5: Unknown label “Reportd:”/],
+    [`# r\n\n## A\n\nA remark.${code}`, /a\.md:7: Put a label above this code/],
     [`# r\n\nReported:${code}## A`, /a\.md:5: Begin the case with a heading/],
     [`## A\n\nReported:${code}Reported:${code}`, /a\.md:11: A case has one block “Reported”/],
     [`## A\n\nSuggested:${code}`, /a\.md:5: “Suggested” follows the code that is reported/],

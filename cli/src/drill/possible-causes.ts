@@ -10,7 +10,7 @@ import { lintTargets } from '../lint/lint-targets';
 import { openWorkspace } from '../lint/open-workspace';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
-import { possibleCauseRules } from './cause-rules';
+import { possibleCauseRules } from './explaining-rules';
 
 /** A finding, with the first and last line of its module, or of its file if it is in none. */
 export interface Candidate extends PossibleCause {

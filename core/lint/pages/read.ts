@@ -63,6 +63,16 @@ function casesIn(file: string, blocks: readonly Block[], depth: number): readonl
 const label =
   /^(?:With `(?<other>[^`]+)`|(?<kind>Reported|Not reported|Fixed|Suggested|Or|And)(?: as (?<severity>error|warning|info|hint))?(?<strict> in the strict profile)?(?:, in `(?<path>[^`]+)`)?):$/;
 
+/** The label above the code at `line`. */
+function labelOf(file: string, line: number, above: Block | undefined): Readonly<Record<string, string | undefined>> {
+  const text = above?.token.type === 'paragraph' ? above.token.raw.trim() : '';
+  const known = label.exec(text)?.groups;
+  if (known) return known;
+  const labels = '`Reported:`, `Not reported:`, `Fixed:`, `Suggested:`, `Or:` or ``With `PATH`:``';
+  if (above && /^.*:$/.test(text)) throw new Error(`${file}:${above.line}: Unknown label “${text}”. Write ${labels}.`);
+  throw new Error(`${file}:${line}: Put a label above this code, as a paragraph of its own: ${labels}.`);
+}
+
 function caseOf(file: string, { title, heading, blocks }: Section): Case {
   const found: { -readonly [Key in keyof Omit<Case, 'suggested'>]: Case[Key] } & { suggested?: Record<string, string>[] } = {
     title,
@@ -85,11 +95,7 @@ function caseOf(file: string, { title, heading, blocks }: Section): Case {
     }
     if (token.type !== 'code') continue;
     const above = blocks[index - 1];
-    const { other, kind, severity, strict, path } =
-      label.exec(above?.token.raw.trim() ?? '')?.groups ??
-      fail(
-        'Put a label above this code, as a paragraph of its own: `Reported:`, `Not reported:`, `Fixed:`, `Suggested:`, `Or:` or ``With `PATH`:``.',
-      );
+    const { other, kind, severity, strict, path } = labelOf(file, line, above);
     if (other !== undefined) found.project = { ...found.project, [other]: token.text };
     else if (kind === 'Reported' || kind === 'Not reported' || kind === 'Fixed') {
       const part = kind === 'Reported' ? 'bad' : 'good';
