@@ -1,8 +1,9 @@
-/** Makes an option of its logic and its words, which are a Markdown file in `options`. */
+/** Makes an option or a kind of its logic and its words, which are a Markdown file in `options` or `kinds`. */
 import { type Document, Prose, type Section } from '../shared/prose';
 import type { Assessment, NamedUse } from './assessment';
 import { factsOf } from './facts';
-import type { Absent, Option } from './option';
+import type { OptionId } from './ids';
+import type { Absent, Difference, Kind, Option } from './option';
 import shared from './shared-texts.md';
 import { type Access, consistencyLevels, type Guarantee } from './types';
 
@@ -52,8 +53,23 @@ export function optionFrom(page: Document, logic: Logic): Option {
   };
 }
 
+/** Each section has the id of an option as its title, and replaces parts of its outline. What `fits` says is applied after that. */
+export function kindFrom(page: Document, kind: Omit<Kind, 'text'>): Kind {
+  const fits = { ...kind.fits };
+  for (const section of page.sections) {
+    const id = section.title as OptionId;
+    const fit = fits[id];
+    if (!fit) throw new Error(`${page.file}:${section.line}: \`${id}\` is not in the \`fits\` of this kind.`);
+    const [score, reason, own] = fit;
+    const outline = outlineOf(page, {}, section);
+    const difference: Difference = typeof own === 'function' ? (answers) => ({ ...outline, ...own(answers) }) : { ...outline, ...own };
+    fits[id] = [score, reason, difference];
+  }
+  return { text: page.title, ...kind, fits };
+}
+
 /** The page has all of it, and a section what it replaces. */
-function outlineOf(page: Document, logic: Logic, section: Section): Partial<Outline> {
+function outlineOf(page: Document, logic: Partial<Logic>, section: Section): Partial<Outline> {
   type Label = (typeof outlineLabels)[number];
   const proseFor = (use: Partial<NamedUse>) => new Prose<Label>(page, shared, factsOf(logic, use), section);
   const prose = proseFor({});

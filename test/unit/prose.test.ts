@@ -95,6 +95,15 @@ test('every page of an option is listed, and uses only known labels and names', 
   assert.deepEqual(mistakesIn(sharedTexts, { ...ofUse, labels: [], facts: { ...ofUse.facts, refused: '' } }), []);
 });
 
+test('every page of a kind is that of a listed kind, and uses only known labels and names', () => {
+  const pages = pagesIn('design/decide/kinds');
+  for (const page of pages) assert.equal(kinds[idOf(page) as KindId]?.text, page.title, page.file);
+  assert.deepEqual(
+    pages.flatMap((page) => mistakesIn(page, { ...ofOutline, labels: [], below: () => ofOutline })),
+    [],
+  );
+});
+
 test('every option has all its fields for every kind, under answers that make each fact true and false', () => {
   const variants: readonly Answers[] = [
     {},

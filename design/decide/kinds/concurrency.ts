@@ -1,12 +1,12 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
 import { postgres } from '../options/postgres';
+import page from './concurrency.md';
 
 const renew = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
 const release = 'Release it when the work ends.';
 const crash = 'The slots of a crashed node stay taken until they expire: a minute.';
 
-export const concurrency: Kind = {
-  text: 'Limit on how many run at once',
+export const concurrency = kindFrom(page, {
   detail: 'Open connections, streams or exports for each client.',
   keywords: ['semaphore', 'slots', 'pool', 'parallel', 'limit'],
   requires: ['Eventual', 'The limit holds approximately, and a crash frees its slots.'],
@@ -19,16 +19,6 @@ export const concurrency: Kind = {
       ({ nodes, twice }) => ({
         ...(nodes !== 1 && twice === 'damage' && { against: [3, 'Each node that joins adds a share.'] }),
         late: ['seconds', 'A client can be refused on one node while others have room.'],
-        steps: [
-          'Divide the limit by the number of nodes.',
-          'Let each process register one of that many slots in a local `Registry`, and refuse it when none is free.',
-          'Release the slot when the work ends. A crash frees it too.',
-        ],
-        watch: [
-          'Long connections spread unevenly: a client may get only one node’s share.',
-          'During a deploy, old and new nodes each have a share.',
-        ],
-        references: ['https://hexdocs.pm/elixir/Registry.html'],
       }),
     ],
     redis: [
@@ -36,7 +26,6 @@ export const concurrency: Kind = {
       'One count for all nodes, and slots that nobody releases expire.',
       ({ twice }) => ({
         ...(twice === 'damage' && { against: [2, 'A failover can give out a slot twice.'] }),
-        sentence: (it) => `Limit ${it} with slots in Redis: each holder takes one, renews it and gives it back.`,
         steps: ['Keep a sorted set for each client. In one script, drop expired slots, count, and add one.', renew, release],
         watch: [
           crash,
@@ -53,11 +42,10 @@ export const concurrency: Kind = {
         keeps: 'shared',
         held: { moment: 'Each request costs two writes.' },
         most: { writesPerSecond: [500, 'each slot is a transaction under a lock'] },
-        sentence: (it) => `Limit ${it} with rows in Postgres: each holder takes a slot, renews it and gives it back.`,
         partition: postgres.partition,
         steps: ['In one transaction, lock the client, delete expired slots, count, and insert one.', renew, release],
         watch: [crash, 'The `limit` of an Oban queue holds for each node. Only Oban Pro has one for the cluster.'],
       },
     ],
   },
-};
+});

@@ -1,10 +1,10 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
 import { batches } from '../options/batches';
 import { deltaCrdt } from '../options/delta-crdt';
 import { durableRedis } from '../variants';
+import page from './counter.md';
 
-export const counter: Kind = {
-  text: 'How many: likes, views, connections',
+export const counter = kindFrom(page, {
   detail: 'Counters that may be a few seconds stale.',
   keywords: ['counter', 'likes', 'views', 'votes', 'metrics', 'G-Counter', 'PN-Counter', 'CRDT'],
   requires: ['Eventual', 'The total converges on the sum of all increments.'],
@@ -18,23 +18,12 @@ export const counter: Kind = {
       {
         without: {},
         partition: { ...batches.partition, heal: 'Each node adds what it has counted meanwhile.' },
-        steps: [
-          'Count in ETS with `:ets.update_counter/4`.',
-          'Every five seconds add the counts to the stored totals: never overwrite them.',
-          'Subtract from ETS only what was written.',
-        ],
       },
     ],
     'delta-crdt': [
       8,
       'In a PN-Counter, with a key for each node, concurrent increments all count.',
       {
-        sentence: (it) => `Keep ${it} in a PN-Counter on \`DeltaCrdt\`: each node writes only its own counts, and a read sums all of them.`,
-        partition: {
-          majority: 'Keeps counting, without the other side’s new counts.',
-          minority: 'The same.',
-          heal: 'The counts of both sides add up.',
-        },
         steps: [
           deltaCrdt.steps[0],
           'Let each replica write only its own key, `{counter, replica}`, with a new replica id after each restart.',
@@ -43,19 +32,8 @@ export const counter: Kind = {
         watch: deltaCrdt.watch.slice(1),
       },
     ],
-    postgres: [
-      7,
-      'Exact, but writes to one counter row wait for each other.',
-      {
-        sentence: (it) => `Keep ${it} in Postgres: a row for each, incremented in one statement.`,
-        steps: [
-          'Add with `INSERT … ON CONFLICT DO UPDATE`, never by reading the total and writing it back.',
-          'To count something once, insert its row under a unique index in the same transaction.',
-          'Split a hot counter over several rows, and sum them on read.',
-        ],
-      },
-    ],
+    postgres: [7, 'Exact, but writes to one counter row wait for each other.'],
     redis: [7, '`INCR` is atomic; a failover loses the last counts.', durableRedis],
     ra: [2, 'Each increment would wait for a quorum.'],
   },
-};
+});

@@ -1,8 +1,10 @@
-import type { Difference, Kind, Option } from '../option';
+import type { Difference, Option } from '../option';
+import { kindFrom } from '../option-page';
 import { hashRing } from '../options/hash-ring';
 import { localProcess } from '../options/local-process';
 import { syn } from '../options/syn';
 import type { Answers } from '../questions';
+import page from './entity.md';
 
 const moves = ({ lives }: Answers): Partial<Option> =>
   lives === 'pinned' ? { against: [7, 'A node that joins takes over running processes, and their connections break.'] } : {};
@@ -94,8 +96,7 @@ const acrossRegions = {
   why: 'Names replicate to every region in the background, so a lookup is local and each process can run near its users.',
 } satisfies Partial<Option>;
 
-export const entity: Kind = {
-  text: 'One process per room, device or game',
+export const entity = kindFrom(page, {
   detail: 'Many processes with state, each of which should run once.',
   keywords: ['registry', 'Horde', 'syn', 'Swarm', 'actor', 'GenServer', 'tenant', 'room', 'game', 'device', 'sharding'],
   requires: ['Eventual', 'Callers find the process for an id, and duplicates end when nodes meet again.'],
@@ -125,13 +126,6 @@ export const entity: Kind = {
         ...waits(answers),
         name: 'Local processes on each node',
         decides: answers.twice === 'damage' && answers.nodes !== 1 ? 'each-side' : 'each-node',
-        sentence: (it) => `Start ${it} on whichever node needs them, under a local \`Registry\`: an id may run on several nodes at once.`,
-        steps: [
-          'Start a `Registry` and a `DynamicSupervisor` on each node.',
-          'Start the process for an id on its first call, and treat `{:error, {:already_started, pid}}` as success.',
-          'Stop it when it is idle, and keep nothing in it that cannot be rebuilt.',
-        ],
-        watch: ['Two callers on different nodes reach different processes for one id, each with its own state.'],
       }),
     ],
     'hash-ring': [9, 'The caller computes the owner, so no registry is replicated.', onRing],
@@ -154,12 +148,6 @@ export const entity: Kind = {
       8,
       'Each partition has one reader: its node runs the processes, and the next one rebuilds them.',
       (answers) => ({
-        sentence: (it) => `Let the log decide who runs ${it}: whoever reads a partition runs those whose keys are in it.`,
-        steps: [
-          'Send each change as an event with the id of the process as its key, so that one partition has all of them.',
-          'Start a process on the node that reads its partition, and rebuild its state from a snapshot and the events after it.',
-          'Stop the processes of a partition as soon as it is taken away, and reject their late writes by event offset.',
-        ],
         ...moves(answers),
       }),
     ],
@@ -190,12 +178,6 @@ export const entity: Kind = {
         keeps: 'shared',
         near: 'One region needs only one cluster.',
         least: {},
-        sentence: (it) => `Give each of ${it} a home region: only the cluster there runs it, and callers elsewhere ask that region.`,
-        steps: [
-          'Store the home region with each id, and change it only while its process is stopped.',
-          'Within a region, decide anew which of its nodes runs the process.',
-          'Pass calls from other regions on over HTTP, and say that it cannot be reached when the link is broken.',
-        ],
       }),
     ],
     syn: [
@@ -213,7 +195,6 @@ export const entity: Kind = {
       (answers) => ({
         decides: 'each-side',
         least: { writesPerSecond: [500, 'saving each change is simpler'] },
-        sentence: (it) => `Keep the state of ${it} in their memory, and save what has changed every few seconds.`,
         ...waits(answers),
       }),
     ],
@@ -222,12 +203,6 @@ export const entity: Kind = {
       6,
       'If a request can load the row and save it, no process is needed at all.',
       ({ lives }) => ({
-        sentence: () => 'Run no process: let each request load the row, change it, and save it with its version.',
-        steps: [
-          'Give the row a version, and save with `Ecto.Changeset.optimistic_lock/3`.',
-          'When somebody else was faster, load the row and apply the change again.',
-          'Tell those who watch with `Phoenix.PubSub`, after the commit.',
-        ],
         ...(lives !== 'on-demand' && { against: [4, 'A row holds no connection, and does nothing by itself.'] }),
       }),
     ],
@@ -245,24 +220,12 @@ export const entity: Kind = {
         },
       }),
     ],
-    'raft-groups': [
-      5,
-      'Only worth it for more processes than one Raft group can assign.',
-      { sentence: (it) => `Let many Raft groups with \`:ra\`, split by key, decide which node owns each of ${it}, and keep their state.` },
-    ],
-    'delta-crdt': [
-      6,
-      'Every node has a copy of the state, so another node can continue with it.',
-      {
-        sentence: (it) =>
-          `Copy the state of ${it} to every node with \`DeltaCrdt\`: when a node stops, your code can restart them elsewhere from the copy.`,
-      },
-    ],
+    'raft-groups': [5, 'Only worth it for more processes than one Raft group can assign.'],
+    'delta-crdt': [6, 'Every node has a copy of the state, so another node can continue with it.'],
     'ring-copies': [
       7,
       'The state survives rolling deploys and the loss of a node, without a database.',
       (answers) => ({
-        sentence: (it) => `Keep the state of ${it} in the memory of up to three nodes each, which a hash ring names.`,
         ...(answers.lives === 'pinned' && {
           against: [7, 'It holds only values, and here callers must reach the process with the connection.'],
         }),
@@ -272,19 +235,8 @@ export const entity: Kind = {
       7,
       'A name is visible on every node as soon as it is registered, but each registration locks all nodes.',
       (answers) => ({
-        sentence: (it) => `Register ${it} in \`:global\`, each under its id: the first call starts one, and every node finds it at once.`,
-        steps: [
-          'Start each under a local `DynamicSupervisor`, with the name `{:global, {module, id}}`.',
-          'Treat `{:error, {:already_started, pid}}` as success.',
-          'Reconnect the nodes after a partition, for example with libcluster: `:global` does not.',
-        ],
-        partition: {
-          majority: 'Each side starts its own process for an id.',
-          minority: 'The same.',
-          heal: 'Of two processes with one id, `:global` kills one, and its state is lost.',
-        },
         ...waits(answers),
       }),
     ],
   },
-};
+});

@@ -1,8 +1,8 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
 import { durableRedis } from '../variants';
+import page from './ids.md';
 
-export const ids: Kind = {
-  text: 'Ids and numbers that never repeat',
+export const ids = kindFrom(page, {
   detail: 'Keys and references. Names that people choose are ordinary data.',
   keywords: ['UUID', 'sequence', 'Snowflake', 'invoice numbers', 'unique'],
   requires: ['None', 'No id is issued twice.'],
@@ -14,19 +14,8 @@ export const ids: Kind = {
       'Unique without coordination, even while a node is disconnected.',
       { unordered: 'UUIDs are not consecutive, and their order across nodes is approximate.' },
     ],
-    postgres: [
-      8,
-      'For numbers that people read: consecutive, and without gaps if you need that.',
-      {
-        sentence: () => 'Let Postgres issue the numbers: from a sequence, or without gaps from a locked row.',
-        steps: [
-          'Take a sequence where gaps are allowed: it never waits, and never gives a number back.',
-          'For numbers without gaps, add one to a row with `UPDATE … RETURNING`, in the transaction that uses the number.',
-          'Put a unique index on the number, and keep that transaction short: all others wait for it.',
-        ],
-      },
-    ],
+    postgres: [8, 'For numbers that people read: consecutive, and without gaps if you need that.'],
     redis: [4, 'A failover can issue a number twice.', durableRedis],
     ra: [4, 'A quorum can issue numbers, but that is a lot to operate for a counter.'],
   },
-};
+});

@@ -1,9 +1,9 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
 import { postgres } from '../options/postgres';
 import { durableRedis, needsManyGroups } from '../variants';
+import page from './inventory.md';
 
-export const inventory: Kind = {
-  text: 'Stock, seats, quotas',
+export const inventory = kindFrom(page, {
   detail: 'Units that must never be sold or allocated twice.',
   keywords: ['inventory', 'stock', 'seats', 'tickets', 'booking', 'reservation', 'quota', 'oversell', 'Raft', 'CP'],
   requires: ['Strong', 'The same unit is never sold twice.'],
@@ -19,30 +19,14 @@ export const inventory: Kind = {
           minutes: 'Stock taken by a buyer who never pays is never returned.',
           days: 'Stock taken by someone who never comes back is never returned.',
         },
-        steps: [
-          'Add `CHECK (available >= 0)`, for numbered seats a unique index, for times an exclusion constraint.',
-          'Take in one statement: `UPDATE … SET available = available - $2 WHERE item = $1 AND available >= $2`.',
-          'Give each request an idempotency key with a unique index, so that a retry takes nothing more.',
-        ],
       },
     ],
     claim: [
       10,
       'Unpaid reservations expire by themselves.',
       {
-        sentence: (it) => `Reserve ${it} with a row that has an expiry: an unpaid reservation then frees its units.`,
         held: { moment: 'An immediate sale needs no reservation.' },
         partition: postgres.partition,
-        steps: [
-          'Lock the item’s row, and sum its sales and unexpired reservations.',
-          'Insert a reservation with an expiry if enough is left.',
-          'On payment, make the reservation permanent under the same lock, and reject it if it has expired.',
-        ],
-        watch: [
-          'A payment may arrive after the expiry: allow a few minutes more than you display, and refund late payments.',
-          'Check the expiry against the database’s clock, after the lock is acquired.',
-          'A popular item is one row, and its buyers wait for each other: keep the payment out of the transaction.',
-        ],
       },
     ],
     ra: [9, 'One replicated log orders all reservations, so the last unit is sold once.'],
@@ -55,4 +39,4 @@ export const inventory: Kind = {
     mnesia: [3, 'The minority must restart Mnesia after each partition, and any dirty write can oversell.'],
     'delta-crdt': [1, 'Both sides of a partition sell the last unit, and no merge can undo a sale.'],
   },
-};
+});

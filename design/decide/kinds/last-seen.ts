@@ -1,7 +1,7 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
+import page from './last-seen.md';
 
-export const lastSeen: Kind = {
-  text: 'Last seen, position, state of a device',
+export const lastSeen = kindFrom(page, {
   detail: 'Frequent reports, of which only the latest matters.',
   keywords: ['IoT', 'telemetry', 'location', 'GPS', 'heartbeat', 'status', 'LWW'],
   requires: ['Eventual', 'The newest report of each device wins.'],
@@ -9,18 +9,7 @@ export const lastSeen: Kind = {
   normal: { runs: ['postgres'], writesPerSecond: 1_000, count: 10_000, survives: true, late: 'seconds' },
   fits: {
     batches: [9, 'A thousand reports become one write, and a lost one is replaced by the next.'],
-    postgres: [
-      8,
-      'An update for each report is the simplest, up to a few hundred a second.',
-      {
-        sentence: () => 'Keep one row for each device in Postgres, and overwrite it only with a newer report.',
-        steps: [
-          'Let each device number its reports, also across its restarts.',
-          'Upsert the row, with the comparison of the numbers in the `WHERE`.',
-          'Index none of the columns that each report changes, so that updates stay cheap.',
-        ],
-      },
-    ],
+    postgres: [8, 'An update for each report is the simplest, up to a few hundred a second.'],
     redis: [8, 'Made for many small writes that may be lost.'],
     'hash-ring': [6, 'One process for each device holds its newest value.'],
     'delta-crdt': [6, 'Every node knows the newest value, as long as the device numbers its reports.'],
@@ -29,4 +18,4 @@ export const lastSeen: Kind = {
     shards: [6, 'Only worth it when one primary is full even with batches.'],
     ra: [2, 'Each report would wait for a quorum, although the next one replaces it.'],
   },
-};
+});

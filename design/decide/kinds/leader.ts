@@ -1,12 +1,12 @@
 import { fullMeshLimit } from '../../../core/libraries/erlang';
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
 import { etcdLease, redisLease, storeLease } from '../variants';
+import page from './leader.md';
 
 /** A role has nothing to lose at a deploy: another node takes it. */
 const moves = { keeps: 'shared' } as const;
 
-export const leader: Kind = {
-  text: 'Leader or singleton process',
+export const leader = kindFrom(page, {
   detail: 'A role that exactly one node should have. For many keys, use a lock.',
   keywords: ['singleton', 'election', 'leader', 'primary', 'failover', 'global', 'Highlander', 'split-brain', 'Raft', 'Paxos', 'consensus'],
   requires: ['Strong', 'At most one node acts in the role at a time.'],
@@ -25,35 +25,13 @@ export const leader: Kind = {
       'It is made for leases with a fencing token.',
       { ...etcdLease, harmless: 'It renews a lease to prevent duplicates that do no harm.' },
     ],
-    ra: [
-      8,
-      'A quorum grants the role, with a fencing token that stops a former holder.',
-      { sentence: (it) => `Let a Raft group with \`:ra\` grant ${it} to one node at a time.` },
-    ],
-    oban: [
-      6,
-      'If Oban is there, `Oban.Peer.leader?/0` says which node leads, as of its last election.',
-      {
-        sentence: (it) => `Use Oban’s own election for ${it}: do the work only where \`Oban.Peer.leader?/0\` returns \`true\`.`,
-        partition: {
-          majority: 'A node that reaches the database takes the lease once it has expired.',
-          minority: 'A cut-off leader cannot renew its lease, and steps down when an election fails.',
-          heal: 'The old leader competes again.',
-        },
-        steps: [
-          'Keep the default `Oban.Peers.Database`.',
-          'Run the process on every node, and check `Oban.Peer.leader?/0` before each unit of work.',
-          'Guard the writes with a version or a unique index: the check does not stop a paused leader.',
-        ],
-        watch: ['Nodes with `peer: false` or `plugins: false` never lead.', 'After a crash, no node leads for up to a minute.'],
-      },
-    ],
+    ra: [8, 'A quorum grants the role, with a fencing token that stops a former holder.'],
+    oban: [6, 'If Oban is there, `Oban.Peer.leader?/0` says which node leads, as of its last election.'],
     'key-value': [
       8,
       'A key with an owner and an expiry, written only if it is free or has expired.',
       {
         ...storeLease,
-        sentence: (it) => `Grant ${it} with a lease in the store: an item with its holder, an expiry and a fencing token.`,
         harmless: 'It takes a lease to prevent duplicates that do no harm.',
       },
     ],
@@ -66,4 +44,4 @@ export const leader: Kind = {
     redis: [5, 'A failover can grant the role twice.', redisLease],
     horde: [4, 'One on each side of a partition, with more to set up than `:global`.', moves],
   },
-};
+});

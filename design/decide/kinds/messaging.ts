@@ -1,7 +1,7 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
+import page from './messaging.md';
 
-export const messaging: Kind = {
-  text: 'Chat, notifications, live updates',
+export const messaging = kindFrom(page, {
   detail: 'Messages to users, delivered live or read later.',
   keywords: ['PubSub', 'broadcast', 'chat', 'notifications', 'LiveView', 'channels', 'websocket'],
   requires: ['Eventual', 'Messages reach those who are connected.'],
@@ -28,26 +28,10 @@ export const messaging: Kind = {
       {
         name: 'Phoenix.PubSub with the Redis adapter',
         keeps: 'memory',
-        partition: {
-          majority: 'Nodes that reach Redis exchange messages.',
-          minority: 'Nodes that cannot reach it miss those messages.',
-          heal: 'Nothing is sent again.',
-        },
-        watch: [
-          'What every node produces for itself arrives once per node: send that with `local_broadcast/3`.',
-          'An adapter over `NOTIFY` in Postgres saves running Redis, but carries less than 8,000 bytes a message.',
-        ],
-        references: ['https://hexdocs.pm/phoenix_pubsub_redis'],
-        sentence: (it) => `Send ${it} with \`Phoenix.PubSub\` over Redis: the nodes need no connection to each other.`,
-        steps: [
-          'Start `Phoenix.PubSub` with `adapter: Phoenix.PubSub.Redis` and a `node_name` that differs on each node.',
-          'Subscribe first and load the current state then, so that no update is missed.',
-          'Load it again after each reconnect, of a client or of Redis.',
-        ],
       },
     ],
     log: [5, 'It keeps the order, but not who has read what.'],
     ra: [3, 'It orders messages; history and search are yours to build.'],
     'delta-crdt': [1, 'Messages as keys grow without end, in the memory of every node.'],
   },
-};
+});

@@ -1,8 +1,8 @@
-import type { Kind } from '../option';
+import { kindFrom } from '../option-page';
 import { postgres } from '../options/postgres';
+import page from './metadata.md';
 
-export const metadata: Kind = {
-  text: 'Routing table or metadata of the cluster',
+export const metadata = kindFrom(page, {
   detail: 'Data that every node looks up: routes, queues, tenants.',
   keywords: ['routing', 'directory', 'catalog', 'topology', 'Mnesia', 'Khepri', 'Mria', 'Raft'],
   requires: ['Strong', 'All nodes agree on each entry.'],
@@ -25,7 +25,6 @@ export const metadata: Kind = {
       'For large tables that change all the time: each entry is on one node, and callers compute which.',
       {
         busy: 'Each lookup is a call to another node.',
-        sentence: (it) => `Split ${it} over the nodes: a hash ring says which of them knows an entry, and callers ask it.`,
       },
     ],
     shards: [6, 'For entries that outlive their node and are too many for one database.'],
@@ -41,7 +40,6 @@ export const metadata: Kind = {
       'For what changes too fast for copies, and outlives its node.',
       {
         most: { ...postgres.most, writesPerSecond: [5_000, 'one primary takes every change and every lookup, and must vacuum the table'] },
-        sentence: (it) => `Keep ${it} in one table of the database, with an index on what is looked up, and let callers ask it.`,
       },
     ],
     followers: [7, 'Many nodes read from memory, and only a few have to agree.'],
@@ -67,4 +65,4 @@ export const metadata: Kind = {
     mnesia: [5, 'After each partition, the minority must restart Mnesia and reload its tables.'],
     'delta-crdt': [6, 'Always available, but two nodes may route differently for a while.'],
   },
-};
+});
