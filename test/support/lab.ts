@@ -40,7 +40,7 @@ export function stateOf(root: string): readonly string[] {
   });
 }
 
-/** The `mix.exs` of an application. `project` and `application` are more keywords. Consolidating protocols would double a first build. */
+/** The `mix.exs` of an application. `project` and `application` are more keywords. Its protocols are not consolidated, which shortens the first build. */
 export function mixExs(name: string, { project = '', application = '' } = {}): string {
   return `defmodule Mix_${name}.MixProject do
   use Mix.Project
