@@ -37,7 +37,10 @@ end
 defmodule Uploads do
   use Task, restart: :permanent
 
-  def start_link(_), do: Task.start_link(fn -> for _ <- Stream.interval(100), do: spawn(&upload/0) end)
+  # One at a time: on a busy machine, a fixed rate would queue up in `:global` and starve all other names.
+  def start_link(_), do: Task.start_link(fn -> for _ <- Stream.interval(100), do: await(spawn_monitor(&upload/0)) end)
+
+  defp await({_, monitor}), do: receive(do: ({:DOWN, ^monitor, _, _, _} -> :ok))
 
   defp upload do
     :global.register_name({:upload, :rand.uniform(1_000_000_000)}, self())
