@@ -1,6 +1,5 @@
 /** What the agent sees and reports in a drill, on real nodes of the oldest supported Elixir and of a recent one. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { describe, test } from 'node:test';
 import * as agent from '../../lab/drill/agent';
@@ -9,6 +8,7 @@ import type { Look, Report } from '../../lab/history/drill';
 import type { LabNode } from '../../lab/nodes/node';
 import { request } from '../../lab/nodes/protocol';
 import { mixExs, openTestLab, writeProject } from '../support/lab';
+import { raFolder, withRa } from '../support/ra';
 import { recentPath, skipRecent } from '../support/recent-elixir';
 
 const files = {
@@ -89,8 +89,6 @@ const files = {
     end`,
 };
 
-const ra = path.resolve('node_modules/.cache/netsplit/ra');
-
 const at = (file: string, line: number) => ({ path: `lib/${file}.ex`, line });
 const inDrill = (line: number) => ({ path: 'test/netsplit/shop.drill.exs', line });
 const start = request('Netsplit.Node', 'start');
@@ -121,7 +119,7 @@ async function reportsOf(node: LabNode, action: () => Promise<unknown>, isLast: 
 
 describe('the agent of a drill', { concurrency: true }, () => {
   for (const [version, env, skip] of [
-    ['the oldest Elixir', { ERL_LIBS: ra }, false],
+    ['the oldest Elixir', { ERL_LIBS: raFolder }, false],
     ['a recent Elixir', { PATH: recentPath }, skipRecent],
   ] as const)
     test(version, { skip, concurrency: false, timeout: 240_000 }, async (t) => {
@@ -285,7 +283,7 @@ describe('the agent of a drill', { concurrency: true }, () => {
       });
 
       if ('ERL_LIBS' in env)
-        await t.test('only the leader of a :ra cluster lists itself', { skip: !existsSync(ra) && process.env.CI !== 'true' }, async () => {
+        await t.test('only the leader of a :ra cluster lists itself', withRa, async () => {
           await Promise.all([a, b].map((node) => node.eval(':ra.start()')));
           await a.eval(
             '{:ok, _, []} = :ra.start_cluster(:default, :stock, {:simple, &+/2, 0}, for(n <- [node() | Node.list()], do: {:server, n}))',
