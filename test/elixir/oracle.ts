@@ -60,7 +60,7 @@ export async function startOracle(): Promise<Oracle> {
     waiting.delete(id ?? '');
   });
 
-  const ask = async (command: string, args: readonly string[]): Promise<string[]> => {
+  const send = async (command: string, args: readonly string[]): Promise<string[]> => {
     asked += 1;
     const id = String(asked);
     const answer = answerTo(id);
@@ -68,29 +68,38 @@ export async function startOracle(): Promise<Oracle> {
     return (await answer).map((field) => Buffer.from(field, 'base64').toString());
   };
 
+  /** The answer about a source depends on nothing else, so each is asked for once. */
+  const answers = new Map<string, Promise<string[]>>();
+  const ask = (command: string, source: string): Promise<string[]> => {
+    const key = `${command} ${source}`;
+    const answer = answers.get(key) ?? send(command, [source]);
+    answers.set(key, answer);
+    return answer;
+  };
+
   const [version = '', otp = ''] = await answerTo('ready');
   return {
     version,
     otp,
     async parse(source) {
-      const [status, ...fault] = await ask('parse', [source]);
+      const [status, ...fault] = await ask('parse', source);
       return status === 'ok' ? undefined : faultOf(fault);
     },
     async format(source) {
-      const [status, ...rest] = await ask('format', [source]);
+      const [status, ...rest] = await ask('format', source);
       if (status !== 'ok') throw notParsed(faultOf(rest), source);
       return rest[0] ?? '';
     },
     async quotedModules(source) {
-      const [status, ...rest] = await ask('modules', [source]);
+      const [status, ...rest] = await ask('modules', source);
       if (status !== 'ok') throw notParsed(faultOf(rest), source);
       return rest.map(definitionOf);
     },
     async compile(files) {
-      const [status, ...messages] = await ask('compile', files);
+      const [status, ...messages] = await send('compile', files);
       return { ok: status === 'ok', messages };
     },
-    check: async (source) => (await ask('check', [source])).slice(1),
+    check: async (source) => (await ask('check', source)).slice(1),
     stop() {
       child.removeAllListeners('exit');
       child.stdin.end();

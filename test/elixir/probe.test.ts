@@ -1,24 +1,22 @@
 /** `bin/shop rpc "$(netsplit doctor --probe)" | netsplit doctor -` on three nodes of a real release. Each test leaves them to the next. */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawnSync } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import path from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Diagnosis } from '../../design/investigate/diagnosis';
+import { netsplit } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
 import { withRa } from '../support/ra';
 import { run } from './beam';
 import { buildRelease, cookie, nodeName, printed } from './probe/release';
 
-const cli = path.resolve('dist/cli.js');
-const netsplit = (args: readonly string[], input = '') =>
-  spawnSync(process.execPath, [cli, 'doctor', ...args], { input, cwd: tmpdir(), encoding: 'utf8' });
-const script = netsplit(['--probe']).stdout;
+const doctor = (args: readonly string[], input = '') => netsplit(['doctor', ...args], { input, cwd: tmpdir() });
+const script = (await doctor(['--probe'])).stdout;
 const [a, b, c, d] = ['a', 'b', 'c', 'd'].map(nodeName);
 
-function diagnose(output: string): Diagnosis & { readonly ids: readonly string[] } {
+async function diagnose(output: string): Promise<Diagnosis & { readonly ids: readonly string[] }> {
   assert.doesNotMatch(output, new RegExp(`${cookie}|cookie_of_the_cut|api-key|warning:`));
-  const { status, stdout, stderr } = netsplit(['-', '--no-project', '--format', 'json'], output);
+  const { status, stdout, stderr } = await doctor(['-', '--no-project', '--format', 'json'], output);
   assert.match(
     stderr,
     /^netsplit: (?:No cause found in the running cluster\. Checked \d of \d nodes? that the probe saw.*|.*\d causes?)\.\n$/,
@@ -52,7 +50,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     const outputs = [await pasted];
     for (const quote of ['"', "'"]) outputs.push(await release.sh('b', `${release.bin} rpc ${quote}${script}${quote}`));
     for (const output of [...outputs, outputs.join('')]) {
-      const { causes, nodes: views } = diagnose(output);
+      const { causes, nodes: views } = await diagnose(output);
       assert.deepEqual(causes, []);
       assert.deepEqual(views, [
         { name: a, sees: [b, c], notes: ['leader of stock'] },
@@ -64,8 +62,8 @@ describe('a release with Mnesia and :ra', withRa, () => {
     for (const key of ['max_fds', 'fd_count', 'schedulers', 'port_count', 'process_limit', 'atom_count'])
       assert.match(outputs[1] ?? '', new RegExp(`"${key}":[1-9]`));
     assert.doesNotMatch(outputs.join(''), /"failed":/);
-    assert.match(netsplit(['-'], outputs[0]).stdout, /a@127.0.0.1: sees b@127.0.0.1, c@127.0.0.1; leader of stock/);
-    const truncated = netsplit(['-'], outputs[1]?.slice(0, 2000));
+    assert.match((await doctor(['-'], outputs[0])).stdout, /a@127.0.0.1: sees b@127.0.0.1, c@127.0.0.1; leader of stock/);
+    const truncated = await doctor(['-'], outputs[1]?.slice(0, 2000));
     assert.deepEqual([truncated.status, truncated.stdout], [2, '']);
     assert.match(truncated.stderr, /output is truncated/);
   });
@@ -91,7 +89,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
   test('a suspended net_kernel is named, and the command that confirms it runs', async () => {
     await release.rpc('a', `:sys.suspend({:net_kernel, :"${c}"})`);
     try {
-      const { ids, causes } = diagnose(await probe('a'));
+      const { ids, causes } = await diagnose(await probe('a'));
       assert.deepEqual(ids, ['process-blocked']);
       assert.match(await release.rpc('a', `IO.inspect(${causes[0]?.confirm.command})`), /:suspend_loop/);
     } finally {
@@ -101,7 +99,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
 
   test('a lock of :global that is not released', async () => {
     const output = await release.rpc('a', `true = :global.set_lock({:global, self()})\n${script}`);
-    const { ids, causes } = diagnose(output);
+    const { ids, causes } = await diagnose(output);
     assert.deepEqual(ids, ['global-lock-held']);
     const confirm = `true = :global.set_lock({:global, self()})\nIO.inspect((${causes[0]?.confirm.command}))`;
     assert.match(await release.rpc('a', confirm), /current_stacktrace/);
@@ -110,7 +108,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
   test('a frozen node is named', async () => {
     nodes[2]?.kill('SIGSTOP');
     const output = await probe('a').finally(() => nodes[2]?.kill('SIGCONT'));
-    const { ids, nodes: views, unknown } = diagnose(output);
+    const { ids, nodes: views, unknown } = await diagnose(output);
     assert.deepEqual(ids, ['node-not-responding']);
     assert.deepEqual(views?.[2], { name: c, notes: ['does not answer'] });
     assert.match(unknown.join(), /only part of the cluster/);
@@ -120,10 +118,11 @@ describe('a release with Mnesia and :ra', withRa, () => {
     await release.rpc('a', 'Shop.isolate()');
     await release.rpc('b', `Shop.take_over(:"${c}")`);
     const [minority, majority] = await Promise.all([probe('a'), probe('b')]);
-    assert.deepEqual(diagnose(majority).ids, ['expected-node-absent']);
-    assert.match(diagnose(majority).unknown.join(), /no answer from a@127.0.0.1/);
-    assert.ok(diagnose(minority).ids.includes('ra-no-majority'));
-    assert.deepEqual(diagnose(minority + majority).ids, [
+    const { ids, unknown } = await diagnose(majority);
+    assert.deepEqual(ids, ['expected-node-absent']);
+    assert.match(unknown.join(), /no answer from a@127.0.0.1/);
+    assert.ok((await diagnose(minority)).ids.includes('ra-no-majority'));
+    assert.deepEqual((await diagnose(minority + majority)).ids, [
       'peer-cookie-set',
       'cluster-partitioned',
       'ra-two-leaders',
@@ -143,7 +142,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
     assert.match(output, new RegExp(`"listens":${second}`));
     assert.match(output, /"net_setuptime":"9"/);
     assert.match(output, /"inet_dist_connect_options":"\[nodelay: true\]"/);
-    const { ids, causes } = diagnose(output);
+    const { ids, causes } = await diagnose(output);
     assert.equal(ids[0], 'distribution-ports-differ');
     assert.match(JSON.stringify(causes[0]?.evidence), new RegExp(`dials port ${first}, but f@127.0.0.1 listens on port ${second}`));
   });
@@ -151,7 +150,7 @@ describe('a release with Mnesia and :ra', withRa, () => {
   test('a hidden node with another clock and tick time', async () => {
     await release.start('d', '-hidden -kernel net_ticktime 90', ['faketime', '-m', '--exclude-monotonic', '-f', '+30s']);
     await release.rpc('d', `true = Node.connect(:"${b}")`);
-    const { ids, causes } = diagnose(await probe('b'));
+    const { ids, causes } = await diagnose(await probe('b'));
     for (const id of ['node-hidden', 'tick-times-differ', 'clock-skew']) assert.ok(ids.slice(0, 3).includes(id), ids.join());
     assert.match(causes.find(({ id }) => id === 'clock-skew')?.evidence[0]?.text ?? '', new RegExp(`^The clock of ${d} is \\S+ s ahead`));
   });
