@@ -1,7 +1,8 @@
 /** Elixir, started so that it costs little. */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import path from 'node:path';
+import { outcomeOf } from '../cli/netsplit';
 import { raFolder } from '../support/ra';
 
 /** Idle schedulers sleep. By default they spin, on the cores that other nodes and tests need. */
@@ -25,11 +26,9 @@ export function run(command: string, args: readonly string[], cwd: string, env: 
 export const elixir = (cwd: string, ...args: readonly string[]): string => run('elixir', args, cwd, { ERL_LIBS: raFolder });
 
 /** Runs ExUnit files on the modules in `ebin`. They must have this many tests, and all must pass. */
-export function assertPasses(
-  count: number,
-  files: readonly string[],
-  { cwd, ebin }: { readonly cwd: string; readonly ebin: string },
-): void {
-  const output = elixir(cwd, '-pa', ebin, ...['test/elixir/generated/run.exs', ...files].map((file) => path.resolve(file)));
-  assert.match(output, new RegExp(`\\b${count} (?:tests?,|passed)`));
+export async function assertPasses(count: number, files: readonly string[], cwd: string, ebin: string): Promise<void> {
+  const args = ['-pa', ebin, ...['test/elixir/generated/run.exs', ...files].map((file) => path.resolve(file))];
+  const { status, stdout, stderr } = await outcomeOf(spawn('elixir', args, { cwd, env: { ...beamEnv, ERL_LIBS: raFolder } }));
+  assert.equal(status, 0, `${stdout}${stderr}`);
+  assert.match(stdout, new RegExp(`\\b${count} (?:tests?,|passed)`));
 }

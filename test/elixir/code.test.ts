@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { after } from 'node:test';
+import test, { after, describe } from 'node:test';
 import { codeOf } from '../../design/code/code';
 import { named, snakeCase } from '../../design/code/names';
 import type { Recipe } from '../../design/code/recipe';
@@ -68,21 +68,24 @@ function compiled(): string {
   return ebin;
 }
 
-const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, { cwd: folder, ebin: compiled() });
+const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compiled());
 
 test('the code for every option is formatted, and compiles without a warning', () => void compiled());
 
-test('the code that needs no library keeps its promises when nodes are cut, killed and started again', () =>
-  passes(12, here('code/otp_test.exs')));
+// Much of their time is spent waiting for elections and timeouts.
+describe('generated code at work', { concurrency: 2 }, () => {
+  test('the code for :ra keeps its promises when nodes are cut, killed, and lose their disk', withRa, () =>
+    passes(5, path.join(folder, 'ra-inventory/test/my_app/ra_inventory_partition_test.exs'), here('code/nodes_test.exs')),
+  );
 
-test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', () => passes(15, here('code/inputs_test.exs')));
+  test('the code that needs no library keeps its promises when nodes are cut, killed and started again', () =>
+    passes(12, here('code/otp_test.exs')));
 
-test('processes for each id or key start on their first call, on the right node', () => passes(7, here('code/keys_test.exs')));
+  test('the code copes with nil, ids of any type, callbacks that raise and missing set-up', () => passes(15, here('code/inputs_test.exs')));
 
-test('the code for Redis runs against a real server', { skip: (process.env.CI !== 'true' && redisMissing()) || false }, () =>
-  passes(10, here('code/redis_test.exs')),
-);
+  test('processes for each id or key start on their first call, on the right node', () => passes(7, here('code/keys_test.exs')));
 
-test('the code for :ra keeps its promises when nodes are cut, killed, and lose their disk', withRa, () =>
-  passes(5, path.join(folder, 'ra-inventory/test/my_app/ra_inventory_partition_test.exs'), here('code/nodes_test.exs')),
-);
+  test('the code for Redis runs against a real server', { skip: (process.env.CI !== 'true' && redisMissing()) || false }, () =>
+    passes(10, here('code/redis_test.exs')),
+  );
+});

@@ -32,14 +32,14 @@ function fixed(text: string, rounds = 20): string {
   return fixed(next, rounds - 1);
 }
 
-function passes(name: string, tests: number): void {
+function passes(name: string, tests: number): Promise<void> {
   const ebin = mkdtempSync(path.join(folder, name));
   const source = path.join(ebin, `${name}.ex`);
   writeFileSync(source, fixed(readFileSync(path.join(inputs, `${name}.ex`), 'utf8')));
   run('elixirc', ['--warnings-as-errors', '-o', ebin, source, path.resolve('design/code/partition/cluster.exs')], ebin, {
     ERL_LIBS: raFolder,
   });
-  assertPasses(tests, [path.join(inputs, `${name}_test.exs`)], { cwd: ebin, ebin });
+  return assertPasses(tests, [path.join(inputs, `${name}_test.exs`)], ebin, ebin);
 }
 
 test('after their edits, Mnesia loses no update and refuses a minority, and :pg reaches other nodes', () => passes('mnesia', 2));

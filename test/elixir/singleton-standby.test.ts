@@ -20,7 +20,9 @@ const scenario = `
   IO.puts("taken over")`;
 
 test('with the suggested standby a second supervisor starts, and takes over when the first one stops', () => {
-  const suggested = casesOf(rule).find(({ title }) => title === 'A singleton started on every node')?.suggested?.[0]?.['lib/example.ex'];
+  const suggested = casesOf(rule).find(({ title }) => title === 'A singleton started on every node')?.suggested?.[0]?.[
+    'lib/my_app/leader.ex'
+  ];
   assert.equal(typeof suggested, 'string');
   const module = String(suggested).replace(/end$/, 'def init(_), do: {:ok, send(:test, {:started, self()})}\nend');
   const { stdout, stderr } = spawnSync('elixir', ['-e', `${module}\n${scenario}`], { encoding: 'utf8', timeout: 120_000 });

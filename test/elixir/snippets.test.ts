@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test, { after } from 'node:test';
+import test, { after, describe } from 'node:test';
 import { raMissing, withRa } from '../support/ra';
 import { expand, filesOf, indent, snippet, snippets } from '../support/snippets';
 import { assertPasses, elixir } from './beam';
@@ -88,17 +88,20 @@ function shop(): string {
   return application;
 }
 
-const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, { cwd: folder, ebin: shop() });
+const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, shop());
 
-test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, here('snippets/ra_test.exs')));
+// Much of their time is spent waiting for elections and timeouts.
+describe('snippets at work', { concurrency: 2 }, () => {
+  test('the snippets alone run a :ra cluster on three real nodes', withRa, () => passes(3, here('snippets/ra_test.exs')));
 
-test('leases, request ids and transactions behave as described', () => passes(4, here('snippets/local_test.exs')));
+  test('leases, request ids and transactions behave as described', () => passes(4, here('snippets/local_test.exs')));
 
-test('CRDTs, causal delivery, read repair and trace correlation behave as described', () =>
-  passes(7, here('snippets/replication_test.exs')));
+  test('CRDTs, causal delivery, read repair and trace correlation behave as described', () =>
+    passes(7, here('snippets/replication_test.exs')));
 
-test('partition-test passes as it is inserted', () => passes(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
+  test('partition-test passes as it is inserted', () => passes(1, moduleFile('test/shop/netsplit_test.exs', 'partition-test')));
 
-test('ra-stock needs no other snippet to pass ra-stock-test', withRa, () =>
-  passes(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
-);
+  test('ra-stock needs no other snippet to pass ra-stock-test', withRa, () =>
+    passes(1, moduleFile('test/shop/stock_test.exs', 'ra-stock-test', { 'MyApp.Thing': 'Shop.Stock' })),
+  );
+});
