@@ -1,4 +1,4 @@
-/** The texts in the repository's TypeScript and Elixir files. What a text interpolates is an `X`, unless that names a flag. */
+/** The texts in the repository's TypeScript, Elixir and Markdown files. What a text interpolates is an `X`, unless that names a flag. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -10,11 +10,19 @@ export interface Message {
 export function messagesIn(folder: string): readonly Message[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .map((name) => path.posix.join(folder, name))
-    .filter((file) => /\.(?:ts|ex)$/.test(file) && !file.includes('/_build/'))
+    .filter((file) => /\.(?:ts|ex|md)$/.test(file) && !file.includes('/_build/'))
     .flatMap((file) => {
       const source = readFileSync(file, 'utf8');
-      return (file.endsWith('.ex') ? elixirTexts(source) : typeScriptTexts(source)).map((text) => ({ file, text }));
+      const read = file.endsWith('.md') ? markdownTexts : file.endsWith('.ex') ? elixirTexts : typeScriptTexts;
+      return read(source).map((text) => ({ file, text }));
     });
+}
+
+function markdownTexts(source: string): readonly string[] {
+  return source
+    .replace(/\{\{[a-z][\w -]*\}\}/g, 'X')
+    .split(/\n\n|\n *(?:-|\d+\.) /)
+    .map((text) => text.trim());
 }
 
 function elixirTexts(source: string): readonly string[] {

@@ -34,8 +34,8 @@ test('what is known of a library and of its functions holds for the same version
 test('every function that is advised exists, where its library is known', () => {
   const modules = new Set(rows.map(([, , module]) => module));
   const functions = new Set(rows.flatMap(([, , module, name, arity]) => [`${module}.${name}`, `${module}.${name}/${arity}`]));
-  const texts = ['core/libraries', 'design/decide/options', 'design/decide/kinds'].flatMap((folder) =>
-    readdirSync(folder).flatMap((file) => (file.endsWith('.ts') ? readFileSync(`${folder}/${file}`, 'utf8') : [])),
+  const texts = ['core/libraries', 'design/decide', 'design/decide/options', 'design/decide/kinds'].flatMap((folder) =>
+    readdirSync(folder).flatMap((file) => (/\.(?:ts|md)$/.test(file) ? readFileSync(`${folder}/${file}`, 'utf8') : [])),
   );
   const named = texts.flatMap((text) =>
     [...text.matchAll(/`((?::[a-z_]+|[A-Z]\w*(?:\.[A-Z]\w*)*)\.[a-z_]\w*[?!]?(?:\/\d+)?)\b/g)].flatMap(([, name]) => name ?? []),
