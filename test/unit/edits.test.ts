@@ -195,9 +195,10 @@ test('a macro is found though the documentation of another one shows its module'
 test('a module of any name is looked for, among any number of empty lines', (t) => {
   const text = `${'\n'.repeat(1000)}# Stock`;
   const code = codeOf(fresh({ 'lib/a.ex': text }));
-  const { mock } = t.mock.method(RegExp.prototype, 'exec');
+  // Not `RegExp.prototype.exec`: once that has been replaced, V8 runs every pattern of the process on a slow path.
+  const { mock } = t.mock.method(globalThis, 'RegExp');
   const isNamed = code.isNamedElsewhere('Stock');
-  const searches = mock.calls.filter((call) => call.arguments[0] === text).map((call) => call.this as RegExp);
+  const searches = mock.calls.map(({ result }) => result as RegExp);
   mock.restore();
   assert.equal(isNamed, false);
   // These patterns are built at run time, so regular-expressions.test.ts does not see them.
