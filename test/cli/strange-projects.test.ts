@@ -81,7 +81,7 @@ test('--fix takes away what a killed run has left, and leaves what another one i
   const { pid: ended } = spawnSync(process.execPath, ['--version']);
   const cwd = directory(t, { 'a.ex': elapsed });
   write(cwd, { [`.netsplit-${ended}.tmp`]: 'half', [`.netsplit-${process.pid}.tmp`]: 'half' });
-  assert.equal((await netsplit(['check', '--fix'], { cwd })).status, 0);
+  assert.equal((await asProcess(['check', '--fix'], { cwd })).status, 0);
   assert.equal(read(cwd, 'a.ex'), elapsedFixed);
   assert.deepEqual(readdirSync(cwd).sort(), ['.git', `.netsplit-${process.pid}.tmp`, 'a.ex']);
 });
