@@ -28,8 +28,8 @@ export function explain(rule: Rule, { introduction, examples, references }: Page
 /** The page in short: why, the shortest example with its remedy, and the comment that turns the rule off. */
 export function explainBriefly(rule: Rule): string {
   const { rationale, examples } = pageOf(rule);
-  const remedied = examples.filter(({ showsRemedy }) => showsRemedy);
-  const shown = (remedied.length > 0 ? remedied : examples.slice(0, 1)).map(({ markdown }) => markdown).sort((a, b) => a.length - b.length);
+  const remedied = examples.flatMap(({ withOneRemedy }) => withOneRemedy ?? []).sort((a, b) => a.length - b.length);
+  const shown = [...remedied, ...examples.map(({ markdown }) => markdown)];
   return `${[`${rule.id}: ${rule.summary}`, rationale, ...shown.slice(0, 1), `To suppress a finding: \`${comment(rule)}\``].join('\n\n')}\n`;
 }
 

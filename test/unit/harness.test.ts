@@ -20,7 +20,7 @@ function defectsIn(rule: Sample, others: readonly Rule[] = []): readonly string[
   const cases = rule.examples.map(
     ({ title, bad, good }): Case => ({ ...place, title, ...(bad && { bad: dedent(bad) }), ...(good && { good: dedent(good) }) }),
   );
-  const examples = cases.map((one) => ({ ...one, markdown: '', showsRemedy: false }));
+  const examples = cases.map((one) => ({ ...one, markdown: '' }));
   return defectsOf(rule, { ...rule, introduction: rule.rationale, examples }, cases, others, extract);
 }
 

@@ -34,7 +34,8 @@ export interface Example {
 export interface ShownExample extends Pick<Example, 'title' | 'bad' | 'good' | 'path'> {
   /** All below its heading. */
   readonly markdown: string;
-  readonly showsRemedy: boolean;
+  /** The same with only its first remedy. Absent where it shows none. */
+  readonly withOneRemedy?: string;
 }
 
 /** An example where it is written. */
@@ -42,6 +43,6 @@ export interface Case extends Example {
   readonly file: string;
   /** Of its heading, from 1. */
   readonly line: number;
-  /** In the file: all below its heading, and the labelled blocks of its expected edits. */
-  readonly ranges: { readonly body: Range; readonly suggested?: Range; readonly good?: Range };
+  /** In the file: all below its heading, and the labelled blocks of its expected edits; `alternatives` are the suggestions after the first. */
+  readonly ranges: { readonly body: Range; readonly suggested?: Range; readonly alternatives?: Range; readonly good?: Range };
 }

@@ -1,5 +1,6 @@
 /** Reads the Markdown of pages and cases. The build and the tests do; the product carries the result, and no Markdown parser. */
 import { type Block, blocksOf, type Section, sectionsOf, withLineFeeds } from '../../text/markdown-blocks';
+import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
 import type { Case, Page } from './page';
 
@@ -25,6 +26,8 @@ export function readPage(file: string, source: string): { readonly page: Page; r
   const stray = sections.slice(sections.indexOf(examples) + 1).find(({ title }) => !/^(?:Turn it (?:on|off)|References)$/.test(title));
   if (stray) throw new Error(`${file}:${stray.heading.line}: Move the section “${stray.title}” above \`## Examples\`.`);
   const upTo = ({ heading }: Section) => text.slice(blocks[marker]?.end, heading.start).trim();
+  const without = ({ start, end }: Range, part: Range = { start: end, end }) =>
+    text.slice(start, part.start).trimEnd() + text.slice(part.end, end);
   const cases = casesIn(file, examples.blocks, 3);
   const page: Page = {
     rationale: upTo(sections[0] ?? examples),
@@ -35,7 +38,10 @@ export function readPage(file: string, source: string): { readonly page: Page; r
       ...(bad !== undefined && { bad }),
       ...(good !== undefined && { good }),
       markdown: text.slice(ranges.body.start, ranges.body.end),
-      showsRemedy: bad !== undefined && (good ?? suggested?.[0]) !== undefined,
+      ...(bad !== undefined &&
+        (good ?? suggested?.[0]) !== undefined && {
+          withOneRemedy: without(ranges.body, ranges.good ? ranges.suggested : ranges.alternatives),
+        }),
     })),
     references: (named('References')?.blocks ?? []).flatMap(({ token, line }) => {
       if (token.type !== 'list') throw new Error(`${file}:${line}: References are a list: \`- <https://…>\`.`);
@@ -81,7 +87,7 @@ function caseOf(file: string, { title, heading, blocks }: Section): Case {
     path: defaultPath,
     ranges: { body: { start: blocks[0]?.start ?? heading.end, end: blocks.at(-1)?.end ?? heading.end } },
   };
-  const extend = (part: 'suggested' | 'good', start: number, end: number): void => {
+  const extend = (part: 'suggested' | 'alternatives' | 'good', start: number, end: number): void => {
     found.ranges = { ...found.ranges, [part]: { start: found.ranges[part]?.start ?? start, end } };
   };
   for (const [index, { token, line, start, end }] of blocks.entries()) {
@@ -111,6 +117,7 @@ function caseOf(file: string, { title, heading, blocks }: Section): Case {
       if (kind !== 'And') found.suggested.push({});
       Object.assign(found.suggested.at(-1) ?? fail('“And” follows “Suggested” or “Or”.'), { [path ?? found.path]: token.text });
       extend('suggested', above?.start ?? start, end);
+      if (found.suggested.length > 1) extend('alternatives', above?.start ?? start, end);
     }
   }
   return found;
