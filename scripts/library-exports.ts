@@ -11,63 +11,9 @@ const table = path.join(root, 'core/libraries/exports.tsv');
 const header = 'library\tversion\tmodule\tfunction\tarity';
 
 /** By library, as `mix.exs` names it: the modules that applications call. The others are internal: who calls them knows why. */
-const libraries: Readonly<Record<string, readonly string[]>> = {
-  delta_crdt: ['DeltaCrdt', 'DeltaCrdt.AWLWWMap', 'DeltaCrdt.CausalCrdt'],
-  horde: [
-    'Horde.Cluster',
-    'Horde.DynamicSupervisor',
-    'Horde.NodeListener',
-    'Horde.Registry',
-    'Horde.UniformDistribution',
-    'Horde.UniformQuorumDistribution',
-    'Horde.UniformRandomDistribution',
-  ],
-  libcluster: [
-    'Cluster.Logger',
-    'Cluster.Strategy',
-    'Cluster.Strategy.DNSPoll',
-    'Cluster.Strategy.Epmd',
-    'Cluster.Strategy.ErlangHosts',
-    'Cluster.Strategy.Gossip',
-    'Cluster.Strategy.Kubernetes',
-    'Cluster.Strategy.Kubernetes.DNS',
-    'Cluster.Strategy.Kubernetes.DNSSRV',
-    'Cluster.Strategy.LocalEpmd',
-    'Cluster.Strategy.Rancher',
-    'Cluster.Supervisor',
-  ],
-  libring: ['HashRing', 'HashRing.Managed'],
-  otp: [':erpc', ':global', ':mnesia', ':net_kernel', ':pg', ':rpc'],
-  partisan: [
-    ':partisan',
-    ':partisan_config',
-    ':partisan_erpc',
-    ':partisan_inet',
-    ':partisan_monitor',
-    ':partisan_peer_connections',
-    ':partisan_peer_discovery_agent',
-    ':partisan_peer_service',
-    ':partisan_peer_service_events',
-    ':partisan_peer_service_manager',
-    ':partisan_plumtree_broadcast',
-    ':partisan_remote_ref',
-    ':partisan_rpc',
-  ],
-  phoenix_pubsub: ['Phoenix.PubSub', 'Phoenix.PubSub.PG2', 'Phoenix.Tracker'],
-  ra: [
-    ':ra',
-    ':ra_aux',
-    ':ra_counters',
-    ':ra_directory',
-    ':ra_env',
-    ':ra_leaderboard',
-    ':ra_lib',
-    ':ra_machine',
-    ':ra_server',
-    ':ra_snapshot',
-    ':ra_system',
-  ],
-};
+const libraries: Readonly<Record<string, readonly string[]>> = JSON.parse(
+  readFileSync(path.join(root, 'scripts/library-modules.json'), 'utf8'),
+);
 
 const [library = 'otp', version, ...folders] = process.argv.slice(2);
 const modules = libraries[library];

@@ -88,10 +88,11 @@ async function runQuick(some: readonly TestFile[]): Promise<Outcome> {
   return { ...outcome, hasPassed: outcome.hasPassed && unfinished.length === 0 };
 }
 
-/** These wait for nodes and browsers part of the time, so one more file runs than there are cores. Suites with long files come first. */
+/** These wait for nodes and browsers part of the time, so one more file runs than there are cores. The suites take turns, so that the editors do not all start together. */
 async function runSlow(some: readonly TestFile[]): Promise<readonly Outcome[]> {
   const isHeldBack = some.length > 1;
-  const waiting = [...some];
+  const turnOf = (one: TestFile) => some.filter(({ suite }) => suite === one.suite).indexOf(one);
+  const waiting = [...some].sort((a, b) => turnOf(a) - turnOf(b));
   const ended: (Outcome & { readonly file: string })[] = [];
   const lane = async (): Promise<void> => {
     for (let next = waiting.shift(); next; next = waiting.shift()) {

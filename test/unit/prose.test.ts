@@ -7,7 +7,8 @@ import type { KindId } from '../../design/decide/ids';
 import { kinds } from '../../design/decide/kinds/index';
 import { assessmentLabels, guaranteeLabels, outlineLabels, withoutTitles } from '../../design/decide/option-page';
 import { options } from '../../design/decide/options/index';
-import type { Answers } from '../../design/decide/questions';
+import { choiceLabels, questionLabels } from '../../design/decide/question-page';
+import { type Answers, type QuestionId, questions } from '../../design/decide/questions';
 import { causeLabels, facts as symptomFacts, symptomLabels } from '../../design/investigate/symptom-page';
 import { symptoms } from '../../design/investigate/symptoms';
 import { conditionOf, type Document, type Facts, isName, itemPrefix, Prose, type Section, tag } from '../../design/shared/prose';
@@ -102,6 +103,33 @@ test('every page of a kind is that of a listed kind, and uses only known labels 
     pages.flatMap((page) => mistakesIn(page, { ...ofOutline, labels: [], below: () => ofOutline })),
     [],
   );
+});
+
+test('the page of the questions has each that the engine reads, and its usual answers are answers', () => {
+  const ofChoice: Vocabulary = { labels: choiceLabels, facts: {}, shared: sharedTexts };
+  assert.deepEqual(
+    mistakesIn(pageAt('design/decide/questions.md'), {
+      ...ofChoice,
+      labels: [],
+      below: () => ({ ...ofChoice, labels: questionLabels, below: () => ofChoice }),
+    }),
+    [],
+  );
+  const read = /export interface Answers \{([^}]*)\}/.exec(readFileSync('design/decide/questions.ts', 'utf8'))?.[1]?.match(/\w+(?=\?:)/g);
+  assert.deepEqual(Object.keys(questions).sort(), read?.sort());
+  for (const id of read as QuestionId[]) {
+    const question = questions[id];
+    assert.equal(Math.round(100 * question.usual.reduce((sum, [, share]) => sum + share, 0)), 100, id);
+    for (const value of question.usual.flatMap(([answer]) => answer)) {
+      if ('choices' in question)
+        assert.ok(
+          question.choices.some((choice) => choice.id === value),
+          `${id}: ${value}`,
+        );
+      if ('range' in question)
+        assert.ok(Number(value) >= question.range.minimum && Number(value) <= question.range.maximum, `${id}: ${value}`);
+    }
+  }
 });
 
 test('every option has all its fields for every kind, under answers that make each fact true and false', () => {

@@ -1,0 +1,52 @@
+/** Reads the questions from `questions.md`. */
+import { type Document, Prose, type Section } from '../shared/prose';
+import type { AnswerValue } from './types';
+
+interface Choice {
+  readonly id: string;
+  readonly text: string;
+  readonly detail: string;
+  /** As part of a sentence: `you run Redis`. */
+  readonly clause: string;
+  readonly alone?: true;
+}
+
+/** A question of `types.ts`, with what the engine needs to try its answers and to put them in words. */
+export type AskedQuestion = {
+  readonly text: string;
+  readonly help: string;
+  /** Answers that stand for all that people give, each with its share of them, the likeliest first: so that what is likely to matter is asked first. */
+  readonly usual: readonly (readonly [AnswerValue, number])[];
+} & (
+  | { readonly kind: 'one' | 'many'; readonly choices: readonly Choice[] }
+  | { readonly kind: 'yes-no'; readonly clauses: readonly [yes: string, no: string] }
+  | { readonly kind: 'number'; readonly range: { readonly minimum: number; readonly maximum: number; readonly unit: string } }
+);
+
+export const questionLabels = ['Id', 'Help', 'Kind', 'Usual', 'Yes', 'No', 'Unit', 'Minimum', 'Maximum'] as const;
+export const choiceLabels = ['Id', 'Detail', 'Clause', 'Alone'] as const;
+
+/** By id, in the order of the page. */
+export function questionsOf(page: Document): Readonly<Record<string, AskedQuestion>> {
+  return Object.fromEntries(page.sections.map((section) => entryOf(page, section)));
+}
+
+function entryOf(page: Document, section: Section): readonly [id: string, question: AskedQuestion] {
+  const prose = new Prose<(typeof questionLabels)[number]>(page, page, {}, section);
+  const kind = prose.choice('Kind', ['one', 'many', 'yes-no', 'number'] as const);
+  const usual = prose.list('Usual').map((item) => {
+    const [, answer = '', share] = /^(.+): ([\d.]+)$/.exec(item) ?? prose.fail('Usual', 'has items such as `postgres, redis: 0.2`');
+    return [{ one: answer, many: answer.split(', '), 'yes-no': answer === 'yes', number: Number(answer) }[kind], Number(share)] as const;
+  });
+  const [id, asked] = [prose.text('Id'), { text: section.title, help: prose.text('Help'), usual }];
+  if (kind === 'yes-no') return [id, { ...asked, kind, clauses: [prose.text('Yes'), prose.text('No')] }];
+  if (kind !== 'number') return [id, { ...asked, kind, choices: section.sections.map((choice) => choiceOf(page, choice)) }];
+  const range = { minimum: Number(prose.text('Minimum')), maximum: Number(prose.text('Maximum')), unit: prose.text('Unit') };
+  return [id, { ...asked, kind, range }];
+}
+
+function choiceOf(page: Document, section: Section): Choice {
+  const prose = new Prose<(typeof choiceLabels)[number]>(page, page, {}, section);
+  const choice = { id: prose.text('Id'), text: section.title, detail: prose.text('Detail'), clause: prose.text('Clause') };
+  return prose.has('Alone') ? { ...choice, alone: true } : choice;
+}
