@@ -4,11 +4,11 @@ import { root } from './root';
 
 type Step = readonly [name: string, command: string, args: readonly string[]];
 
-const unitTests: Step = ['unit tests', process.execPath, ['scripts/run.mjs', 'test', 'unit']];
+const unitTests: Step = ['unit tests', process.execPath, ['scripts/run.mjs', 'scripts/test.ts', 'unit']];
 const steps: readonly Step[] = [
   ['types', 'npx', ['tsc', '-b']],
   ['format and style', 'npx', ['biome', 'ci', `--colors=${process.stdout.isTTY ? 'force' : 'off'}`, '.']],
-  ['generated files', process.execPath, ['scripts/run.mjs', 'generate', '--check']],
+  ['generated files', process.execPath, ['scripts/run.mjs', 'scripts/generate.ts', '--check']],
   ...(process.argv.includes('--no-tests') ? [] : [unitTests]),
 ];
 

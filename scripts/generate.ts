@@ -7,5 +7,5 @@ import { root } from './root';
 
 // The lists come first: what writes the rest is bundled with them.
 if (!process.argv.includes('--check')) for (const [file, text] of lists()) writeFileSync(path.join(root, file), text);
-const args = ['scripts/run.mjs', 'generated/all', ...process.argv.slice(2)];
+const args = ['scripts/run.mjs', 'scripts/generated/all.ts', ...process.argv.slice(2)];
 process.exitCode = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status ?? 1;

@@ -20,7 +20,7 @@ if (existsSync(path.join(root, page))) stop(`The id is taken: ${page} is there a
 const isLab = /^(?:race|drill)-/.test(id);
 const next = isLab ? beginLabRule() : beginRule();
 writeFileSync(path.join(root, page), pageTemplate());
-process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'generate'], { cwd: root, stdio: 'inherit' }).status ?? 1;
+process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts'], { cwd: root, stdio: 'inherit' }).status ?? 1;
 console.log(`\n${next}\n\ndocs/contributing.md has the remaining steps.`);
 
 /** Returns what to do next. */

@@ -14,7 +14,8 @@ if (env.npm_config_ignore_scripts !== 'true') {
   if (!existsSync(path.join(root, 'node_modules/esbuild'))) installDependencies();
   // In its clone of a git dependency npm runs `prepare` twice: in a nested `npm install`, which has this variable set, and then to pack the clone.
   const isNested = env._PACOTE_NO_PREPARE_ !== undefined;
-  if (!(isGitClone && isNested)) execFileSync(process.execPath, ['scripts/run.mjs', 'build', '--quiet'], { cwd: root, stdio: 'inherit' });
+  if (!(isGitClone && isNested))
+    execFileSync(process.execPath, ['scripts/run.mjs', 'scripts/build.ts', '--quiet'], { cwd: root, stdio: 'inherit' });
   if (isGitClone && !isNested) unlinkFromGlobalFolder();
 }
 

@@ -1,4 +1,4 @@
-// node scripts/run.mjs NAME [ARGUMENT…]: runs scripts/NAME.ts, which is how every script of package.json starts.
+// node scripts/run.mjs FILE [ARGUMENT…]: runs a TypeScript file of the repository, which is how every script of package.json starts.
 // It is JavaScript because Node 20 runs no TypeScript. Scripts import the product, so they are bundled as it is.
 import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,29 +6,29 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import esbuild from 'esbuild';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
-const [name = ''] = process.argv.splice(2, 1);
-if (!existsSync(path.join(root, `scripts/${name}.ts`))) {
-  console.error(`There is no scripts/${name}.ts. \`npm run\` lists the scripts.`);
+const [script = ''] = process.argv.splice(2, 1);
+if (!script.endsWith('.ts') || !existsSync(path.join(root, script))) {
+  console.error(`There is no TypeScript file \`${script}\` in the repository. \`npm run\` lists the scripts.`);
   process.exit(2);
 }
 
-const { forScripts } = await load('bundling/options', { bundle: true, platform: 'node', format: 'esm', packages: 'external' });
-await load(name, forScripts);
+const { forScripts } = await load('scripts/bundling/options.ts', { bundle: true, platform: 'node', format: 'esm', packages: 'external' });
+await load(script, forScripts);
 
 /**
  * Bundles a script and imports it. Its files are renamed into place, because another process may be running the same script.
- * @param {string} script
+ * @param {string} file
  * @param {esbuild.BuildOptions} options
  */
-async function load(script, options) {
-  const outfile = path.join(root, 'out/scripts', `${script.replaceAll('/', '-')}.mjs`);
-  const building = esbuild.build({ ...options, absWorkingDir: root, entryPoints: [`scripts/${script}.ts`], outfile, write: false });
+async function load(file, options) {
+  const outfile = path.join(root, 'out/scripts', file.replaceAll('/', '-').replace(/ts$/, 'mjs'));
+  const building = esbuild.build({ ...options, absWorkingDir: root, entryPoints: [file], outfile, write: false });
   // esbuild has said what is wrong.
   const { outputFiles } = await building.catch(() => process.exit(1));
   mkdirSync(path.dirname(outfile), { recursive: true });
-  for (const file of outputFiles) {
-    writeFileSync(`${file.path}.${process.pid}`, file.contents);
-    renameSync(`${file.path}.${process.pid}`, file.path);
+  for (const output of outputFiles) {
+    writeFileSync(`${output.path}.${process.pid}`, output.contents);
+    renameSync(`${output.path}.${process.pid}`, output.path);
   }
   return import(pathToFileURL(outfile).href);
 }

@@ -8,7 +8,7 @@ import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
 import type { Level } from './configuration';
-import { makesLineTooLong } from './fix';
+import { makesLineTooLong } from './edits/basic';
 import { labRule } from './lab-rules';
 import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, SuppressedRule, Suppression } from './rule';

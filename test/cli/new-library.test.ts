@@ -21,7 +21,7 @@ test('one new file makes a library known to the rules, the review and the hover'
     path.join(copy, 'core/libraries/zeta.ts'),
     'export const packages = { rafted_value: { cluster: true } };\nexport const parts = [];\n',
   );
-  for (const script of ['generate', 'build']) execFileSync(process.execPath, ['scripts/run.mjs', script], { cwd: copy });
+  for (const script of ['generate', 'build']) execFileSync(process.execPath, ['scripts/run.mjs', `scripts/${script}.ts`], { cwd: copy });
 
   const cwd = fixture(t, '../new-library/app');
   const run = { cwd, bundle: path.join(copy, 'dist/cli.js') };

@@ -31,7 +31,7 @@ const only =
 
 const tree = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|layout\/.+)$/;
 const forRules =
-  /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|fix|rule|suggestion)$)/;
+  /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|rule|suggestion)$)/;
 /** What makes a result or a picture of a saved history. */
 const judging = 'lab/drill/(?:judge|failure|coverage|result|picture/.+)$';
 

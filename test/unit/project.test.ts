@@ -105,7 +105,7 @@ test('each rule has a page, and each page and each file of cases a rule', () => 
 });
 
 test('generated files are up to date', () => {
-  const { status, stderr } = spawnSync(process.execPath, ['scripts/run.mjs', 'generate', '--check'], { encoding: 'utf8' });
+  const { status, stderr } = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts', '--check'], { encoding: 'utf8' });
   assert.equal(status, 0, stderr);
 });
 

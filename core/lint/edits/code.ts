@@ -1,9 +1,9 @@
 import { collect, type FileFacts, onceFor, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../../text/positions';
-import { insertAt, replace } from '../fix';
 import type { SuggestedEdit, Suggestion } from '../rule';
 import { withLiteralBreaks } from '../suggestion';
+import { insertAt, replace } from './basic';
 
 export const indented = (text: string, indentation: string): string => text.replace(/\n(?=[^\r\n])/g, `\n${indentation}`);
 

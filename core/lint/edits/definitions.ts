@@ -13,7 +13,7 @@ import {
 } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { indentationAt, type TextEdit } from '../../text/positions';
-import { insertAt } from '../fix';
+import { insertAt } from './basic';
 import { indented, insertAfter } from './code';
 
 /** Adds a function after the last one of the module around `near`; undefined outside of a function. */

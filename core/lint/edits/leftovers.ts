@@ -5,7 +5,7 @@ import { calledFunction, callSitesOf, everyCallSeen } from '../../analysis/value
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
-import { insertAt, replace } from '../fix';
+import { insertAt, replace } from './basic';
 import { removeWithSpaceAfter } from './code';
 
 /**

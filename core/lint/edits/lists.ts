@@ -2,8 +2,8 @@
 
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import { indentationAt, type Place, type Range, type TextEdit } from '../../text/positions';
-import { insertAt, replace } from '../fix';
 import type { SuggestedEdit, Suggestion } from '../rule';
+import { insertAt, replace } from './basic';
 import { suggest } from './code';
 
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);

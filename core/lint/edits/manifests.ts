@@ -1,7 +1,7 @@
 /** Edits of `vm.args`, shell scripts, Dockerfiles and deployment files, which are not laid out afterwards. */
 
 import type { Range, TextEdit } from '../../text/positions';
-import { replace } from '../fix';
+import { replace } from './basic';
 import { removeLines } from './lists';
 
 /** Removes a flag or an assignment: with its line if it is alone there, else with the space or line continuation next to it. */

@@ -3,8 +3,8 @@ import { endsFunction, statementOf, statementsAfter } from '../../analysis/value
 import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, tagOf } from '../../elixir/ir';
 import { indentationAt, type Range, type TextEdit } from '../../text/positions';
-import { insertAt, replace } from '../fix';
 import { tabStop } from '../suggestion';
+import { insertAt, replace } from './basic';
 import { assigned, codeOf, endOfLastLine, indented, insertAfter, replaceCode } from './code';
 import { freshName } from './names';
 

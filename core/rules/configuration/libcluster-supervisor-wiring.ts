@@ -5,8 +5,8 @@ import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf,
 import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
+import { insertAt, replace } from '../../lint/edits/basic';
 import { suggestionOf } from '../../lint/edits/lists';
-import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';

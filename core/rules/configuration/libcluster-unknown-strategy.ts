@@ -4,7 +4,7 @@ import { lookUp } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { foreignStrategies, inventedStrategies, strategies } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
-import { replace } from '../../lint/fix';
+import { replace } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
 import { isUnread, topologiesIn } from '../../project/topologies';

@@ -1,8 +1,8 @@
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
+import { replace } from '../../lint/edits/basic';
 import { suggestionOf } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
-import { replace } from '../../lint/fix';
 import type { Finding, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 import { environmentsAt, environmentsOfPath } from '../../project/environment';

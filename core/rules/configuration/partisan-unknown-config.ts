@@ -8,9 +8,9 @@ import {
   renamedPartisanKeys,
 } from '../../libraries/partisan';
 import { basisOf, forVersion } from '../../lint/coverage';
+import { replace } from '../../lint/edits/basic';
 import { addItemAfter, suggestionOf } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
-import { replace } from '../../lint/fix';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
 import { type ConfigEntry, versionOf } from '../../project/project';

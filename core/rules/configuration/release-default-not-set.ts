@@ -1,5 +1,5 @@
+import { replace } from '../../lint/edits/basic';
 import { suggestionOf } from '../../lint/edits/lists';
-import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 import type { Range, TextEdit } from '../../text/positions';
 

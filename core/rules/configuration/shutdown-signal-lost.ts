@@ -1,5 +1,5 @@
+import { insertAt } from '../../lint/edits/basic';
 import { editIn, suggestionOf } from '../../lint/edits/lists';
-import { insertAt } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 
 export default {

@@ -2,7 +2,7 @@ import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Expr, isAtom, keywordValue } from '../../elixir/ir';
-import { replace } from '../../lint/fix';
+import { replace } from '../../lint/edits/basic';
 import type { Fix, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
 

@@ -1,6 +1,6 @@
 import { type FileFacts, type FunctionClause, findFunction } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { insertAt } from '../../lint/fix';
+import { insertAt } from '../../lint/edits/basic';
 import type { Fix, Rule } from '../../lint/rule';
 import { indentationAt, lineEnding } from '../../text/positions';
 import { machinesIn } from './analysis/ra';

@@ -2,8 +2,8 @@ import { boundTo } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import { insertAt, replace } from '../../lint/edits/basic';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
-import { insertAt, replace } from '../../lint/fix';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 

@@ -1,8 +1,8 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Expr, keywordPair, type List } from '../../elixir/ir';
+import { appendItem, makesLineTooLong, replace } from '../../lint/edits/basic';
 import { spliceArguments } from '../../lint/edits/code';
-import { appendItem, makesLineTooLong, replace } from '../../lint/fix';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startsIn } from '../../project/sites';

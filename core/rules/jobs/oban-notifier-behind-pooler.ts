@@ -1,8 +1,8 @@
 import { enginesWithoutPostgres } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
+import { replace } from '../../lint/edits/basic';
 import { addSettingAfter, suggestionOf } from '../../lint/edits/lists';
-import { replace } from '../../lint/fix';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';

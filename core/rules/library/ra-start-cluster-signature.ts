@@ -2,7 +2,7 @@ import { patternsMatching } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, isAtom, tupleItems } from '../../elixir/ir';
 import { forVersion } from '../../lint/coverage';
-import { insertAt } from '../../lint/fix';
+import { insertAt } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { contains } from '../../text/positions';

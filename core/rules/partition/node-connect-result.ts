@@ -1,8 +1,8 @@
 import { isTruthTest, isUnread } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
+import { insertAt, replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
-import { insertAt, replace } from '../../lint/fix';
 import type { Finding, Rule } from '../../lint/rule';
 import { checkedConnectSuggestions } from './edits/connections';
 

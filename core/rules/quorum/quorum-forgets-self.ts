@@ -13,7 +13,7 @@ import { operationOf } from '../../analysis/values/evaluation/functions';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
-import { replace } from '../../lint/fix';
+import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
 import { thisNodeFix, thisNodeSuggestions } from './edits/this-node';
 

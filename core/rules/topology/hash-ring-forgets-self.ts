@@ -1,7 +1,7 @@
 import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
-import { replace } from '../../lint/fix';
+import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
 import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './analysis/hash-rings';
 

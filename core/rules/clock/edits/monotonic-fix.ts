@@ -4,7 +4,7 @@ import { bindingOf } from '../../../analysis/values/bindings';
 import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { replace } from '../../../lint/fix';
+import { replace } from '../../../lint/edits/basic';
 import type { Fix } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 import { type Difference, differencesIn, directReading, isWallElapsed, readersOf } from '../analysis/clocks';

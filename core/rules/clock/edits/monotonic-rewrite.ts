@@ -2,7 +2,7 @@
 
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { replace } from '../../../lint/fix';
+import { replace } from '../../../lint/edits/basic';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { Operation } from '../analysis/time-checks';
 import { shiftedTime, wallReadingIn } from '../analysis/time-flow';

@@ -17,7 +17,7 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/fix';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

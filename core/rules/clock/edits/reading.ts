@@ -6,7 +6,7 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, type Expr } from '../../../elixir/ir';
-import { replace } from '../../../lint/fix';
+import { replace } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 import { connectedTo, operationsIn, readingsOf } from '../analysis/time-checks';

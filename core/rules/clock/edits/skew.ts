@@ -3,9 +3,9 @@
 import { functionWords } from '../../../analysis/values/name-words';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { readingOf } from '../analysis/clocks';

@@ -2,8 +2,8 @@
 
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { hyparviewKeys, oldHyparviewKeys, partisanManagerFor, partisanManagers } from '../../../libraries/partisan';
+import { replace } from '../../../lint/edits/basic';
 import { addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
-import { replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ConfigEntry } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';

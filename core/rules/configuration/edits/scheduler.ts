@@ -2,8 +2,8 @@
 
 import { descendants, keywordValue } from '../../../elixir/ir';
 import { randomStrategy } from '../../../libraries/quantum';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { addDependency, addSettingAfter, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
-import { insertAt, replace } from '../../../lint/fix';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';

@@ -3,8 +3,8 @@
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, moduleOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordPair, keywordValue } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { addConfigAfter, addItemAfter, addItems, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { isInProduction } from '../../../project/environment';

@@ -13,6 +13,7 @@ import {
   parentOf,
 } from '../../../elixir/facts';
 import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
   assigned,
@@ -24,7 +25,6 @@ import {
   writtenModuleOf,
 } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 

@@ -1,7 +1,7 @@
 /** Makes a pattern match what a call of `:ra` returns. */
 
 import { type Expr, isUnderscored } from '../../../elixir/ir';
-import { insertAt } from '../../../lint/fix';
+import { insertAt } from '../../../lint/edits/basic';
 import type { Fix, Suggestion } from '../../../lint/rule';
 
 export function addLeader(reply: Expr, isIndexed: boolean): Fix | undefined {

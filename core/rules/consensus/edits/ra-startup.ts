@@ -3,12 +3,12 @@
 import { definitionOf } from '../../../analysis/values/data-flow';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { configuredNodes } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

@@ -4,10 +4,10 @@ import { resultsOf } from '../../../analysis/values/data-flow';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { addCaseClause } from '../../../lint/edits/statements';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 
 /** An error tuple only where callers already get such tuples: elsewhere it would be dropped, or taken for the reply. */

@@ -6,11 +6,11 @@ import { statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 
 /** For `put(crdt, key, get(crdt, key) + amount)`. The other readers in the module get the sum. */

@@ -4,9 +4,9 @@ import { bindingOf, bindingsUsedIn, usesOf } from '../../../analysis/values/bind
 import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { localReplica, type Neighbours } from '../analysis/neighbours';

@@ -2,9 +2,9 @@
 
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordPair } from '../../../elixir/ir';
+import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addItems, addSettingAfter, editIn, suggestionOf } from '../../../lint/edits/lists';
-import { appendArgument, insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { type ConfigEntry, isBefore, type ProjectFacts } from '../../../project/project';

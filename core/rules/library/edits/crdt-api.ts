@@ -4,10 +4,10 @@ import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/va
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { argumentCodeOf, codeOf, prefixOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { Range, TextEdit } from '../../../text/positions';

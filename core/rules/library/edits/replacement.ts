@@ -2,9 +2,9 @@
 
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { libraries } from '../../../libraries/index';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, renameCall, replaceCode, spliceArguments } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
-import { replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { instead, meantFunction, type UnknownFunction } from '../analysis/exports';

@@ -3,11 +3,11 @@
 import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { descendants, type Expr, isUnderscored, isVariable } from '../../../elixir/ir';
+import { appendItem, insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { canGetParameter } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { caseOn, restOfBlock } from '../../../lint/edits/statements';
-import { appendItem, insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';

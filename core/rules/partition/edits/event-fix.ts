@@ -2,7 +2,7 @@
 
 import { type FileFacts, type FunctionClause, type ModuleDef, textOf } from '../../../elixir/facts';
 import { children, isUnderscored } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/fix';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { indentationAt, lineEnding, type TextEdit } from '../../../text/positions';
 import type { UnhandledEvents } from '../analysis/event-clauses';

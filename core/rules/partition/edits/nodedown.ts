@@ -14,9 +14,9 @@ import {
   tagOf,
   type Variable,
 } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, insertAfter, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type TextEdit } from '../../../text/positions';

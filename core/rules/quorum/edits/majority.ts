@@ -16,8 +16,8 @@ import { countsNodesWithoutSelf } from '../../../analysis/nodes/visible-nodes';
 import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { children, type Expr } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 

@@ -2,8 +2,8 @@
 
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { ancestorsOf, exprsAt, type FileFacts, textOf } from '../../../elixir/facts';
+import { replace } from '../../../lint/edits/basic';
 import { losesComment, suggest } from '../../../lint/edits/code';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { Child } from '../../../project/children';
 import { contains, type Range } from '../../../text/positions';

@@ -20,9 +20,9 @@ import {
 } from '../../../elixir/facts';
 import { type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { insertAt, replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type TextEdit } from '../../../text/positions';

@@ -3,8 +3,8 @@
 import type { Code } from '../../../analysis/summaries/project-code';
 import { type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
 import { type Call, descendants, statementsOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { hasTableOption } from '../analysis/stores';
 

@@ -5,8 +5,8 @@ import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindin
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, tupleItems } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { wholeLines } from '../../../lint/edits/lists';
-import { replace } from '../../../lint/fix';
 import type { Fix } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 

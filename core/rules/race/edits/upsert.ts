@@ -4,9 +4,9 @@ import { calledFunction, resultsOfFunction } from '../../../analysis/values/data
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

@@ -3,11 +3,11 @@
 import { takesMessage } from '../../../analysis/processes/received-messages';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, spliceArguments, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 

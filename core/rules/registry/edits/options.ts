@@ -2,8 +2,8 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { exprsAt, type FileFacts, parentOf } from '../../../elixir/facts';
+import { appendItem, replace } from '../../../lint/edits/basic';
 import { losesComment } from '../../../lint/edits/code';
-import { appendItem, replace } from '../../../lint/fix';
 import type { Start } from '../../../project/sites';
 import type { Range, TextEdit } from '../../../text/positions';
 

@@ -3,9 +3,9 @@
 import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { starterOf } from '../../../project/usage/cluster-names';
 import { contains } from '../../../text/positions';

@@ -3,9 +3,9 @@
 import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
 import { type Call, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 
 /** The variables of `{pid, meta, time}` for both processes. */

@@ -5,10 +5,10 @@ import { isStatement, isWholeOf, statementOf, statementsAfter } from '../../../a
 import { ancestorsOf, enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isVariable, soleStatementOf, statementsOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, codeRangeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains } from '../../../text/positions';

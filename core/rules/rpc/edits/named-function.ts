@@ -5,6 +5,7 @@ import { calledFunction, definitionOf } from '../../../analysis/values/data-flow
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, type FunctionDef, findFunction, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Capture, children, descendants, type Expr, type Fn, soleStatementOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
   codeOf,
@@ -18,7 +19,6 @@ import {
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';

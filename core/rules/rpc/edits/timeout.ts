@@ -6,11 +6,11 @@ import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } fr
 import { enclosing, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Case, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
+import { appendArgument, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, failureAt } from '../../../lint/edits/statements';
-import { appendArgument, replace } from '../../../lint/fix';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';

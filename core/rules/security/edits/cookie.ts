@@ -3,9 +3,9 @@
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, stepsUpFrom } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { removeItem, removeLines, suggestionOf } from '../../../lint/edits/lists';
 import { removeSetting } from '../../../lint/edits/manifests';
-import { replace } from '../../../lint/fix';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { kindOf } from '../../../project/manifests';

@@ -3,8 +3,8 @@
 import type { FileFacts } from '../../../elixir/facts';
 import { type Call, isAtom } from '../../../elixir/ir';
 import { decoder } from '../../../libraries/phoenix';
+import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
 import { addDependency, addItems, suggestionOf } from '../../../lint/edits/lists';
-import { appendArgument, insertAt, replace } from '../../../lint/fix';
 import type { Context, Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 

@@ -5,7 +5,7 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { entriesOf } from '../../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../../elixir/facts';
 import { keywordValue } from '../../../elixir/ir';
-import { appendItem, replace } from '../../../lint/fix';
+import { appendItem, replace } from '../../../lint/edits/basic';
 import type { Fix } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TopologyExpr } from '../../../project/topologies';

@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { labEnv, mixExs, writeProject } from '../../test/support/lab';
-import { buildProducts } from '../bundling/products';
+import { labEnv, mixExs, writeProject } from '../support/lab';
 import { timedNetsplit } from './timed';
 
 const limit = 1.3;
@@ -69,5 +68,4 @@ async function measureCopies(only: string | undefined, print: (line: string) => 
   return isWithinLimit;
 }
 
-await buildProducts();
 process.exitCode = (await measureCopies(process.argv[2], console.log)) ? 0 : 1;

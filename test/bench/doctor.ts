@@ -5,7 +5,6 @@ import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { buildProducts } from '../bundling/products';
 
 const megabyte = 1_000_000;
 const [small, large] = [25, 100] as const;
@@ -69,5 +68,4 @@ async function measureDoctor(print: (line: string) => void): Promise<boolean> {
   return isWithinLimits;
 }
 
-await buildProducts();
 process.exitCode = (await measureDoctor(console.log)) ? 0 : 1;

@@ -8,7 +8,7 @@ import { createPrefilter } from '../../core/lint/prefilter';
 import type { Rule } from '../../core/lint/rule';
 import { levelOf } from '../../core/lint/severity';
 import { rules } from '../../core/rules/index';
-import { elixirFilesAt } from '../../test/support/elixir-files';
+import { elixirFilesAt } from '../support/elixir-files';
 
 interface Sample {
   readonly file: string;

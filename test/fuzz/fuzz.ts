@@ -7,17 +7,17 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { createExtractor, type Extract } from '../core/elixir/extract';
-import { OutOfSteps } from '../core/elixir/step-budget';
-import { lint } from '../core/lint/linter';
-import { reviewProject } from '../core/review/review';
-import { rules } from '../core/rules/index';
-import { randomFrom } from '../design/simulate/random';
-import { withoutCarets } from '../test/support/carets';
-import { elixirFilesAt } from '../test/support/elixir-files';
-import { parsedProject } from '../test/support/project';
-import { inManyFunctions, inOneFunction } from '../test/support/repeat';
-import { casesOf } from '../test/support/rule-cases';
+import { createExtractor, type Extract } from '../../core/elixir/extract';
+import { OutOfSteps } from '../../core/elixir/step-budget';
+import { lint } from '../../core/lint/linter';
+import { reviewProject } from '../../core/review/review';
+import { rules } from '../../core/rules/index';
+import { randomFrom } from '../../design/simulate/random';
+import { withoutCarets } from '../support/carets';
+import { elixirFilesAt } from '../support/elixir-files';
+import { parsedProject } from '../support/project';
+import { inManyFunctions, inOneFunction } from '../support/repeat';
+import { casesOf } from '../support/rule-cases';
 
 interface Work {
   readonly paths: readonly string[];

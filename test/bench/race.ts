@@ -2,10 +2,9 @@
 import assert from 'node:assert/strict';
 import path from 'node:path';
 import type { Environment } from '../../lab/nodes/child';
-import { labEnv, mixExs, writeProject } from '../../test/support/lab';
-import { ectoDependency, ectoFiles, migration, psql } from '../../test/support/lab-database';
-import { startPostgres } from '../../test/support/postgres';
-import { buildProducts } from '../bundling/products';
+import { labEnv, mixExs, writeProject } from '../support/lab';
+import { ectoDependency, ectoFiles, migration, psql } from '../support/lab-database';
+import { startPostgres } from '../support/postgres';
 import { timed, timedNetsplit } from './timed';
 
 const limits = { recording: 2, whole: 20, megabytes: 400, timePerScenario: 1.5 };
@@ -94,6 +93,5 @@ async function measureGenerated(print: Print): Promise<boolean> {
   }
 }
 
-await buildProducts();
 const [project, ...testFiles] = process.argv.slice(2);
 process.exitCode = (await (project ? measureProject(project, testFiles, console.log) : measureGenerated(console.log))) ? 0 : 1;

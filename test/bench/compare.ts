@@ -5,7 +5,6 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { buildProducts } from '../bundling/products';
 import { grownProject } from './grown-project';
 
 const rounds = 5;
@@ -135,6 +134,5 @@ function medians(runs: readonly Cost[]): Cost {
 }
 
 const folders = process.argv.slice(2).filter((argument) => argument !== '--no-growth');
-await buildProducts();
 for (const folder of folders.length > 0 ? folders : ['examples/tickets'])
   compare(folder, process.argv.includes('--no-growth') ? undefined : grownProject, console.log);

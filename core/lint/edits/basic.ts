@@ -1,10 +1,10 @@
 /** Edits that rules share. Each leaves code that `mix format` would not change, where it would not have changed the original. */
 
-import type { FileFacts } from '../elixir/facts';
-import type { Call, Expr, List } from '../elixir/ir';
-import { defaultWidth } from '../elixir/layout/layout';
-import { applyEdits, indentationAt, lineEnding, type Range, type TextEdit } from '../text/positions';
-import type { Fix } from './rule';
+import type { FileFacts } from '../../elixir/facts';
+import type { Call, Expr, List } from '../../elixir/ir';
+import { defaultWidth } from '../../elixir/layout/layout';
+import { applyEdits, indentationAt, lineEnding, type Range, type TextEdit } from '../../text/positions';
+import type { Fix } from '../rule';
 
 export const replace = (range: Range, newText: string): TextEdit => ({ range, newText });
 export const insertAt = (offset: number, newText: string): TextEdit => ({ range: { start: offset, end: offset }, newText });

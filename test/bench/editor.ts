@@ -4,10 +4,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { loadParser } from '../../core/elixir/parser';
-import { type Editor, startEditor, uriOf } from '../../test/lsp/editor';
-import { stdio } from '../../test/lsp/transports';
-import { clearing, inTransaction } from '../../test/support/cross-file';
-import { buildProducts } from '../bundling/products';
+import { type Editor, startEditor, uriOf } from '../lsp/editor';
+import { stdio } from '../lsp/transports';
+import { clearing, inTransaction } from '../support/cross-file';
 import { grownProject } from './grown-project';
 
 const rounds = 21;
@@ -99,7 +98,6 @@ function median(values: readonly number[]): number {
 
 const files = 10_000;
 
-await buildProducts();
 const applications = process.argv.length > 2 ? process.argv.slice(2) : ['examples/inventory'];
 const ratios: number[] = [];
 for (const application of applications) {

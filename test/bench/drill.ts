@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { labEnv, mixExs, temporaryDirectory, writeProject } from '../../test/support/lab';
-import { buildProducts } from '../bundling/products';
+import { labEnv, mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { timed, timedNetsplit } from './timed';
 
 const limits = { ratio: 0.5, megabytes: 300 };
@@ -84,5 +83,4 @@ async function timeOf(command: string, project: string): Promise<number> {
 }
 
 const { values, positionals } = parseArgs({ allowPositionals: true, options: { compare: { type: 'string' } } });
-await buildProducts();
 process.exitCode = (await measureDrills(positionals, values.compare, console.log)) ? 0 : 1;
