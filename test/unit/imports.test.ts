@@ -99,7 +99,7 @@ const borders: readonly Border[] = [
     refuses: [
       ['core/rules/quorum/analysis/name-races', 'core/rules/quorum/edits/cluster-size'],
       ['core/rules/quorum/analysis/name-races', 'core/lint/edits/code'],
-      ['core/rules/quorum/analysis/name-races', 'core/lint/fix'],
+      ['core/rules/quorum/analysis/name-races', 'core/lint/edits/basic'],
     ],
   },
   {

@@ -35,7 +35,7 @@ const about: Readonly<Record<string, string>> = {
   'amqp-': 'Connection',
   'partisan-': ':partisan',
   'libcluster-|cluster-looks-': 'Cluster',
-  scheduler: 'Quantum Highlander',
+  'scheduler|quantum': 'Quantum Highlander',
   'edits/session': 'Plug Phoenix Pow Samly :mnesia',
   'known-mistakes': ':ra DeltaCrdt',
   redis: 'Redix',
