@@ -36,6 +36,8 @@ before(async () => {
   git(snapshot, 'init', '-q', '-b', 'main');
   git(snapshot, 'add', '.');
   git(snapshot, 'commit', '-q', '-m', 'Snapshot');
+  // Otherwise each of npm's clones packs the objects again.
+  git(snapshot, 'repack', '-adq', '--window=0');
 });
 
 /** A repository that the test may remove. */
