@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { afterEach } from 'node:test';
 import type { AxeResults } from 'axe-core';
-import type { Browser, BrowserContext, Page } from 'playwright-core';
+import type { BrowserContext, Page } from 'playwright-core';
 import type { DiagnosisRequest } from '../../client/webview/diagnosis/messages';
 import type { DrillRequest } from '../../client/webview/drill/messages';
 import { documentOf, type PageKind } from '../../client/webview/html';
@@ -94,29 +94,36 @@ export async function violations(page: Page, contrast = true): Promise<readonly 
   return found.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html.slice(0, 160)}\n  ${failureSummary}`));
 }
 
-let browser: Promise<Browser> | undefined;
+let context: Promise<BrowserContext> | undefined;
+
+/** Its first page stays open and keeps the one renderer alive, which has then compiled the scripts for the pages that follow. */
+async function startContext(): Promise<BrowserContext> {
+  const started = await (await startBrowser(['--renderer-process-limit=1'])).newContext();
+  started.setDefaultTimeout(60_000);
+  await started.newPage();
+  return started;
+}
 
 afterEach(async () => {
-  for (const context of (await browser)?.contexts() ?? []) await context.close();
+  for (const page of (await context)?.pages().slice(1) ?? []) await page.close();
 });
 
 export async function closeBrowser(): Promise<void> {
-  await (await browser)?.close();
-  browser = undefined;
+  await (await context)?.browser()?.close();
+  context = undefined;
 }
 
-/** A page in a context of its own, whose document is `html`. Every other address is refused but that of the page's script. */
+/** A page with a session storage of its own, whose document is `html`. Every other address is refused but that of the page's script. */
 async function newPage(html: string, { theme = 'Dark Modern', width = 1280, height = 900 }: Opening): Promise<Page> {
-  browser ??= startBrowser();
-  const context: BrowserContext = await (await browser).newContext({ viewport: { width, height } });
-  context.setDefaultTimeout(60_000);
-  await context.route('**/*', (route) => {
+  context ??= startContext();
+  const page = await (await context).newPage();
+  await page.setViewportSize({ width, height });
+  await page.route('**/*', (route) => {
     const { pathname } = new URL(route.request().url());
     if (pathname === '/') return route.fulfill({ contentType: 'text/html', body: html });
     if (pathname === '/webview.js') return route.fulfill({ contentType: 'text/javascript', body: readFileSync('dist/webview.js') });
     return route.abort();
   });
-  const page = await context.newPage();
   if (theme !== 'none') await page.addInitScript(dress, themes[theme]);
   return page;
 }

@@ -16,12 +16,12 @@ const cheap = ['--disable-smooth-scrolling', '--js-flags=--no-turbofan --single-
 const withoutIdling = 'delete window.requestIdleCallback; delete window.cancelIdleCallback;';
 
 /** Starts it without a window. It reaches nothing but this machine. */
-export async function startBrowser(): Promise<Browser> {
+export async function startBrowser(flags: readonly string[] = []): Promise<Browser> {
   const executablePath = findChromium();
   if (!executablePath) throw new Error('There is no Chromium: install it, or say where it is in CHROMIUM_PATH.');
   const browser = await chromium.launch({
     executablePath,
-    args: [...offline, ...contained, ...cheap],
+    args: [...offline, ...contained, ...cheap, ...flags],
     // With this flag, frames and messages pass through files on the disk.
     ignoreDefaultArgs: hasSharedMemory() ? ['--disable-dev-shm-usage'] : [],
   });
