@@ -12,12 +12,12 @@ const lastOf = (module: string) => module.slice(module.lastIndexOf('.') + 1);
  */
 export function withSafeAliases(template: string, rename: (text: string) => string): string {
   const hiding = new Map<string, string>();
+  let used: ReturnType<typeof rootsIn> | undefined;
   const declared = template.replace(declaration, (line, indentation: string, base: string, several: string | undefined, blank: string) => {
     const modules = several?.split(', ').map((name) => `${base}.${name}`) ?? [base];
-    const used = new Set([...(masked(template).match(root) ?? []), 'MyApp.Repo', 'MyApp.PubSub']);
     const kept = modules.flatMap((module) => {
       const short = rename(lastOf(module));
-      const hides = [...used].some((other) => other !== lastOf(module) && rename(other).split('.')[0] === short);
+      const hides = (used ??= rootsIn(template, rename)).some(([other, renamed]) => other !== lastOf(module) && renamed === short);
       if (hides) hiding.set(lastOf(module), module);
       return hides ? [] : [lastOf(rename(module)) === short ? module : `${module}, as: ${lastOf(module)}`];
     });
@@ -29,4 +29,10 @@ export function withSafeAliases(template: string, rename: (text: string) => stri
   // A call also counts within a string, where it may be interpolated.
   const isCode = (name: string, at: number) => code.startsWith(name, at) || /^\.[a-z]/.test(declared.slice(at + name.length));
   return declared.replace(root, (name, at: number) => (isCode(name, at) && hiding.get(name)) || name);
+}
+
+/** Each name with which a module of the template begins, and what it begins with after `rename`. */
+function rootsIn(template: string, rename: (text: string) => string): readonly (readonly [string, string | undefined])[] {
+  const names = new Set([...(masked(template).match(root) ?? []), 'MyApp.Repo', 'MyApp.PubSub']);
+  return [...names].map((name) => [name, rename(name).split('.')[0]]);
 }

@@ -11,18 +11,19 @@ const mostWords = 500;
 
 /** The decision and why, its CAP position, what a partition does, the steps, the risks and the code. The lists shrink until it fits. */
 export function answerMarkdown(report: Report): string {
-  let most = mostAsked;
-  while (most > 1 && written(report, most).split(/\s+/).length > mostWords) most--;
+  const code = codeLines(report.code);
+  let text = written(report, code, mostAsked);
+  for (let most = mostAsked - 1; most > 0 && text.split(/\s+/).length > mostWords; most--) text = written(report, code, most);
   const { kept = [] } = report.decision.situation;
-  if (kept.length === 0) return written(report, most);
-  return joinLines([written(report, most), `**${keptTitle}**: ${keptExplanation}`, '', ...bullets(kept.map(codeSpan))]);
+  if (kept.length === 0) return text;
+  return joinLines([text, `**${keptTitle}**: ${keptExplanation}`, '', ...bullets(kept.map(codeSpan))]);
 }
 
 export const keptTitle = 'Kept from answers format 1';
 export const keptExplanation =
   'These answers have no exact equivalent today. The closest one was used where there is one, so check the decision against them.';
 
-function written({ decision: { recommended, chosen, others, assumed }, selected, code }: Report, most: number): string {
+function written({ decision: { recommended, chosen, others, assumed }, selected }: Report, code: readonly string[], most: number): string {
   const { sentence, guarantee, steps, watch } = selected;
   const rival = chosen ? recommended : others.find(({ ruledOut }) => !ruledOut);
   return joinLines([
@@ -38,7 +39,7 @@ function written({ decision: { recommended, chosen, others, assumed }, selected,
     ...part('Steps', numbered(steps.map(proseMarkdown))),
     ...part('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),
     ...part('Assumed', bullets(assumed.slice(0, most).map(({ text, otherwise }) => `${proseMarkdown(text)} ${proseMarkdown(otherwise)}`))),
-    ...codeLines(code),
+    ...code,
   ]);
 }
 

@@ -2,16 +2,34 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Plugin } from 'esbuild';
+import type { OnLoadResult, Plugin } from 'esbuild';
 import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
 import { readDocument } from '../../design/shared/read-prose';
 import { root } from '../root';
 
+const made = new Map<string, string>();
+
+/** Several bundles hold the same file, and one run sees no change to it. */
+function once(file: string, make: () => string): string {
+  const text = made.get(file) ?? make();
+  made.set(file, text);
+  return text;
+}
+
+/** A module with data from Markdown, or the mistake in it as an error of the build. */
+function dataModule(file: string, read: () => unknown): OnLoadResult {
+  try {
+    return { contents: once(file, () => `export default ${JSON.stringify(read())};`) };
+  } catch (error) {
+    return { errors: [{ text: error instanceof Error ? error.message : String(error) }] };
+  }
+}
+
 /** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
 export const decoders = {
   node: `import { gunzipSync } from 'node:zlib';
-export const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
+const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
   anywhere: `import { gunzipSync } from 'fflate/browser';
 function decode(base64) {
   const text = atob(base64);
@@ -26,7 +44,7 @@ export const gzippedWasm = (decoder: string): Plugin => ({
   name: 'gzipped-wasm',
   setup(build) {
     build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => ({
-      contents: `${decoder}\nexport default () => decode("${gzipSync(readFileSync(file), { level: 9 }).toString('base64')}");`,
+      contents: `${decoder}\nexport default () => decode("${once(file, () => gzipSync(readFileSync(file), { level: 9 }).toString('base64'))}");`,
       resolveDir: root,
     }));
   },
@@ -96,18 +114,9 @@ export const rulePages: Plugin = {
   name: 'rule-pages',
   setup(build) {
     build.onResolve({ filter: /^netsplit:rule-pages$/ }, () => ({ path: 'rule-pages', namespace: 'netsplit' }));
-    build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () => {
-      try {
-        pagesModule ??= `export default ${JSON.stringify(readRulePages())};`;
-        return { contents: pagesModule };
-      } catch (error) {
-        return { errors: [{ text: error instanceof Error ? error.message : String(error) }] };
-      }
-    });
+    build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () => dataModule('docs/rules', readRulePages));
   },
 };
-
-let pagesModule: string | undefined;
 
 function readRulePages(): Record<string, string> {
   const ids = readdirSync(path.join(root, 'docs/rules')).flatMap((name) => /^(\w+-.+)\.md$/.exec(name)?.[1] ?? []);
@@ -125,13 +134,8 @@ function readRulePages(): Record<string, string> {
 export const prose: Plugin = {
   name: 'prose',
   setup(build) {
-    build.onLoad({ filter: /\.md$/ }, ({ path: file }) => {
-      try {
-        const document = readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readFileSync(file, 'utf8'));
-        return { contents: `export default ${JSON.stringify(document)};` };
-      } catch (error) {
-        return { errors: [{ text: error instanceof Error ? error.message : String(error) }] };
-      }
-    });
+    build.onLoad({ filter: /\.md$/ }, ({ path: file }) =>
+      dataModule(file, () => readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readFileSync(file, 'utf8'))),
+    );
   },
 };

@@ -3,10 +3,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
-import { writeBytecode } from '../../cli/src/process/bytecode';
+import { bytecodeFileOf, writeBytecode } from '../../cli/src/process/bytecode';
 import { root } from '../root';
 import { bundle } from './bundle';
 import { browser, commonjs, everywhere, script } from './options';
+import { unlessBuilt } from './stamp';
 
 interface Product {
   readonly entry: string;
@@ -31,8 +32,15 @@ const products: readonly Product[] = [
   { entry: 'client/webview/main.ts', outfile: 'dist/webview.js', options: { ...browser, format: 'iife' } },
 ];
 
-/** Builds `dist/` and returns the files that it wrote, relative to the repository. */
+/** Builds `dist/`, unless it is up to date, and returns its files, relative to the repository. */
 export async function buildProducts(): Promise<readonly string[]> {
+  const compiled = products.flatMap(({ outfile, bytecode }) => (bytecode ? bytecodeFileOf(outfile) : []));
+  const outputs = [...products.map(({ outfile }) => outfile), ...compiled, licenses];
+  await unlessBuilt(outputs, build);
+  return outputs;
+}
+
+async function build(): Promise<void> {
   const inputs = await Promise.all(
     products.map(async ({ entry, outfile, options, executable }) => {
       const start = executable ? `#!/usr/bin/env node\n${options.banner?.js}` : options.banner?.js;
@@ -43,10 +51,7 @@ export async function buildProducts(): Promise<readonly string[]> {
     }),
   );
   writeFileSync(path.join(root, licenses), licensesOf(inputs.flat()));
-  const compiled = products.flatMap(({ outfile, bytecode }) =>
-    bytecode ? path.relative(root, writeBytecode(path.join(root, outfile))) : [],
-  );
-  return [...products.map(({ outfile }) => outfile), ...compiled, licenses];
+  for (const { outfile, bytecode } of products) if (bytecode) writeBytecode(path.join(root, outfile));
 }
 
 const licenses = 'dist/licenses.txt';

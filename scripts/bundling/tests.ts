@@ -11,9 +11,11 @@ export const bundleOf = (file: string): string => path.join('out', file.replace(
 /** Bundles test files, given relative to the repository. */
 export async function buildTests(files: string[]): Promise<void> {
   const shared = { splitting: true, chunkNames: 'shared/[hash]', sourcesContent: false };
-  await bundle({ ...modules, ...shared, entryPoints: files, outdir: 'out/test', outbase: 'test' });
-  await bundle({ ...commonjs, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' });
-  await bundle({ ...modules, entryPoints: ['test/support/totals-reporter.ts'], outfile: 'out/test/totals-reporter.mjs' });
+  await Promise.all([
+    bundle({ ...modules, ...shared, entryPoints: files, outdir: 'out/test', outbase: 'test' }),
+    bundle({ ...commonjs, entryPoints: ['test/lsp/start-server.ts'], outfile: 'out/test/lsp/start-server.cjs' }),
+    bundle({ ...modules, entryPoints: ['test/support/totals-reporter.ts'], outfile: 'out/test/totals-reporter.mjs' }),
+  ]);
 }
 
 /** Bundles what the tests in VS Code are made of beside their test files: what runs within VS Code, and what starts it. */

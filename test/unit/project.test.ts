@@ -51,8 +51,8 @@ const about: Readonly<Record<string, string>> = {
 
 /** Without comments, and of a rule without its summary, Elixir code and sentences. */
 function logicOf(file: string): string {
-  const { code } = transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true });
-  if (!/^core\/(?:rules\/|lint\/lab-rules)/.test(file)) return code;
+  if (!/^core\/(?:rules\/|lint\/lab-rules)/.test(file))
+    return transformSync(readFileSync(file, 'utf8'), { loader: 'ts', minifyWhitespace: true }).code;
   const text = readFileSync(file, 'utf8').replace(/^ {2}summary:.*\n(?: {3}.*\n)*/gm, '');
   return text.replace(/\/\*\*[\s\S]*?\*\/|(?<=\s)\/\/ .*|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g, (part) =>
     /^\/|\n|\S \S+ \S/.test(part) ? '' : part,

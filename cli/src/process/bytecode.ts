@@ -38,7 +38,7 @@ function readBytecode(file: string, source: Buffer): Buffer | undefined {
 const compile = (filename: string, source: Buffer, cachedData?: Buffer): Script =>
   new Script(`(function (require, __filename, __dirname) {${source}\n})`, { filename, ...(cachedData && { cachedData }) });
 
-const bytecodeFileOf = (file: string): string => file.replace(/\.js$/, '.bytecode');
+export const bytecodeFileOf = (file: string): string => file.replace(/\.js$/, '.bytecode');
 
 /** V8 itself compares only its own version and the length of the source. */
 const sealOf = (source: Buffer): Buffer =>

@@ -1,0 +1,29 @@
+// Whether dist/ was built from the files as they are now. `npm ci`, `npm start` and `npm test` each ask for a build.
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { root } from '../root';
+
+const folders = ['cli', 'client', 'core', 'design', 'docs/rules', 'host', 'lab', 'scripts', 'server', 'snippets'];
+const files = ['package.json', 'tsconfig.json', 'package-lock.json'];
+
+/** Calls `build` unless neither the sources nor the `outputs` have changed since it last ran. */
+export async function unlessBuilt(outputs: readonly string[], build: () => Promise<void>): Promise<void> {
+  const below = (folder: string) => readdirSync(path.join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`);
+  const sources = stampOf([...folders.flatMap(below), ...files]);
+  const file = path.join(root, 'out/built.txt');
+  const stamp = () => `${process.version} ${sources} ${stampOf(outputs)}`;
+  if (existsSync(file) && readFileSync(file, 'utf8') === stamp()) return;
+  await build();
+  mkdirSync(path.dirname(file), { recursive: true });
+  writeFileSync(file, stamp());
+}
+
+function stampOf(names: readonly string[]): string {
+  const hash = createHash('sha256');
+  for (const name of names) {
+    const stat = statSync(path.join(root, name), { throwIfNoEntry: false });
+    hash.update(`${name} ${stat?.size} ${stat?.ctimeMs}\n`);
+  }
+  return hash.digest('hex');
+}
