@@ -32,7 +32,7 @@ const shared = {
   mainFields: ['module', 'main'],
   define,
   loader,
-  plugins: [gzippedWasm(decoders.node), agentSources, rulePages, prose],
+  plugins: [gzippedWasm(decoders.node), agentSources, rulePages(decoders.node), prose],
   logLevel: 'warning',
   legalComments: 'none',
 } satisfies BuildOptions;
@@ -57,7 +57,7 @@ export const script = {
 export const browser = {
   ...shared,
   platform: 'browser',
-  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages, prose],
+  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), prose],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 } satisfies BuildOptions;

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { OnLoadResult, Plugin } from 'esbuild';
+import type { Page } from '../../core/lint/pages/page';
 import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
 import { readDocument } from '../../design/shared/read-prose';
@@ -17,14 +18,16 @@ function once(file: string, make: () => string): string {
   return text;
 }
 
-/** A module with data from Markdown, or the mistake in it as an error of the build. */
-function dataModule(file: string, read: () => unknown): OnLoadResult {
+/** A module that is made from Markdown, or the mistake in that as an error of the build. */
+function moduleOf(make: () => string): OnLoadResult {
   try {
-    return { contents: once(file, () => `export default ${JSON.stringify(read())};`) };
+    return { contents: make(), resolveDir: root };
   } catch (error) {
     return { errors: [{ text: error instanceof Error ? error.message : String(error) }] };
   }
 }
+
+const packed = (data: string | Buffer): string => gzipSync(data, { level: 9 }).toString('base64');
 
 /** Gzip in base64 → bytes. What browsers have too takes ten times as long. */
 export const decoders = {
@@ -44,7 +47,7 @@ export const gzippedWasm = (decoder: string): Plugin => ({
   name: 'gzipped-wasm',
   setup(build) {
     build.onLoad({ filter: /\.wasm$/ }, ({ path: file }) => ({
-      contents: `${decoder}\nexport default () => decode("${once(file, () => gzipSync(readFileSync(file), { level: 9 }).toString('base64'))}");`,
+      contents: `${decoder}\nexport default () => decode("${once(file, () => packed(readFileSync(file)))}");`,
       resolveDir: root,
     }));
   },
@@ -109,23 +112,28 @@ export const parserAsCommonjs: Plugin = {
   },
 };
 
-/** `netsplit:rule-pages` has the pages of the rules. Each stays a text until it is asked for, because most runs show none. */
-export const rulePages: Plugin = {
+/** `netsplit:rule-pages` has the pages of the rules. They stay packed until one is asked for, because most runs show none. */
+export const rulePages = (decoder: string): Plugin => ({
   name: 'rule-pages',
   setup(build) {
     build.onResolve({ filter: /^netsplit:rule-pages$/ }, () => ({ path: 'rule-pages', namespace: 'netsplit' }));
-    build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () => dataModule('docs/rules', readRulePages));
+    build.onLoad({ filter: /^rule-pages$/, namespace: 'netsplit' }, () =>
+      moduleOf(() => {
+        const pages = once('docs/rules', () => packed(JSON.stringify(readRulePages())));
+        return `${decoder}\nexport default () => JSON.parse(new TextDecoder().decode(decode("${pages}")));`;
+      }),
+    );
   },
-};
+});
 
-function readRulePages(): Record<string, string> {
+function readRulePages(): Record<string, Page> {
   const ids = readdirSync(path.join(root, 'docs/rules')).flatMap((name) => /^(\w+-.+)\.md$/.exec(name)?.[1] ?? []);
   return Object.fromEntries(
     ids
       .filter((id) => !retiredRule(id))
       .map((id) => {
         const file = `docs/rules/${id}.md`;
-        return [id, JSON.stringify(readPage(file, readFileSync(path.join(root, file), 'utf8')).page)];
+        return [id, readPage(file, readFileSync(path.join(root, file), 'utf8')).page];
       }),
   );
 }
@@ -135,7 +143,13 @@ export const prose: Plugin = {
   name: 'prose',
   setup(build) {
     build.onLoad({ filter: /\.md$/ }, ({ path: file }) =>
-      dataModule(file, () => readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readFileSync(file, 'utf8'))),
+      moduleOf(() =>
+        once(
+          file,
+          () =>
+            `export default ${JSON.stringify(readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readFileSync(file, 'utf8')))};`,
+        ),
+      ),
     );
   },
 };

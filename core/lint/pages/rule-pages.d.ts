@@ -1,5 +1,5 @@
-/** The JSON of each `Page` in `docs/rules`, by the id of its rule. `scripts/bundling/plugins.ts` generates this module. */
+/** `scripts/bundling/plugins.ts` generates this module. */
 declare module 'netsplit:rule-pages' {
-  const pages: Readonly<Record<string, string>>;
-  export default pages;
+  /** Unpacks each `Page` of `docs/rules`, by the id of its rule. */
+  export default function unpack(): Readonly<Record<string, unknown>>;
 }
