@@ -123,6 +123,8 @@ export interface Finding {
   readonly unless?: readonly Condition[];
   /** What it is about: of several findings of a rule about one thing only the first in the file is reported. */
   readonly about?: string;
+  /** Findings of a rule with the same cause in one file are shown as one. The others are its related places, and keep their edits. */
+  readonly cause?: string;
   /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */
   readonly formerRule?: string;
   /** Where this used to be reported. A baseline that has all of these places knows it. */

@@ -1,5 +1,6 @@
 /** What each tool of an assistant answers, in as few words as will do. */
 
+import { placesOf } from '../../../core/lint/causes';
 import { explainBriefly } from '../../../core/lint/explain';
 import { labRule } from '../../../core/lint/lab-rules';
 import { explainRetired, retiredRule } from '../../../core/lint/retired';
@@ -25,7 +26,7 @@ import { lintPaths } from '../lint/lint-paths';
 import { projectAt } from '../options/project-argument';
 import { unknownRule } from '../options/rule-levels';
 import { withoutKnown } from '../output/baseline';
-import { describeCoverage, findingsOf, severities, suggestionsOf } from '../output/report';
+import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
 
@@ -43,17 +44,18 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const run = await lintPaths(paths, { suggesting: true }, { cwd, note: (message) => notes.push(message) }, project);
   const { before, files, old } = run;
   const coverage = describeCoverage(run).join(', ');
-  const { findings: left } = withoutKnown(before, old, undefined, [], cwd);
+  const left = foldedByCause(withoutKnown(before, old, undefined, [], cwd).findings);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
   const showsEdits = findings.length <= mostWithEdits || new Set(findings.map(({ path }) => path)).size === 1;
   const lines = findings.map(({ path, finding }) => {
-    const { rule, severity, message, range } = finding;
-    const { line } = positionAt(before.documents.get(path)?.starts ?? [0], range.start);
+    const { rule, severity, message } = finding;
+    const [line, ...others] = placesOf(finding).map(({ range }) => positionAt(before.documents.get(path)?.starts ?? [0], range.start).line);
     const suggestions = (showsEdits ? suggestionsOf(finding) : []).flatMap((suggestion) => [
       `  Suggestion: ${oneLine(suggestion.title)}`,
       ...suggestionDiff(suggestion, path, before.documents).map((changed) => `    ${changed}`),
     ]);
-    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...suggestions].join('\n');
+    const also = others.length > 0 ? [`  Other lines: ${others.join(', ')}`] : [];
+    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...suggestions].join('\n');
   });
   const none = `No ${since === undefined ? '' : 'new '}findings in ${counted(files, 'file')}${coverage && ` (${coverage})`}.`;
   const hasHidden = !showsEdits && findings.some(({ finding }) => suggestionsOf(finding).length > 0);

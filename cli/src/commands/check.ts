@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
+import { placesOf } from '../../../core/lint/causes';
 import { rules } from '../../../core/rules/index';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
 import { counted } from '../../../core/text/words';
@@ -180,7 +181,8 @@ function writeReport(report: Report, linted: LintRun, options: Options, host: Ho
   writeOutputs(options, host, (format) => formats[format](report, plain));
   if (!options.diff && options.format === 'pretty') return;
   host.note(describeSummary(report));
-  const unsafe = options.fixing === 'safe' ? findingsOf(report).filter(({ finding }) => safetyOf(finding) === 'unsafe').length : 0;
+  const places = findingsOf(report).flatMap(({ finding }) => placesOf(finding));
+  const unsafe = options.fixing === 'safe' ? places.filter((finding) => safetyOf(finding) === 'unsafe').length : 0;
   if (unsafe > 0) host.note(`\`--unsafe-fixes\` includes the fixes that need review, for ${counted(unsafe, 'finding')}.`);
 }
 

@@ -16,7 +16,7 @@ import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
 import { describeFlags, type Flags, formatOf, helpFlag, type Parsed } from '../options/arguments';
 import { pathsOf, projectAt } from '../options/project-argument';
 import { lintProgressOf, projectFlags } from '../options/shared-flags';
-import { findingsOf } from '../output/report';
+import { findingsOf, foldedByCause } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
 import { printableLines } from '../terminal/text';
 import { defineCommand } from './command';
@@ -88,7 +88,7 @@ export async function reviewOf(root: string, host: Pick<Host, 'cwd' | 'note'>, r
     project,
     ...(await reviewContextOf(run.workspace, project)),
     name: path.basename(root),
-    findings: findingsOf(before).map(({ path: shown, finding: { rule, severity, message, range, loweredFrom } }) => ({
+    findings: findingsOf(foldedByCause(before)).map(({ path: shown, finding: { rule, severity, message, range, loweredFrom } }) => ({
       rule,
       severity,
       message,

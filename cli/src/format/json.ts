@@ -1,5 +1,6 @@
 /** Findings as JSON, version 1: lines and columns count from 1, columns in UTF-16 code units, ends are exclusive. */
 
+import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
@@ -32,8 +33,7 @@ export function jsonReport(report: Report) {
 
 /** One finding as the JSON formats show it. */
 export function jsonFinding(report: Report, path: string, finding: LintFinding): object {
-  const { rule, severity, message, range, related = [], fix } = finding;
-  const suggestions = suggestionsOf(finding);
+  const { rule, severity, message, range, related = [] } = finding;
   return {
     rule: rule.id,
     severity,
@@ -45,7 +45,18 @@ export function jsonFinding(report: Report, path: string, finding: LintFinding):
       message: place.message,
       path: place.path ?? path,
       range: regionOf(report, place.path ?? path, place.range),
+      ...jsonEdits(report, path, findingAt(place)),
     })),
+    ...jsonEdits(report, path, finding),
+    help: report.tool.pageOf(rule),
+  };
+}
+
+function jsonEdits(report: Report, path: string, finding: LintFinding | undefined): object {
+  if (!finding) return {};
+  const { fix } = finding;
+  const suggestions = suggestionsOf(finding);
+  return {
     ...(fix && {
       fix: {
         title: fix.title,
@@ -64,6 +75,5 @@ export function jsonFinding(report: Report, path: string, finding: LintFinding):
         })),
       })),
     }),
-    help: report.tool.pageOf(rule),
   };
 }

@@ -1,6 +1,8 @@
 /** Findings for people: the code with carets under it, why, where else to look, what can be done, and the sum at the end. */
 
+import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
+import type { Related } from '../../../core/lint/rule';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { describeFixes, describeSummary, findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
@@ -16,14 +18,14 @@ export function formatPretty(report: Report, colours: Colours): string {
 }
 
 function findingText(report: Report, path: string, finding: LintFinding, colours: Colours): string {
-  const { rule, severity, message, range, related = [], fix } = finding;
+  const { rule, severity, message, range, related = [] } = finding;
   const colour = severityColour(colours, severity);
   const document = (file: string) => report.documents.get(file) ?? { text: '', starts: [0] };
   const place = (file: string, at: LintFinding['range']): string => {
     const { line, column } = regionOf(report, file, at).start;
     return `${oneLine(file)}:${line}:${column}`;
   };
-  const last = Math.max(range.end, ...related.filter((at) => at.path === path).map((at) => at.range.end));
+  const last = Math.max(range.end, ...related.filter((at) => (at.path ?? path) === path).map((at) => at.range.end));
   const gutter = String(regionOf(report, path, { start: last, end: last }).start.line + 1).length;
   const indent = ' '.repeat(gutter);
   const arrow = `${indent}${colours.dim('-->')} `;
@@ -32,23 +34,27 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
     arrow + place(path, range),
     ...frame(document(path), range, { gutter, context: 1, colours, mark: colour }),
   ];
-  for (const at of related) {
-    const file = at.path ?? path;
-    lines.push(
-      `${indent} ${colours.dim('=')} ${colours.bold('see')}: ${oneLine(at.message)}`,
-      arrow + place(file, at.range),
-      ...frame(document(file), at.range, { gutter, context: 0, colours, mark: colours.blue }),
-    );
-  }
-  if (fix) {
-    const how = safetyOf(finding) === 'safe' ? '--fix' : '--fix --unsafe-fixes';
-    lines.push(`${indent} ${colours.dim('=')} ${colours.bold('fix')}: ${oneLine(fix.title)} ${colours.dim(`(${how})`)}`);
-  }
+  const labelled = (label: string, text: string): string => `${indent} ${colours.dim('=')} ${colours.bold(label)}: ${oneLine(text)}`;
+  const see = (at: Related): readonly string[] => [
+    labelled('see', at.message),
+    arrow + place(at.path ?? path, at.range),
+    ...frame(document(at.path ?? path), at.range, { gutter, context: 0, colours, mark: colours.blue }),
+  ];
+  const fixOf = (one: LintFinding): readonly string[] => {
+    const how = safetyOf(one) === 'safe' ? '--fix' : '--fix --unsafe-fixes';
+    return one.fix ? [`${labelled('fix', one.fix.title)} ${colours.dim(`(${how})`)}`] : [];
+  };
+  lines.push(...related.filter((at) => !findingAt(at)).flatMap(see), ...fixOf(finding));
   for (const suggestion of suggestionsOf(finding)) {
-    lines.push(`${indent} ${colours.dim('=')} ${colours.bold('suggestion')}: ${oneLine(suggestion.title)}`);
+    lines.push(labelled('suggestion', suggestion.title));
     const paint = { '+': colours.green, '-': colours.red } as Partial<Record<string, Colours['dim']>>;
     for (const line of suggestionDiff(suggestion, path, report.documents))
       lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);
+  }
+  // The edits of the other places resemble the first, so they are only named.
+  for (const at of related) {
+    const other = findingAt(at);
+    if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(({ title }) => labelled('suggestion', title)));
   }
   return lines.join('\n');
 }

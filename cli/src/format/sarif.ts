@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { placesOf } from '../../../core/lint/causes';
 import { explain } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
 import { pageOf } from '../../../core/lint/pages/index';
@@ -84,7 +85,7 @@ function resultsOf(report: Report): readonly object[] {
     // A fingerprint counts the equal findings before it, also those that are left out.
     const all = inOrder(result).map((one) => ({ ...one, fingerprint: fingerprintOf(result.path, one.finding) }));
     return all
-      .filter(({ suppressed }) => report.listsSuppressed || !suppressed)
+      .filter(({ suppressed, isFolded }) => !isFolded && (report.listsSuppressed || !suppressed))
       .map(({ finding, suppressed, fingerprint }) => ({
         ruleId: finding.rule.id,
         ruleIndex: index.get(finding.rule.id) ?? -1,
@@ -92,7 +93,7 @@ function resultsOf(report: Report): readonly object[] {
         message: messageOf(finding.message),
         locations: [locationOf(report, result.path, finding.range)],
         ...(finding.related && finding.related.length > 0 && { relatedLocations: relatedLocations(report, result.path, finding) }),
-        ...(finding.fix && { fixes: [fixOf(report, result.path, finding.fix)] }),
+        ...fixesOf(report, result.path, finding),
         partialFingerprints: {
           'netsplit/v1': fingerprint,
           primaryLocationLineHash: lineHashOf(regionOf(report, result.path, finding.range).start.line),
@@ -117,10 +118,18 @@ function shortened(text: string): string {
   return /^[\s\S]*\.(?=\s)/.exec(text.slice(0, longestDescription + 1))?.[0] ?? `${text.slice(0, longestDescription - 1)}…`;
 }
 
-function inOrder({ findings, suppressed }: FileResult): readonly { readonly finding: LintFinding; readonly suppressed?: Suppressed }[] {
-  return [...findings.map((finding) => ({ finding })), ...suppressed.map((finding) => ({ finding, suppressed: finding }))].sort(
-    (a, b) => a.finding.range.start - b.finding.range.start,
-  );
+interface Entry {
+  readonly finding: LintFinding;
+  readonly suppressed?: Suppressed;
+  /** It is a related place of another finding. */
+  readonly isFolded?: boolean;
+}
+
+function inOrder({ findings, suppressed }: FileResult): readonly Entry[] {
+  return [
+    ...findings.flatMap((first) => placesOf(first).map((finding) => ({ finding, isFolded: finding !== first }))),
+    ...suppressed.map((finding) => ({ finding, suppressed: finding })),
+  ].sort((a, b) => a.finding.range.start - b.finding.range.start);
 }
 
 function suppressionOf({ reason }: Suppressed): object {
@@ -129,6 +138,11 @@ function suppressionOf({ reason }: Suppressed): object {
 
 function relatedLocations(report: Report, file: string, { related = [] }: LintFinding): readonly object[] {
   return related.map((place, id) => ({ id, ...locationOf(report, place.path ?? file, place.range), message: messageOf(place.message) }));
+}
+
+function fixesOf(report: Report, file: string, finding: LintFinding): object {
+  const fixes = placesOf(finding).flatMap(({ fix }) => (fix ? [fixOf(report, file, fix)] : []));
+  return fixes.length > 0 ? { fixes } : {};
 }
 
 function fixOf(report: Report, file: string, fix: NonNullable<LintFinding['fix']>): object {

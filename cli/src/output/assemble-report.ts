@@ -8,7 +8,7 @@ import type { LintRun } from '../lint/lint-targets';
 import type { Host } from '../terminal/host';
 import { type Baseline, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
 import type { Reporting } from './destinations';
-import type { Coverage, Findings, Note, Report } from './report';
+import { type Coverage, type Findings, foldedByCause, type Note, type Report } from './report';
 import { readTool } from './tool-info';
 
 /** What there is to report once what is known has been left out, or written down. */
@@ -44,7 +44,7 @@ export function reportOf(
   options: Reporting,
   host: Host,
 ): Report {
-  const { results, documents } = compared.findings;
+  const { results, documents } = foldedByCause(compared.findings);
   const findings = results.flatMap((result) => result.findings);
   const amount = (severity: Severity) => findings.filter((finding) => finding.severity === severity).length;
   return {

@@ -1,5 +1,6 @@
 /** What a run has to say: plain data that the formats read. */
 import { resolve } from 'node:path';
+import { folded, placesOf } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
 import type { Offer } from '../../../core/lint/suggestion';
@@ -135,6 +136,10 @@ export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly
   return report.results.flatMap(({ path, findings }) => findings.map((finding) => ({ path, finding })));
 }
 
+export function foldedByCause({ results, documents }: Findings): Findings {
+  return { results: results.map((result) => ({ ...result, findings: folded(result.findings) })), documents };
+}
+
 export const suggestionsOf = ({ offers = [] }: ReportedFinding): readonly Offer[] => offers;
 
 /** The summary as a sentence: `2 errors, 1 warning in 10 files.` */
@@ -176,14 +181,17 @@ export function describeNote({ path, position, message }: Note): string {
 
 /** What could be fixed, as a sentence; undefined when nothing can. */
 export function describeFixes(report: Report): string | undefined {
-  const safeties = findingsOf(report).map(({ finding }) => safetyOf(finding));
+  const places = findingsOf(report).flatMap(({ finding }) => placesOf(finding));
+  const safeties = places.map(safetyOf);
   const safe = safeties.filter((safety) => safety === 'safe').length;
   const unsafe = safeties.filter((safety) => safety === 'unsafe').length;
   const parts = [
     ...(safe > 0 ? [`\`--fix\` fixes ${safe}`] : []),
     ...(unsafe > 0 ? [`\`--fix --unsafe-fixes\` ${safe > 0 ? `${unsafe} more` : `fixes ${unsafe}`}, which need review`] : []),
   ];
-  const suggested = findingsOf(report).filter(({ finding }) => !finding.fix && suggestionsOf(finding).length > 0).length;
+  const suggested = findingsOf(report).filter(({ finding }) =>
+    placesOf(finding).some((one) => !one.fix && suggestionsOf(one).length > 0),
+  ).length;
   const sentences = [
     ...(parts.length > 0 ? [`${parts.join('; ')}.`] : []),
     ...(suggested > 0

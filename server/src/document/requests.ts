@@ -15,6 +15,7 @@ import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
 import { summaryChanges } from '../../../core/analysis/summaries/last-good-summary';
 import { groupBy } from '../../../core/elixir/facts';
+import { folded, hasSameCause } from '../../../core/lint/causes';
 import type { Failure, LintFinding } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { Offer } from '../../../core/lint/suggestion';
@@ -137,7 +138,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
         measured.set(uri, { version: document.version, took: performance.now() - started, unfinished });
       }
       const lines = convert.linesOf(linted.text);
-      return linted.result.findings.map((finding) => toDiagnostic(lines, finding, uri, linted));
+      return folded(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
     },
 
     async changesSummary(uri, before, after) {
@@ -155,10 +156,12 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const start = convert.toOffset(lines, range.start);
       const end = convert.toOffset(lines, range.end);
       const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
-      const findings = linted.result.findings.filter(
-        (finding) =>
-          touches(finding, start, end) && (asked.length === 0 || asked.some((diagnostic) => diagnostic.code === finding.rule.id)),
-      );
+      const shown = folded(linted.result.findings);
+      const shownAs = (finding: LintFinding): LintFinding => shown.find((first) => hasSameCause(first, finding)) ?? finding;
+      // The other places of a cause have no diagnostic that the client could ask about.
+      const isAsked = (finding: LintFinding): boolean =>
+        asked.length === 0 || shownAs(finding).range !== finding.range || asked.some(({ code }) => code === finding.rule.id);
+      const findings = linted.result.findings.filter((finding) => touches(finding, start, end) && isAsked(finding));
       const fixAll = isWanted(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
       const toFix = isWanted(context, CodeActionKind.QuickFix) ? findings : [];
       const declaration = declareCluster(toFix, linted.settings, support.documentChanges && support.createsFiles);
@@ -167,7 +170,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
         ...(fixAll ? [fixAll] : []),
       ];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {
-        const own = toDiagnostic(lines, finding, uri, linted);
+        const own = toDiagnostic(lines, shownAs(finding), uri, linted);
         return asked.find((diagnostic) => diagnostic.code === own.code && startsTogether(diagnostic, own)) ?? own;
       };
       return Promise.all(

@@ -103,7 +103,10 @@ export function toConfigurationDiagnostic(lines: Lines, { message, range }: Conf
 
 /** `diagnosticOf` returns the diagnostic of a finding, as the client sent it where it did. */
 export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: (finding: LintFinding) => Diagnostic): CodeAction {
-  const diagnostics = action.kind === 'fixAll' ? [] : action.findings.map(diagnosticOf);
+  const diagnostics =
+    action.kind === 'fixAll'
+      ? []
+      : [...new Map(action.findings.map(diagnosticOf).map((one) => [JSON.stringify([one.code, one.range]), one])).values()];
   return {
     title: action.title,
     kind: action.kind === 'fixAll' ? fixAllKind : CodeActionKind.QuickFix,

@@ -1,6 +1,7 @@
 /** The review of a project: its facts, and what the rules find in each of its files. */
 
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
+import { folded } from '../../../core/lint/causes';
 import { documentOf } from '../../../core/review/document';
 import type { UncheckedFile } from '../../../core/review/facts';
 import { reviewMarkdown } from '../../../core/review/markdown';
@@ -32,7 +33,7 @@ export async function reviewAt(
   for (const path of projects.pathsOf(root)) {
     const text = await textOf(files, placeIn(root, path));
     const lintText = text === undefined ? undefined : await linterAt(uriOf(placeIn(root, path)).toString(), true);
-    const found = text === undefined ? [] : (lintText?.(text).result.findings ?? []);
+    const found = text === undefined ? [] : folded(lintText?.(text).result.findings ?? []);
     findings.push(
       ...found.map(({ rule, severity, message, range, loweredFrom }) => ({ rule, severity, message, range, loweredFrom, path })),
     );

@@ -1,0 +1,54 @@
+/** One cause is one finding. Places are folded only when they are shown, so comments, baselines and fixes apply to each of them. */
+import { groupBy } from '../elixir/facts';
+import { counted } from '../text/words';
+import type { LintFinding } from './linter';
+import type { Related, Severity } from './rule';
+
+/** A related place that has the same cause. Its finding has its edits. */
+interface OtherPlace extends Related {
+  readonly finding: LintFinding;
+}
+
+const gravestFirst: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
+
+const causeOf = ({ rule, cause }: LintFinding): string | undefined => (cause === undefined ? undefined : `${rule.id} ${cause}`);
+
+export const hasSameCause = (a: LintFinding, b: LintFinding): boolean => a.cause !== undefined && causeOf(a) === causeOf(b);
+
+/** The findings of one file, with one for each cause: the first of the gravest, which has the others as related places. */
+export function folded(findings: readonly LintFinding[]): readonly LintFinding[] {
+  const weightOf = ({ severity }: LintFinding): number => gravestFirst.indexOf(severity);
+  const groups = groupBy(
+    [...findings].sort((a, b) => weightOf(a) - weightOf(b)),
+    causeOf,
+  );
+  return findings.flatMap((finding) => {
+    const [first = finding, ...others] = finding.cause === undefined ? [] : (groups.get(causeOf(finding)) ?? []);
+    if (first !== finding) return [];
+    return others.length === 0 ? [finding] : [withPlaces(finding, others)];
+  });
+}
+
+function withPlaces(finding: LintFinding, others: readonly LintFinding[]): LintFinding {
+  const places = others.map(
+    (other): OtherPlace => ({
+      message: other.message === finding.message ? 'The same cause.' : other.message,
+      range: other.range,
+      finding: other,
+    }),
+  );
+  return {
+    ...finding,
+    message: `${finding.message} Also in ${counted(others.length, 'more place')}.`,
+    related: [...(finding.related ?? []), ...places.sort((a, b) => a.range.start - b.range.start)],
+  };
+}
+
+/** The finding that was folded into a related place. */
+export const findingAt = (place: Related): LintFinding | undefined => (place as Partial<OtherPlace>).finding;
+
+/** A finding, and those that were folded into it. */
+export const placesOf = (finding: LintFinding): readonly LintFinding[] => [
+  finding,
+  ...(finding.related ?? []).flatMap((place) => findingAt(place) ?? []),
+];
