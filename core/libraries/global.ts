@@ -105,4 +105,4 @@ export const parts: readonly PartKind[] = [
 
 export const instead = { ':global.lock': 'Call `:global.set_lock/1` or `:global.trans/2`' };
 
-export const replacements: Replacements = [[':global.lock/1', ':global.set_lock({$1, self()})', 'name the resource']];
+export const replacements: Replacements = [[':global.lock/1', ':global.set_lock({$1, self()})', 'Name the resource.']];

@@ -132,6 +132,6 @@ export const ignoredOptions: Readonly<Record<string, string>> = {
 
 export const instead = { 'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_members/2`' };
 
-export const replacements: Replacements = [['Horde.Cluster.join_hordes/2', 'Horde.Cluster.set_members($1, [$1, $2])', 'list all members']];
+export const replacements: Replacements = [['Horde.Cluster.join_hordes/2', 'Horde.Cluster.set_members($1, [$1, $2])', 'List all members.']];
 
 export const hordeRegistry = 'Horde.Registry';

@@ -119,8 +119,8 @@ export const instead = {
 };
 
 export const replacements: Replacements = [
-  [':ra.get_leader/1', ':ra_leaderboard.lookup_leader($1)', 'pass the name of the cluster'],
-  [':ra.leader/1', ':ra_leaderboard.lookup_leader($1)', 'pass the name of the cluster'],
+  [':ra.get_leader/1', ':ra_leaderboard.lookup_leader($1)', 'Pass the name of the cluster.'],
+  [':ra.leader/1', ':ra_leaderboard.lookup_leader($1)', 'Pass the name of the cluster.'],
   [':ra.command/2', ':ra.process_command($1, $2)'],
   [':ra.command/3', ':ra.process_command($1, $2, $3)'],
   [':ra.query/2', ':ra.consistent_query($1, $2)'],

@@ -2,6 +2,7 @@
 import type { Condition } from '../analysis/conditions';
 import type { FileFacts, Mfa } from '../elixir/facts';
 import type { ProjectContext, ProjectFacts } from '../project/project';
+import type { Label } from '../text/labels';
 import type { Range, TextEdit } from '../text/positions';
 
 export type Severity = 'error' | 'warning' | 'info' | 'hint';
@@ -145,16 +146,14 @@ export interface Related {
 }
 
 export interface Fix {
-  /** What it does, as a menu entry: "Pass a timeout of 5 seconds". */
+  /** What it does, as the title of a `Label`: "Pass a timeout of 5 seconds". The menu adds " (review)" to that of an unsafe fix. */
   readonly title: string;
   readonly edits: readonly TextEdit[];
   readonly safety?: Safety;
 }
 
 /** An edit that a person chooses, and that `--fix` never applies. Write it with `edits/`; it is laid out before it is offered. */
-export interface Suggestion {
-  /** A menu entry. It names what the user has to supply, if anything: "Require a quorum (set the cluster size)". */
-  readonly title: string;
+export interface Suggestion extends Label {
   readonly edits: readonly SuggestedEdit[];
 }
 

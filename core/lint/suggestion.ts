@@ -2,6 +2,7 @@
 
 import { diffLines } from 'diff';
 import type { Draft, Layout } from '../elixir/layout/layout';
+import { labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
 import type { SuggestedEdit, Suggestion } from './rule';
 
@@ -36,7 +37,7 @@ export interface OfferContext {
 }
 
 /** The suggestion as it is offered; undefined if it would change nothing, or leave a syntax error where there was none. */
-export function offerOf({ title, edits }: Suggestion, { layout, width, textOf, isElixir }: OfferContext): Offer | undefined {
+export function offerOf({ edits, ...label }: Suggestion, { layout, width, textOf, isElixir }: OfferContext): Offer | undefined {
   const offered: OfferedEdit[] = [];
   for (const path of new Set(edits.map((edit) => edit.path))) {
     const before = textOf(path);
@@ -49,7 +50,7 @@ export function offerOf({ title, edits }: Suggestion, { layout, width, textOf, i
     if (isElixir(path) && !layout.parses(after.text) && layout.parses(before)) return undefined;
     offered.push(...lineEdits(before, after).map((edit) => (path === undefined ? edit : { ...edit, path })));
   }
-  return offered.length > 0 ? { title, edits: offered } : undefined;
+  return offered.length > 0 ? { ...labelOf(label), edits: offered } : undefined;
 }
 
 /** The text after the edits, with the file's line ends, and with ranges in place of markers. */

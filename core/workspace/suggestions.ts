@@ -48,7 +48,7 @@ export function offersWith(
       ? { ...edit, range: { start: Math.max(top, range.start), end: Math.max(top, range.end) } }
       : { ...edit, range, path };
   return suggestions
-    .flatMap(({ title, edits }) => offerOf({ title, edits: edits.map(own) }, context) ?? [])
+    .flatMap(({ edits, ...label }) => offerOf({ ...label, edits: edits.map(own) }, context) ?? [])
     .filter(({ edits }) => staysInCells(settings.path, text, edits));
 }
 

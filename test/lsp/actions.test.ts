@@ -33,7 +33,7 @@ const disableFile = `Disable ${quorum} for this file`;
 
 test('all findings of a rule are fixed at once', async (t) => {
   const document = await opened(t, election);
-  assert.equal(await applied(document, wonByHalf, `Fix all 2 ${quorum} findings in this file (review)`), mended);
+  assert.equal(await applied(document, wonByHalf, `Fix all ${quorum} findings (review)`), mended);
 });
 
 test('the menu says which fix has to be reviewed', async (t) => {

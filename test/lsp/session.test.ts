@@ -59,7 +59,7 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
       actions.map(({ title, kind, isPreferred }) => [title, kind, isPreferred ?? false]),
       [
         ['Require one more than half (review)', 'quickfix', false],
-        [`Fix all 2 ${rule} findings in this file (review)`, 'quickfix', false],
+        [`Fix all ${rule} findings (review)`, 'quickfix', false],
         [`Explain ${rule}`, 'quickfix', false],
         ['Show what happens in a partition', 'quickfix', false],
         [`Disable ${rule} for this line`, 'quickfix', false],

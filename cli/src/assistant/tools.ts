@@ -52,6 +52,7 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
     const [line, ...others] = placesOf(finding).map(({ range }) => positionAt(before.documents.get(path)?.starts ?? [0], range.start).line);
     const suggestions = (showsEdits ? suggestionsOf(finding) : []).flatMap((suggestion) => [
       `  Suggestion: ${oneLine(suggestion.title)}`,
+      ...(suggestion.caveat ? [`    ${oneLine(suggestion.caveat)}`] : []),
       ...suggestionDiff(suggestion, path, before.documents).map((changed) => `    ${changed}`),
     ]);
     const also = others.length > 0 ? [`  Other lines: ${others.join(', ')}`] : [];

@@ -59,6 +59,7 @@ export async function applySuggestion(request: LintRequest, line: number, choice
   }
   host.stdout.write(`${suggestionDiff(offer, shown, before.documents).join('\n')}\n`);
   host.note(oneLine(`applied: ${offer.title}`));
+  if (offer.caveat) host.note(oneLine(offer.caveat));
   for (const [index, other] of offers.entries()) {
     if (other !== offer) host.note(oneLine(`not applied (--choice ${index + 1}): ${other.title}`));
   }

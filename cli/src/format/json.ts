@@ -65,8 +65,9 @@ function jsonEdits(report: Report, path: string, finding: LintFinding | undefine
       },
     }),
     ...(suggestions.length > 0 && {
-      suggestions: suggestions.map(({ title, edits }) => ({
+      suggestions: suggestions.map(({ title, caveat, edits }) => ({
         title,
+        ...(caveat && { caveat }),
         edits: edits.map(({ path: file = path, range: place, newText, tabStops }) => ({
           path: file,
           range: regionOf(report, file, place),

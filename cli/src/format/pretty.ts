@@ -47,6 +47,7 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   lines.push(...related.filter((at) => !findingAt(at)).flatMap(see), ...fixOf(finding));
   for (const suggestion of suggestionsOf(finding)) {
     lines.push(labelled('suggestion', suggestion.title));
+    if (suggestion.caveat) lines.push(`${indent}   ${oneLine(suggestion.caveat)}`);
     const paint = { '+': colours.green, '-': colours.red } as Partial<Record<string, Colours['dim']>>;
     for (const line of suggestionDiff(suggestion, path, report.documents))
       lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);

@@ -1,5 +1,6 @@
 import { collect, type FileFacts, onceFor, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { type Label, labelOf } from '../../text/labels';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { SuggestedEdit, Suggestion } from '../rule';
 import { withLiteralBreaks } from '../suggestion';
@@ -100,8 +101,8 @@ export function spliceArguments(
 }
 
 /** A list of the one suggestion; an empty list if one of its edits could not be built. */
-export function suggest(title: string, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] {
-  return edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ title, edits }] : [];
+export function suggest(label: Label | string, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] {
+  return edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ ...labelOf(label), edits }] : [];
 }
 
 /** A clause of `case` or `catch`, with a body of several lines below its head. */

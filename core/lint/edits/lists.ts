@@ -1,6 +1,7 @@
 /** Edits of Elixir lists and settings that need only text and ranges, so they also work in another file than the finding's. */
 
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
+import type { Label } from '../../text/labels';
 import { indentationAt, type Place, type Range, type TextEdit } from '../../text/positions';
 import type { SuggestedEdit, Suggestion } from '../rule';
 import { insertAt, replace } from './basic';
@@ -100,6 +101,10 @@ export function addDependency(project: ProjectFacts, dependency: string, near?: 
 }
 
 /** The suggestion, or none if one of its edits could not be made. `ownPath` is the file of the finding. */
-export function suggestionOf(title: string, edits: readonly (SuggestedEdit | undefined)[], ownPath?: string): readonly Suggestion[] {
-  return suggest(title, ...edits.map((edit) => (edit?.path === ownPath && edit ? { range: edit.range, newText: edit.newText } : edit)));
+export function suggestionOf(
+  label: Label | string,
+  edits: readonly (SuggestedEdit | undefined)[],
+  ownPath?: string,
+): readonly Suggestion[] {
+  return suggest(label, ...edits.map((edit) => (edit?.path === ownPath && edit ? { range: edit.range, newText: edit.newText } : edit)));
 }

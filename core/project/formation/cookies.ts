@@ -33,7 +33,7 @@ function withOneCookie(subject: Subject, cookie: string): readonly Remedy[] {
     const isInFlow = edit && /[[{][^\n]{0,500}[^"']$/.test(marginAt(subject, edit.path, edit.range.start));
     return isInFlow ? { ...edit, newText: '$RELEASE_COOKIE' } : edit;
   });
-  return remedy('Take both cookies from the environment (set `RELEASE_COOKIE`)', edits);
+  return remedy({ title: 'Take both cookies from the environment', caveat: 'Set `RELEASE_COOKIE`.' }, edits);
 }
 
 export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {

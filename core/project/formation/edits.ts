@@ -1,5 +1,6 @@
 /** Edits of deployment files, in whichever style they are written. Undefined stands for an edit that cannot be made. */
 
+import { type Label, labelOf } from '../../text/labels';
 import type { Place, Range } from '../../text/positions';
 import { isInProduction } from '../environment';
 import { at, type Data, itemsAt, textAt } from '../platforms/documents';
@@ -12,8 +13,8 @@ export type Edits = readonly (Edit | undefined)[];
 type Files = Pick<Subject, 'project'>;
 
 /** Nothing if one of the edits cannot be made. */
-export const remedy = (title: string, edits: Edits): readonly Remedy[] =>
-  edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ title, edits }] : [];
+export const remedy = (label: Label | string, edits: Edits): readonly Remedy[] =>
+  edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ ...labelOf(label), edits }] : [];
 
 export const insertion = (path: string, offset: number, newText: string): Edit => ({
   path,

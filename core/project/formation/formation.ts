@@ -170,10 +170,10 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
 /** One finding may hold for several nodes. Its remedies edit the files of all of them, and a place that they share once. */
 function joined(remedies: readonly Remedy[], more: readonly Remedy[]): readonly Remedy[] {
   if (remedies.length === 0) return more;
-  return remedies.map(({ title, edits }) => {
+  return remedies.map(({ edits, ...label }) => {
     const isNew = ({ path, range }: Place): boolean =>
       !edits.some((edit) => edit.path === path && edit.range.start <= range.end && range.start <= edit.range.end);
-    return { title, edits: [...edits, ...(more.find((each) => each.title === title)?.edits.filter(isNew) ?? [])] };
+    return { ...label, edits: [...edits, ...(more.find((each) => each.title === label.title)?.edits.filter(isNew) ?? [])] };
   });
 }
 

@@ -98,7 +98,7 @@ const selecting = (subject: Subject, dialer: Dialer, option: Option, labels: Sel
   const selector = labels.map((pair) => pair.join('=')).join(',');
   return selector === ''
     ? []
-    : remedy(`Select \`${selector}\``, [rewriting(subject, option, literalOf(dialer.query ?? []) ?? '', selector)]);
+    : remedy('Select the pods by their own labels', [rewriting(subject, option, literalOf(dialer.query ?? []) ?? '', selector)]);
 };
 
 function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem | Doubt> {
@@ -116,7 +116,7 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
   const query = literalOf(dialer.query ?? []) ?? '';
   const lookUp = (part: string, instead: string) =>
     rewriting(subject, option, query, query === '' ? instead : query.replace(part, instead));
-  const other = headless ? remedy(`Look up the Service \`${nameOfResource(headless)}\``, [lookUp(name, nameOfResource(headless))]) : [];
+  const other = headless ? remedy('Look up the existing headless Service', [lookUp(name, nameOfResource(headless))]) : [];
   const isOwn = seeksOwnName(node, dialer);
   if (!found) {
     const isElsewhere =
@@ -156,7 +156,7 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
   if (differ(namespace, namespaceOf(found))) {
     const own = namespaceOf(found) ?? '';
     const given = dialer.site.options[dialer.finder.namespace ?? ''];
-    const title = `Look in the namespace \`${own}\``;
+    const title = 'Look in the namespace of the pods';
     yield {
       id: 'service-in-other-namespace',
       message: `Discovery looks for \`${name}\` in the namespace \`${namespace}\`, but the Service is in \`${own}\`, so it finds no nodes. Use one namespace.`,
@@ -185,7 +185,9 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
         ...other,
         ...added,
         ...(isInternal && added.length === 0
-          ? remedy('Make the Service headless (it must be created again)', [prepending(subject, spec, { clusterIP: 'None' })])
+          ? remedy({ title: 'Make the Service headless', caveat: 'The Service must be deleted and created again.' }, [
+              prepending(subject, spec, { clusterIP: 'None' }),
+            ])
           : []),
       ],
     };
@@ -253,7 +255,7 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
       message: `Discovery looks in the namespace \`${namespace}\`, but the pods run in \`${own}\`, so it finds no nodes. Use one namespace.`,
       place: placeOf(given),
       others: related(at(pod.workload, 'metadata', 'namespace')?.place, 'The namespace of the pods is set here.'),
-      remedies: remedy(`Look in the namespace \`${own}\``, [rewriting(subject, given, namespace ?? '', own ?? '')]),
+      remedies: remedy('Look in the namespace of the pods', [rewriting(subject, given, namespace ?? '', own ?? '')]),
     };
   }
   const mode = lookupMode(dialer);

@@ -1,4 +1,6 @@
 /** Edits that make a node start with another name, mode or address family, in the file where that takes effect. */
+
+import { type Label, labelOf } from '../../text/labels';
 import type { Place } from '../../text/positions';
 import { kindOf } from '../manifests';
 import { namespaceOf } from '../platforms/kubernetes';
@@ -64,11 +66,13 @@ export function hostFor(node: Node, dialer: Dialer | undefined): Host {
 export const flagFor = ({ container, family }: Node): Pick<Change, 'flag'> =>
   container?.platform === 'fly' && family.value === 'ipv4' && !family.place ? { flag: '-proto_dist inet6_tcp' } : {};
 
-export function changing(target: Target, title: string, change: Change): readonly Remedy[] {
+export function changing(target: Target, label: Label | string, change: Change): readonly Remedy[] {
   const edits = editsFor(target, change);
   if (edits.length === 0 || !edits.every((edit) => edit !== undefined)) return [];
   const isInCommand = edits.some(({ newText }) => /"-c", ?"export |^export RELEASE_NODE=.*; $/.test(newText));
-  return [{ title: isInCommand ? `${title} (\`rpc\` and \`remote\` then need \`RELEASE_NODE\` too)` : title, edits }];
+  const { title, caveat } = labelOf(label);
+  const caveats = [caveat, isInCommand && 'The commands `rpc` and `remote` then need `RELEASE_NODE` too.'];
+  return [{ ...labelOf({ title, caveat: caveats.filter(Boolean).join(' ') }), edits }];
 }
 
 /** What remains to be set after the edits in place. */

@@ -44,8 +44,12 @@ export function withHost(subject: Subject, dialer = subject.dialers.find(({ host
   return changing(subject, title, { host: hostFor(node, dialer), ...(isShort && { mode: 'name' }), ...flagFor(node) });
 }
 
-export const withBase = (subject: Subject, base: string, note = ''): readonly Remedy[] =>
-  changing(subject, `Name the node \`${base.replace(/\$\{(\w+)\}/g, '$$$1')}\`${note}`, { base });
+export const withBase = (subject: Subject, base: string, caveat?: string): readonly Remedy[] =>
+  changing(
+    subject,
+    { title: base.length > 30 ? 'Rename the node' : `Name the node ${base.replace(/\$\{(\w+)\}/g, '$$$1')}`, caveat },
+    { base },
+  );
 
 /** The basename that discovery looks for, or else the name of the release. */
 export const usualBase = ({ node, dialers }: Subject): string =>
@@ -63,16 +67,20 @@ export function withDomain(subject: Subject, name: Name, list: Place): Edits {
 export function withStableName(subject: Subject, name: Name): readonly Remedy[] {
   const { node, configured, peers } = subject;
   const changes = (part: Text): boolean => holesIn(part).some((hole) => hole.changes);
-  const note = ' (migrate the existing schema)';
-  if (!changes(name.host)) return withBase(subject, usualBase(subject), note);
+  const caveat = 'Migrate the existing schema.';
+  if (!changes(name.host)) return withBase(subject, usualBase(subject), caveat);
   const base = changes(name.base) && { base: usualBase(subject) };
   const isLong = node.distribution.value === 'long';
   const { container } = node;
   const isAlone = configured.length === 0 && !hasSeveral(node) && peers.length === 1;
   const isService = container?.platform === 'compose' && !isLong && !hasSeveral(node);
   const stable = isAlone ? (isLong ? '127.0.0.1' : 'localhost') : isService ? container.names[0] : undefined;
-  if (stable !== undefined) return changing(subject, `Use the host \`${stable}\`${note}`, { ...base, host: { shell: stable } });
+  if (stable !== undefined) return changing(subject, { title: 'Give the node a fixed host', caveat }, { ...base, host: { shell: stable } });
   const workload = container?.pod?.workload;
   if (!workload || kindOfResource(workload) !== 'StatefulSet' || configured.some(({ host }) => host?.host === 'address')) return [];
-  return changing(subject, `Name the node after its pod${note}`, { ...base, host: isLong ? { shell: '$(hostname -f)' } : ownHostname });
+  return changing(
+    subject,
+    { title: 'Name the node after its pod', caveat },
+    { ...base, host: isLong ? { shell: '$(hostname -f)' } : ownHostname },
+  );
 }

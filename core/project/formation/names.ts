@@ -89,7 +89,7 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
       others: [...built, ...related({ path: ignoredScript.path, range: ignored.range }, 'This is not in the release.')],
-      remedies: remedy('Copy `rel/` before the release is built', [insertion(image.path, end, `\nCOPY ${source}rel rel`)]),
+      remedies: remedy('Copy rel/ before the release is built', [insertion(image.path, end, `\nCOPY ${source}rel rel`)]),
     };
   }
   const message =
@@ -364,7 +364,7 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
     place: placeOf(option),
     others: named,
     remedies: [
-      ...(isOneName ? remedy(`Look for nodes named \`${own}\``, [rewriting(subject, option, wanted, own)]) : []),
+      ...(isOneName ? remedy('Look for nodes with the name that the release uses', [rewriting(subject, option, wanted, own)]) : []),
       ...(isExpanded ? withBase(subject, wanted) : []),
     ],
   };

@@ -53,7 +53,7 @@ function withIpv6(subject: Subject): readonly Remedy[] {
     ({ name, value, range }) => value.includes(ipv6Flag) && !start.variable(name) && (script.text[range.start - 1] ?? '\n') === '\n',
   );
   return script && local
-    ? remedy(`Export \`${local.name}\``, [insertion(script.path, local.range.start, 'export ')])
+    ? remedy('Export the variable', [insertion(script.path, local.range.start, 'export ')])
     : changing(subject, title, { flag: ipv6Flag });
 }
 
@@ -125,7 +125,7 @@ function* sharedPort(subject: Subject): Iterable<Problem> {
     message: `\`bin/${release.name} rpc\` gets the server's fixed port ${port} too, and fails with \`eaddrinuse\`. Move the flags to \`vm.args.eex\`, or allow a range.`,
     place: min.place,
     others: related(last, 'The range has only this port.'),
-    remedies: remedy('Allow a range of ports (the server takes the first)', [widened]),
+    remedies: remedy({ title: 'Allow a range of ports', caveat: 'The server takes the first.' }, [widened]),
   };
 }
 
@@ -161,7 +161,7 @@ function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt>
     message: `Gossip discovery needs UDP multicast, which ${isFly ? "Fly.io's private network" : 'a VPC'} does not carry, so no cluster forms. Use DNS discovery.`,
     place: placeOf(site),
     others: related(container.withoutMulticast, isFly ? 'The app runs on Fly.io.' : 'The tasks use the network of the VPC.'),
-    remedies: remedy('Find the nodes through DNS (set the name to look up)', [...edits, ...names]),
+    remedies: remedy({ title: 'Find the nodes through DNS', caveat: 'Set the name to look up.' }, [...edits, ...names]),
   };
 }
 

@@ -1,4 +1,6 @@
 /** What the tests of a formation return, and the questions that they share. */
+
+import type { Label } from '../../text/labels';
 import type { Place, Range } from '../../text/positions';
 import { holesIn, literalOf, show, type Text } from '../platforms/values';
 import type { ProjectFacts } from '../project';
@@ -14,8 +16,7 @@ export interface Problem {
   readonly remedies: readonly Remedy[];
 }
 
-export interface Remedy {
-  readonly title: string;
+export interface Remedy extends Label {
   readonly edits: readonly Edit[];
 }
 

@@ -32,7 +32,7 @@ export default {
       range: query.keyRange,
       message:
         "`DNSCluster` is never started: this query is unused and the nodes never connect. Add `{DNSCluster, query: …}` to the application's children.",
-      suggestions: () => suggestionOf('Start `DNSCluster` with the application', [child]),
+      suggestions: () => suggestionOf('Start DNSCluster with the application', [child]),
     };
   },
 } satisfies Rule;

@@ -61,7 +61,7 @@ function withoutPairs(file: FileFacts, topology: TopologyExpr, config: Value): F
   return {
     range: config.expr.range,
     message: `Not a keyword list: ${name} finds no options in it, so the nodes never connect. Write \`[${key.value}: …]\`.`,
-    ...(isPlain && { fix: { title: `Make \`${key.value}\` a key`, edits: [replace(range, `${key.value}: `)] } }),
+    ...(isPlain && { fix: { title: 'Make it a key', edits: [replace(range, `${key.value}: `)] } }),
   };
 }
 
@@ -85,8 +85,8 @@ function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy)
       own !== undefined
         ? movedIntoConfig(file, topology, pair, own)
         : meant === undefined || keywordPair(topology.options, meant)
-          ? withoutKey(file, pair, name)
-          : suggestionOf(`Rename it to \`${meant}\``, [replace(key.range, textOf(file, key.range).replace(name, meant))]);
+          ? withoutKey(file, pair)
+          : suggestionOf(`Rename it to ${meant}`, [replace(key.range, textOf(file, key.range).replace(name, meant))]);
     const finding = {
       range: key.range,
       message: `Unknown or misplaced topology key: libcluster ignores \`${name}\` here.${advice}`,
@@ -127,8 +127,7 @@ function unreadKey(
     basis: basisOf(name, [...strategy.required, ...strategy.optional], renamed !== undefined || topologyKeys.includes(name)),
     ...(fix && { fix }),
     ...((meant === undefined || isThere) && {
-      suggestions: () =>
-        topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr, name),
+      suggestions: () => (topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr)),
     }),
   };
   return { finding, ...(meant !== undefined && { meant }) };
@@ -177,10 +176,10 @@ function wrongValue(
   const written = value.kind === 'module' ? value.name : `${value.value}`;
   const suggestions = () =>
     name === 'secret'
-      ? suggestionOf('Read the secret from the environment (set `CLUSTER_SECRET`)', [
+      ? suggestionOf({ title: 'Read the secret from the environment', caveat: 'Set `CLUSTER_SECRET`.' }, [
           replace(value.expr.range, 'System.fetch_env!("CLUSTER_SECRET")'),
         ])
-      : suggestionOf('Make it a string (check the name)', [replace(value.expr.range, `"${tabStop(written)}"`)]);
+      : suggestionOf('Make it a string', [replace(value.expr.range, `"${tabStop(written)}"`)]);
   return {
     range: value.expr.range,
     message: `Wrong option type: libcluster's \`${shortName(topology)}\` ${outcome} that is not a string. Pass a string.`,

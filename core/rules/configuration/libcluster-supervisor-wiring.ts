@@ -171,7 +171,7 @@ function* missingFunctions(file: FileFacts, topology: TopologyExpr, project: Pro
     // The table has all functions of :erlang that have to do with nodes, not the others.
     const isKnown = owner in connectionFunctions && (owner !== ':erlang' || /node|connect/.test(name.value));
     if (!isKnown || arities?.includes(arity)) continue;
-    const fix: Fix = { title: `Use \`${usual}\``, edits: [replace(value.expr.range, usual)] };
+    const fix: Fix = { title: `Use ${usual}`, edits: [replace(value.expr.range, usual)] };
     // `Epmd` and `LocalEpmd` connect only.
     const isNeverCalled = key === 'disconnect' && /^Cluster\.Strategy\.(?:Local)?Epmd$/.test(topology.strategyName ?? '');
     const moment = isNeverCalled ? 'with any strategy that disconnects nodes' : moments[key];

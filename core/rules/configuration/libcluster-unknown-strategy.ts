@@ -39,7 +39,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       range: strategy.value.range,
       message: `Unknown libcluster strategy \`${strategyName}\`: \`Cluster.Supervisor\` fails at boot. ${meant === undefined ? 'Use a built-in strategy, or define this module.' : `Use \`${meant}\`.`}`,
       ...(fits
-        ? { fix: { title: `Use \`${meant}\``, edits: [replace(strategy.value.range, meant)] } }
+        ? { fix: { title: `Use ${meant.replace('Cluster.Strategy.', '')}`, edits: [replace(strategy.value.range, meant)] } }
         : { suggestions: () => withStrategy(file, topology, meant, context.project) }),
     };
   }

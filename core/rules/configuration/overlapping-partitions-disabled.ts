@@ -33,7 +33,7 @@ export default {
         const message = `Ignored VM flag: it has no effect unless written as \`-kernel ${parameter} ${value}\`. Remove it to keep the default.`;
         const text = project.textOf(path) ?? '';
         const edit = value === 'true' ? replace({ start: range.start, end: range.start + 1 }, '-kernel ') : removeSetting(text, range);
-        const suggestions = () => suggestionOf(value === 'true' ? 'Pass it to `-kernel`' : 'Remove the flag', [edit]);
+        const suggestions = () => suggestionOf(value === 'true' ? 'Pass it to -kernel' : 'Remove the flag', [edit]);
         yield { path, range, message, severity: 'warning', suggestions };
       }
     }
@@ -47,7 +47,7 @@ function disabled(range: Range, text: string): Finding {
     range,
     message:
       'Overlapping partitions are allowed: after a link fails, `:global` names and locks can stay inconsistent. Set `prevent_overlapping_partitions` to `true`.',
-    suggestions: () => suggestionOf('Prevent overlapping partitions (on every node)', [edit]),
+    suggestions: () => suggestionOf({ title: 'Prevent overlapping partitions', caveat: 'Change it on every node.' }, [edit]),
   };
 }
 

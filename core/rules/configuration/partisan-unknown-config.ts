@@ -48,7 +48,7 @@ export default {
       const suggestions = () =>
         meant === undefined || isThere
           ? suggestionOf('Remove the flag', isAlone ? [removeSetting(text, range)] : [])
-          : suggestionOf(`Use \`${meant}\``, [replace({ start, end: start + key.length }, meant)]);
+          : suggestionOf(`Use ${meant}`, [replace({ start, end: start + key.length }, meant)]);
       const finding = {
         range,
         basis: basisOfKey(key),
@@ -93,7 +93,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
       range,
       message: `Unknown configuration key: Partisan ignores \`${name}\`. Remove it, or use a supported key.`,
       severity: 'warning',
-      suggestions: () => withoutSetting(file, entry, name),
+      suggestions: () => withoutSetting(file, entry),
     };
   const isThere = entries.some((other) => other.keys.length === 1 && other.keys[0] === meant);
   const fix = isThere ? undefined : renameSetting(file, entry, name, meant);
@@ -103,7 +103,7 @@ function unreadKey(file: FileFacts, entries: readonly ConfigEntry[], entry: Conf
     range,
     message: `Unknown key: Partisan ignores \`${name}\`${meant === 'peer_service_manager' && !isThere ? ' and builds a full mesh' : ''}. ${advice}.`,
     ...(fix && { fix: renamed === undefined ? { ...fix, safety: 'unsafe' as const } : fix }),
-    ...(isThere && { suggestions: () => withoutSetting(file, entry, name) }),
+    ...(isThere && { suggestions: () => withoutSetting(file, entry) }),
   };
 }
 
@@ -114,7 +114,7 @@ function unreadBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: Co
     range: entry.keyRange,
     message: `Unknown configuration key: Partisan ignores \`${name}\` under \`hyparview:\`. ${meant === undefined ? 'Remove it.' : `Did you mean \`${meant}\`?`}`,
     severity: 'warning',
-    suggestions: () => (fix ? [fix] : withoutSetting(file, entry, name)),
+    suggestions: () => (fix ? [fix] : withoutSetting(file, entry)),
   };
 }
 
@@ -145,7 +145,7 @@ function* wrongManager(context: Context, entry: ConfigEntry): Iterable<Finding> 
     message: `Unknown manager \`${entry.value.kind === 'atom' ? ':' : ''}${name}\`: Partisan fails to start. Use \`:${meant ?? [...partisanManagers.keys()][0]}\`.`,
     ...(meant === undefined
       ? { suggestions: () => workingManagers(entry) }
-      : { fix: { title: `Use \`:${meant}\``, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
+      : { fix: { title: `Use :${meant}`, safety: 'unsafe', edits: [replace(range, `:${meant}`)] } }),
   };
 }
 
@@ -164,8 +164,8 @@ function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): 
     message: `HyParView settings have no effect with \`:${manager}\`. Use \`:partisan_hyparview_peer_service_manager\`, or remove them.`,
     severity: 'info',
     suggestions: () => [
-      ...suggestionOf('Use the HyParView manager (on every node at once)', [switched], file.path),
-      ...withoutSetting(file, entry, 'hyparview'),
+      ...suggestionOf({ title: 'Use the HyParView manager', caveat: 'Change it on every node at once.' }, [switched], file.path),
+      ...withoutSetting(file, entry),
     ],
   };
 }

@@ -21,7 +21,7 @@ export default {
         message:
           'The shell does not forward SIGTERM, so every deploy kills the node without a graceful shutdown. Start the release with `exec`.',
         ...(script && { related: [{ message: 'The script starts the release without `exec`.', path: script.path, range: script.range }] }),
-        suggestions: () => suggestionOf('Start the node with `exec`', edits, path),
+        suggestions: () => suggestionOf('Start the node with exec', edits, path),
       };
     }
   },

@@ -66,7 +66,7 @@ const majority = (count: number): number => Math.floor(count / 2) + 1;
 const majorityCode = (nodes: Nodes | undefined): string => (nodes ? `${majority(nodes.count)}` : `div(${tabStop('5')}, 2) + 1`);
 
 const titleFor = (nodes: Nodes | undefined): string =>
-  nodes ? `Require ${majority(nodes.count)} of ${nodes.count} nodes` : 'Require a majority (set the cluster size)';
+  nodes ? `Require ${majority(nodes.count)} of ${nodes.count} nodes` : 'Require a majority';
 
 function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
   const value = evaluate(file, entry.value);

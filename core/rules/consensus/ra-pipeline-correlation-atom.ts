@@ -41,5 +41,5 @@ function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterab
   // Behind a variable, whatever stores the correlation gets the reference too.
   const value = (correlation.kind === 'variable' && boundTo(file, correlation)) || correlation;
   if (!leavesUnusedVariable(file, value))
-    yield { title: 'Pass a reference (keep it to match the `:ra_event`)', edits: [replace(value.range, 'make_ref()')] };
+    yield { title: 'Pass a reference', caveat: 'Keep it to match the `:ra_event`.', edits: [replace(value.range, 'make_ref()')] };
 }

@@ -27,7 +27,7 @@ export default {
 } satisfies Rule;
 
 const setting = 'max_sync_size: :infinite';
-const title = `Set \`${setting}\``;
+const title = `Set ${setting}`;
 
 function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Finding | undefined {
   const message =

@@ -10,7 +10,7 @@ import { discoveryStartsIn } from '../../project/topologies';
 import { hasCrontab, isSetting, moduleIn } from './analysis/oban';
 import { poolerOf } from './analysis/oban-pooler';
 
-const title = 'Use `Oban.Notifiers.PG` (check that every deployment connects all its Oban nodes)';
+const title = { title: 'Use Oban.Notifiers.PG', caveat: 'Check that every deployment connects all its Oban nodes.' };
 
 export default {
   id: 'oban-notifier-behind-pooler',

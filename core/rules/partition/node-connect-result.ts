@@ -38,7 +38,7 @@ function truthy(file: FileFacts, call: Call): Finding {
     range: call.range,
     message:
       'Failed connection treated as success: connecting returns the truthy `:ignored` when distribution is not started. Compare the result with `true`.',
-    suggestions: () => suggest('Compare with `true`', edit),
+    suggestions: () => suggest('Compare with true', edit),
   };
 }
 

@@ -49,7 +49,9 @@ export default {
 function literalSuggestions(file: FileFacts, size: Expr): readonly Suggestion[] {
   const value = (size.kind === 'variable' && leavesUnusedVariable(file, size) && boundTo(file, size)) || size;
   const edits = [replace(value.range, tabStop('1'))];
-  return leavesUnusedVariable(file, value) ? [] : [{ title: 'Use a fixed size (set the one that the running nodes have)', edits }];
+  return leavesUnusedVariable(file, value)
+    ? []
+    : [{ title: 'Use a fixed size', caveat: 'Set the size that the running nodes have.', edits }];
 }
 
 interface Source extends Place {

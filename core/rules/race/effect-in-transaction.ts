@@ -39,7 +39,13 @@ export default {
           message:
             'External request in a transaction: a rollback cannot undo it, and locks stay held while it runs. Send it after the commit, or from a background job.',
           suggestions: () =>
-            afterCommitSuggestions(code, file, 'Send the request after the commit (its failure no longer rolls back)', body, [at]),
+            afterCommitSuggestions(
+              code,
+              file,
+              { title: 'Send the request after the commit', caveat: 'Its failure no longer rolls the transaction back.' },
+              body,
+              [at],
+            ),
           ...(!isCall(does, at) && { related: [{ message: 'The request is sent here.', ...placeOf(does) }] }),
         };
         // The next ones are moved with it.

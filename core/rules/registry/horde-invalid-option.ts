@@ -37,7 +37,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
           'Unsupported `keys` option: Horde supports only `keys: :unique` and raises at startup. Use unique keys, or `:pg` for keys that processes share.',
         suggestions: () =>
           suggest(
-            'Use unique keys (move keys that several processes share to `:pg`)',
+            { title: 'Use unique keys', caveat: 'Move keys that several processes share to `:pg`.' },
             given.keys && replace(given.keys.range, 'keys: :unique'),
           ),
       };
@@ -46,7 +46,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       yield {
         range: start.at,
         message: `Missing required option: Horde raises at startup without \`${known[0]}\`. Add it to the options.`,
-        suggestions: () => suggest(`Add \`${required}\``, addOption(file, start, required)),
+        suggestions: () => suggest(`Add ${required}`, addOption(file, start, required)),
       };
     for (const [name, { range }] of Object.entries(given)) {
       const unread = known.includes(name) ? undefined : adviceFor(name, known);
@@ -76,9 +76,9 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 
 /** `shutdown` and `restart` say something that belongs elsewhere, so they are not removed. */
 function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
-  if (name in ignoredOptions) return name === 'partitions' ? suggest('Remove `partitions`', removeOption(file, range)) : [];
+  if (name in ignoredOptions) return name === 'partitions' ? suggest('Remove partitions', removeOption(file, range)) : [];
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
-  return meant ? suggest(`Change to \`${meant}\``, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
+  return meant ? suggest(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }
 
 /** Every mention of `Horde.Supervisor`: in calls, children and `use`. */
@@ -95,7 +95,7 @@ function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
       range,
       message: '`Horde.Supervisor` was renamed in Horde 0.7 and no longer exists. Use `Horde.DynamicSupervisor`.',
       ...(at >= range.start && {
-        fix: { title: 'Rename to `Horde.DynamicSupervisor`', edits: [replace(written, 'Horde.DynamicSupervisor')] },
+        fix: { title: 'Rename to Horde.DynamicSupervisor', edits: [replace(written, 'Horde.DynamicSupervisor')] },
       }),
     };
   }

@@ -43,7 +43,7 @@ function autoMembers(file: FileFacts, { what, given, range }: StartSite, project
   // A child that every node starts under one name would keep the second node from booting.
   if (what === 'Horde.Registry' && [...project.children.keys()].some((child) => placeOfClusterName(file, project.code, child))) return [];
   const start = startsIn(file).find(({ at }) => at.start === range.start);
-  return suggest('Add `members: :auto`', start && addOption(file, start, 'members: :auto'));
+  return suggest('Add members: :auto', start && addOption(file, start, 'members: :auto'));
 }
 
 const alone = {

@@ -29,7 +29,7 @@ export default {
         range: call.callee,
         message: server.message,
         related: [{ message: 'Swarm starts the process with this function.', ...server.place }],
-        suggestions: () => suggest('Add the missing clauses for Swarm (choose what happens to the state)', ...edits),
+        suggestions: () => suggest({ title: 'Add the missing clauses for Swarm', caveat: 'Choose what happens to the state.' }, ...edits),
       };
     }
   },

@@ -80,7 +80,7 @@ function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | und
   const nodes = strategy.kind === 'tuple' && file.path.endsWith('.exs') ? strategy.items[1] : undefined;
   const app = /^config :(\w+)/m.exec(file.text)?.[1] ?? project?.apps[0]?.name ?? 'app';
   const listed = tabStop(`[:"${app}@host-1", :"${app}@host-2"]`);
-  return suggest('List the nodes that may run the job (fill in their names)', nodes && replace(nodes.range, listed));
+  return suggest('List the nodes that may run the job', nodes && replace(nodes.range, listed));
 }
 
 /** The list of which the node is an element: of `node` or `{name, node}`. */

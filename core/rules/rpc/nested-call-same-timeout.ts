@@ -32,8 +32,7 @@ export default {
         message:
           'Nested call with the same 5 s timeout as the outer call: the caller exits before this timeout is caught. Give the inner call a shorter timeout.',
         related: callers.slice(0, 1).map((caller) => ({ message: 'This outer call times out first.', range: caller.callee })),
-        suggestions: () =>
-          suggest('Time out before the caller does (choose how long to wait)', spliceArguments(file, call, 2, 1, [tabStop('4_000')])),
+        suggestions: () => suggest('Time out before the caller does', spliceArguments(file, call, 2, 1, [tabStop('4_000')])),
       };
     }
   },

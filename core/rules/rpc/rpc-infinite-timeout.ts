@@ -44,7 +44,7 @@ export default {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${heldUp(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
         ...waiting(file, call, context),
-        suggestions: () => suggest('Exit after a timeout (choose how long to wait)', replace(timeout.range, tabStop('30_000'))),
+        suggestions: () => suggest('Exit after a timeout', replace(timeout.range, tabStop('30_000'))),
       };
     }
   },

@@ -96,6 +96,9 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
     message: `No reconnect after a netsplit: this libcluster strategy connects only once, at boot. ${advice}`,
     ...(fix
       ? { fix }
-      : { suggestions: () => suggest(readsTimeout ? reconnectTitle : `${reconnectTitle} (needs libcluster 3.3.3 or later)`, ...edits) }),
+      : {
+          suggestions: () =>
+            suggest({ title: reconnectTitle, caveat: readsTimeout ? undefined : 'Needs libcluster 3.3.3 or later.' }, ...edits),
+        }),
   };
 }

@@ -109,7 +109,7 @@ function simulations(findings: readonly LintFinding[]): readonly Action[] {
   }
   const title = 'Show what happens in a partition';
   return [...byPreset].map(([preset, of]) => ({
-    title: byPreset.size === 1 ? title : `${title}: ${of[0]?.rule.id}`,
+    title: byPreset.size === 1 ? title : `Simulate a partition: ${of[0]?.rule.id}`,
     kind: 'fix',
     findings: of,
     command: { name: 'simulate', preset },
@@ -135,7 +135,7 @@ function marked(title: string, fixed: readonly LintFinding[]): string {
 function fixAllOfRule({ result }: Linted, { rule }: LintFinding): readonly Action[] {
   const { fixed, edits } = compatible(result.findings.filter((finding) => finding.rule === rule));
   if (fixed.length < 2) return [];
-  const title = `Fix all ${fixed.length} ${rule.id} findings in this file`;
+  const title = `Fix all ${rule.id} findings`;
   return [{ title: marked(title, fixed), kind: 'fix', findings: fixed, edits }];
 }
 

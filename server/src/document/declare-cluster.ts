@@ -17,11 +17,12 @@ export function declareCluster(
   if (lowered.length === 0 || root === undefined) return undefined;
   const severity = lowered.some(({ loweredFrom }) => loweredFrom === 'error') ? 'an error' : 'a warning';
   const action: Action = {
-    title: `Declare a cluster to make this ${severity}: set "cluster": true in ${configurationName}`,
+    title: `Declare a cluster to make this ${severity}`,
     kind: 'fix',
     findings: lowered,
   };
-  if (configuration ? configuration.errors.length > 0 || configuration.unreadable : !canCreate) return action;
+  if (configuration ? configuration.errors.length > 0 || configuration.unreadable : !canCreate)
+    return { ...action, title: `Declare a cluster: set "cluster": true in ${configurationName}` };
   const text = configuration?.text;
   const edits = text === undefined ? [{ range: { start: 0, end: 0 }, newText: '{\n  "cluster": true\n}\n' }] : declarationIn(text);
   return { ...action, elsewhere: { file: configuration?.file ?? placeIn(root, configurationName), text, edits } };

@@ -43,6 +43,6 @@ function measureBeside(file: FileFacts, operation: Operation): Suggestion | unde
 /** For a public function that only reads the clock as an integer. */
 export function helperSuggestions(file: FileFacts, reading: Expr, name: string): readonly Suggestion[] {
   const unit = reading.kind === 'call' ? integerUnitOf(file, reading) : undefined;
-  const title = `Return monotonic time (check that no caller of \`${name}\` needs a date)`;
-  return unit === undefined ? [] : [{ title, edits: [replace(reading.range, `System.monotonic_time(${unit})`)] }];
+  const label = { title: 'Return monotonic time', caveat: `Check that no caller of \`${name}\` needs a date.` };
+  return unit === undefined ? [] : [{ ...label, edits: [replace(reading.range, `System.monotonic_time(${unit})`)] }];
 }

@@ -41,7 +41,7 @@ export function hybridClockSuggestions(
   if (!write || !own || !last || writes.length > 1 || !canGetParameter(file, own)) return [];
   const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
   return suggest(
-    `${title} (pass the time of the replaced copy to \`${own.def.name}\`)`,
+    { title, caveat: `Pass the time of the replaced copy to \`${own.def.name}\`.` },
     commentAbove(file, own.clause, `${name}: the timestamp of the copy being replaced, or the Unix epoch for a first write.`),
     insertAt(last.range.end, `, ${tabStop(name)}`),
     laterThan(file, write, { code: tabStop(name), mayBeNil: false }),

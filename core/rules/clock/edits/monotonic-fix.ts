@@ -44,7 +44,7 @@ export function useMonotonicTime(file: FileFacts, difference: Difference): Fix |
     if (text === undefined) return undefined;
     edits.push(replace(reading.range, text));
   }
-  return { title: 'Measure with `System.monotonic_time`', edits };
+  return { title: 'Measure with System.monotonic_time', edits };
 }
 
 interface Measurement {

@@ -62,7 +62,7 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
     const comment = commentAbove(file, zero, 'Monotonic time is usually negative, so 0 cannot stand for "long ago".');
     comments.set(comment.range.start, comment);
   }
-  const title = 'Use monotonic time where this time is recorded and where it is checked';
+  const title = 'Record and check this time with the monotonic clock';
   return rewrite.isComplete
     ? { title, edits: [...comments.values(), ...retyped(file, module, traces, helpers), ...rewrite.edits()] }
     : undefined;
@@ -156,15 +156,15 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
       edits.push(insertAt(write.range.end, `, ${field}: ${value}`));
     }
     return rewrite.isComplete
-      ? { title: `Record monotonic time in \`${field}\` next to the date, and check that field`, edits: [...rewrite.edits(), ...edits] }
+      ? { title: 'Record monotonic time next to the date, and check that', edits: [...rewrite.edits(), ...edits] }
       : undefined;
   }
   const value = `${rewrite.clock(reading)}${isEnd ? ' + ttl' : ''}`;
-  const [title, comment] =
+  const [title, caveat, comment] =
     name === undefined
-      ? ['Accept a monotonic time (update the callers)', `Callers on this node pass {:monotonic, ${value}}.`]
-      : [`Compare monotonic time (set \`${field}\` where \`${name}\` is set)`, `Set ${field} on this node: ${value}`];
-  return { title, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
+      ? ['Accept a monotonic time', 'Update the callers.', `Callers on this node pass {:monotonic, ${value}}.`]
+      : ['Compare monotonic time', `Set \`${field}\` where \`${name}\` is set.`, `Set ${field} on this node: ${value}`];
+  return { title, caveat, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
 }
 
 const isOnlyCheckedBy = (file: FileFacts, reading: Call, { expr }: TimeCheck): boolean =>

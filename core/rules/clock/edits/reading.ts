@@ -47,9 +47,10 @@ export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, durat
   const isMilliseconds = words.has('timer') || words.has('ms');
   const isSeconds = words.has('seconds') || duration % 1000 !== 0;
   const units = isMilliseconds ? ['millisecond'] : isSeconds ? ['second', 'millisecond'] : ['millisecond', 'second'];
-  const elsewhere = connected.traces.some((trace) => readingsOf(trace).length === 0) ? ' (record the other time in that unit too)' : '';
+  const caveat = connected.traces.some((trace) => readingsOf(trace).length === 0) ? 'Record the other time in that unit too.' : undefined;
   return units.map((unit) => ({
-    title: `Read the clock in ${unit}s${elsewhere}`,
+    title: `Read the clock in ${unit}s`,
+    caveat,
     edits: readings.map(({ callee, range }) => replace({ start: callee.end, end: range.end }, `(:${unit})`)),
   }));
 }
@@ -62,8 +63,8 @@ export function systemTimeSuggestions(file: FileFacts, value: Expr): readonly Su
   const isLocal = (e: Expr): boolean => traceOf(file, e).monotonic.size > 0 && !traceOf(file, e).isStored;
   if (!group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
   const readings = group.readings.filter((reading) => clockOf(reading) === 'monotonic');
-  const title = 'Use system time (all readers must also use it, and allow for clock skew)';
-  return [{ title, edits: readings.map((reading) => toSystemTime(file, reading)) }];
+  const label = { title: 'Use system time', caveat: 'All readers must also use it, and allow for clock skew.' };
+  return [{ ...label, edits: readings.map((reading) => toSystemTime(file, reading)) }];
 }
 
 /** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
@@ -78,5 +79,5 @@ export function dateSuggestion(file: FileFacts, e: Expr, reading: Call): Suggest
   const code = isPiped
     ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
     : parenthesised(file, e, sum);
-  return { title: 'Convert it to system time with `System.time_offset`', edits: [replace(e.range, code)] };
+  return { title: 'Convert it to system time', edits: [replace(e.range, code)] };
 }

@@ -42,10 +42,14 @@ export function skewSuggestions(file: FileFacts, { expr, now }: TimeCheck): read
     const sum = isSubtracted ? `(${time} ${sign} ${name})` : parenthesised(file, now, `${time} ${sign} ${name}`);
     const moved = !dates ? sum : isPiped ? `${time} |> ${dates}.add(${amount})` : `${dates}.add(${time}, ${amount})`;
     const changed = codeOf(file, statement.range, [replace(now.range, moved)]);
-    return { title, edits: [replaceCode(file, statement.range, `${name} = ${tabStop(margin)}\n${changed}`)] };
+    return {
+      title,
+      caveat: 'Set the maximum clock skew.',
+      edits: [replaceCode(file, statement.range, `${name} = ${tabStop(margin)}\n${changed}`)],
+    };
   };
-  const holder = suggest('As the holder, give up the lease early (set the maximum clock skew)', '+');
-  const contender = suggest('As a contender, wait longer before taking over (set the maximum clock skew)', '-');
+  const holder = suggest('As the holder, give up the lease early', '+');
+  const contender = suggest('As a contender, wait longer before taking over', '-');
   const isContender = [...functionWords(file, expr)].some((word) =>
     /^(?:else|other|acquire|take|takeover|steal|claim|free|vacant|expired)$/.test(word),
   );

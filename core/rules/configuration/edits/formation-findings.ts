@@ -19,12 +19,12 @@ export function formationFindings(rule: string, project: ProjectFacts | undefine
 }
 
 function suggestionsFor({ place, remedies }: Problem): readonly Suggestion[] {
-  return remedies.flatMap(({ title, edits }) => {
+  return remedies.flatMap(({ edits, ...label }) => {
     const marked = edits.map(({ path, range, newText, confirm }) => ({
       path,
       range,
       newText: confirm === undefined ? newText : newText.replace(confirm, tabStop),
     }));
-    return suggestionOf(title, marked, place.path);
+    return suggestionOf(label, marked, place.path);
   });
 }

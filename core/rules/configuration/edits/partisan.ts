@@ -20,7 +20,7 @@ export function renameSetting(file: FileFacts, entry: ConfigEntry, name: string,
     if (manager === undefined || !contains(entry.range, entry.value.range)) return undefined;
     edits.push(replace(entry.value.range, `:${manager}`));
   }
-  return { title: `Use \`${meant}\``, edits };
+  return { title: `Use ${meant}`, edits };
 }
 
 /** All of HyParView's keys as one list under `hyparview:`, where they stand side by side. */
@@ -37,18 +37,18 @@ export function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix
   });
   if (!texts.every((text) => /^\w+: /.test(text) && !text.includes('\n'))) return undefined;
   const edits = [replace({ start: first.range.start, end: last.range.end }, `hyparview: [${texts.join(', ')}]`)];
-  return { title: 'Move it under `hyparview:`', edits };
+  return { title: 'Move it under hyparview:', edits };
 }
 
 export const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
 
-export const withoutSetting = (file: FileFacts, entry: ConfigEntry, name: string): readonly Suggestion[] =>
-  suggestionOf(`Remove \`${name}\``, isPair(file, entry) ? [removeItem(file.text, entry.range)] : []);
+export const withoutSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
+  suggestionOf('Remove this setting', isPair(file, entry) ? [removeItem(file.text, entry.range)] : []);
 
 /** One key, into the `hyparview:` that is there or a new one. */
 export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
   const key = oldHyparviewKeys[name] ?? name;
-  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return withoutSetting(file, entry, name);
+  if (entries.some(({ keys }) => keys.join() === `hyparview,${key}`)) return withoutSetting(file, entry);
   if (!isPair(file, entry)) return [];
   const pair = textOf(file, entry.range).replace(name, key);
   const list = entries.find(({ keys }) => keys.join() === 'hyparview')?.value;
@@ -56,10 +56,10 @@ export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], ent
   const edits = list
     ? [addItems(file.text, list, [pair]), removeItem(file.text, entry.range)]
     : [replace(entry.range, `hyparview: [${pair}]`)];
-  return suggestionOf('Move it under `hyparview:`', edits);
+  return suggestionOf('Move it under hyparview:', edits);
 }
 
 export const workingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
   [...partisanManagers.keys()]
     .filter((manager) => !manager.includes('static'))
-    .flatMap((manager) => suggestionOf(`Use \`:${manager}\``, [replace(value.range, `:${manager}`)]));
+    .flatMap((manager) => suggestionOf(`Use :${manager}`, [replace(value.range, `:${manager}`)]));

@@ -18,7 +18,7 @@ export function onOneNode(project: ProjectFacts, scheduler: string, ownPath: str
   const children = project.children.get(scheduler) ?? [];
   const unwrapped = children.filter((child) => !isOnOneNode(project, child));
   const removal = ignored && editIn(project, ignored.path, (text) => removeItem(text, ignored.range));
-  if (children.length > 0 && unwrapped.length === 0) return suggestionOf('Remove `global`', [removal], ownPath);
+  if (children.length > 0 && unwrapped.length === 0) return suggestionOf('Remove the global option', [removal], ownPath);
   // On the other nodes there would be no scheduler to call.
   const isCalled = ['add_job', 'delete_job', 'run_job', 'find_job', 'jobs', 'activate_job', 'deactivate_job'].some((name) =>
     project.code.mayCall(`${scheduler}.${name}`),
@@ -33,7 +33,11 @@ export function onOneNode(project: ProjectFacts, scheduler: string, ownPath: str
     ...runLocally(project, scheduler, ignored, removal),
     ...(isMissing ? [addDependency(project, '{:highlander, "~> 0.2"}', 'quantum')] : []),
   ];
-  return suggestionOf(`Run the scheduler on one node with Highlander${isMissing ? ' (run `mix deps.get`)' : ''}`, edits, ownPath);
+  return suggestionOf(
+    { title: 'Run the scheduler on one node with Highlander', caveat: isMissing ? 'Run `mix deps.get`.' : undefined },
+    edits,
+    ownPath,
+  );
 }
 
 /** By default Quantum sends a job to a random node, which has no scheduler to run it any more. */

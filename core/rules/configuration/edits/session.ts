@@ -27,11 +27,17 @@ function inCookie(file: FileFacts, call: Call, options: Expr): readonly Suggesti
   const pairs = salts.map((use) => `${use}_salt: "${tabStop(`session ${use}`)}"`);
   const [first, second] = pairs;
   const isEndpoint = moduleOf(file, call)?.uses.some(({ module }) => module === 'Phoenix.Endpoint');
-  return suggestionOf(`Keep the session in an encrypted cookie (4 KB at most${isEndpoint ? '' : '; set `secret_key_base`'})`, [
-    replace(store.range, ':cookie'),
-    first ? replace(table.range, first) : removeItem(file.text, table.range),
-    ...(second ? [addItemAfter(file.text, table.range, second)] : []),
-  ]);
+  return suggestionOf(
+    {
+      title: 'Keep the session in an encrypted cookie',
+      caveat: `A cookie holds 4 KB at most.${isEndpoint ? '' : ' Set `secret_key_base`.'}`,
+    },
+    [
+      replace(store.range, ':cookie'),
+      first ? replace(table.range, first) : removeItem(file.text, table.range),
+      ...(second ? [addItemAfter(file.text, table.range, second)] : []),
+    ],
+  );
 }
 
 function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readonly Suggestion[] {
@@ -53,7 +59,11 @@ function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readon
     addChildren(project, app, () => [`{${cache}, extra_db_nodes: {Node, :list, []}}`, `${cache}.Unsplit`], true),
     ...(included ? [included] : []),
   ];
-  return suggestionOf('Keep the sessions in Pow’s replicated Mnesia cache (give Mnesia a persistent directory)', edits, file.path);
+  return suggestionOf(
+    { title: 'Keep the sessions in Pow’s replicated Mnesia cache', caveat: 'Give Mnesia a persistent directory.' },
+    edits,
+    file.path,
+  );
 }
 
 export function withSharedStoreOfChild(file: FileFacts, project: ProjectFacts, child: string): readonly Suggestion[] {
@@ -62,5 +72,5 @@ export function withSharedStoreOfChild(file: FileFacts, project: ProjectFacts, c
     project.config.find((entry) => entry.app === 'samly' && isInProduction(entry)) ??
     project.config.find(({ path }) => path === 'config/config.exs');
   const edit = setting && addConfigAfter(project, setting, 'config :samly, Samly.State, store: Samly.State.Session');
-  return suggestionOf('Keep the assertion in the Plug session (a cookie holds 4 KB at most)', [edit], file.path);
+  return suggestionOf({ title: 'Keep the assertion in the Plug session', caveat: 'A cookie holds 4 KB at most.' }, [edit], file.path);
 }

@@ -47,7 +47,7 @@ export function withKeys(
   const pairs = keys.map((key) => samplePair(key, project));
   // Without a timeout, `Epmd` connects only once.
   if (keys.includes('hosts') && !keywordPair(configOf(file, topology), 'timeout')) pairs.push('timeout: 30_000');
-  return suggestionOf(`Add ${listed(keys)} (fill in the ${keys.length > 1 ? 'values' : 'value'})`, [addToConfig(file, topology, pairs)]);
+  return suggestionOf(keys.length > 1 ? 'Add the missing keys' : `Add ${keys[0]}`, [addToConfig(file, topology, pairs)]);
 }
 
 /** Replaces a value with an atom. The mode `:hostname` also needs the name of the service. */
@@ -58,38 +58,38 @@ export function withValue(
   atom: string,
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
-  const [title, edit, service] = [`Use \`:${atom}\``, replace(value.range, `:${atom}`), 'kubernetes_service_name'];
+  const [title, edit, service] = [`Use :${atom}`, replace(value.range, `:${atom}`), 'kubernetes_service_name'];
   if (atom !== 'hostname' || keywordPair(configOf(file, topology), service)) return suggestionOf(title, [edit]);
-  return suggestionOf(`${title} (fill in the service)`, [edit, addToConfig(file, topology, [samplePair(service, project)])]);
+  return suggestionOf({ title, caveat: 'Fill in the service.' }, [edit, addToConfig(file, topology, [samplePair(service, project)])]);
 }
 
-export function withoutKey(file: FileFacts, entry: Expr, name: string): readonly Suggestion[] {
-  return suggestionOf(`Remove \`${name}\``, parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range)] : []);
+export function withoutKey(file: FileFacts, entry: Expr): readonly Suggestion[] {
+  return suggestionOf('Remove this key', parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range)] : []);
 }
 
 export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: string, isKnown: boolean): Fix | undefined {
   const written = textOf(file, key.expr.range);
   if (expr.kind !== 'pair' || !/^:?\w+:?$/.test(written)) return undefined;
-  const fix = { title: `Rename it to \`${meant}\``, edits: [replace(key.expr.range, written.replace(name, meant))] };
+  const fix = { title: `Rename it to ${meant}`, edits: [replace(key.expr.range, written.replace(name, meant))] };
   return isKnown ? fix : { ...fix, safety: 'unsafe' };
 }
 
 /** Moves a key that stands beside `config:` into it, under the name that the strategy reads. */
 export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: Pair, name: string): readonly Suggestion[] {
-  if (keywordPair(configOf(file, topology), name)) return withoutKey(file, pair, name);
+  if (keywordPair(configOf(file, topology), name)) return withoutKey(file, pair);
   const code = `${name}: ${codeOf(file, pair.value.range)}`;
   const edits = topology.config
     ? [addToConfig(file, topology, [code]), removeItem(file.text, pair.range)]
     : [replaceCode(file, pair.range, `config: [${code}]`)];
-  return suggestionOf(`Move \`${name}\` under \`config:\``, edits);
+  return suggestionOf('Move it under config:', edits);
 }
 
 /** Moves an option of the topology itself, such as `connect:`, out of `config:`. */
 export function movedOutOfConfig(file: FileFacts, topology: TopologyExpr, entry: Expr, name: string): readonly Suggestion[] {
   const { strategy, options } = topology;
-  if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return withoutKey(file, entry, name);
+  if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return withoutKey(file, entry);
   const edits = [addItemAfter(file.text, strategy.range, codeOf(file, entry.range)), removeItem(file.text, entry.range)];
-  return suggestionOf(`Move \`${name}\` out of \`config:\``, edits);
+  return suggestionOf('Move it out of config:', edits);
 }
 
 /** Uses the strategy that was meant, with the keys that it needs. Without one, each strategy whose keys are all there. */
@@ -105,7 +105,8 @@ export function withStrategy(
   const fitting = [...strategies].filter(([, { required }]) => required.length > 0 && required.every((key) => keywordPair(list, key)));
   return (meant === undefined ? fitting.map(([name]) => name) : [meant]).flatMap((name) => {
     const strategy = strategies.get(name);
-    if (!strategy) return suggestionOf(`Use \`${name}\` (needs its package and its options)`, [replace(given.range, name)]);
+    const title = `Use ${name.replace('Cluster.Strategy.', '')}`;
+    if (!strategy) return suggestionOf({ title, caveat: 'Needs its package and its options.' }, [replace(given.range, name)]);
     const renamed = new Map<string, TextEdit>();
     for (const { key } of pairsOf(list)) {
       const to = key.kind === 'atom' ? strategy.renamed[key.value] : undefined;
@@ -115,8 +116,8 @@ export function withStrategy(
     const missing = strategy.required.filter((key) => isKnown && !keywordPair(list, key) && !renamed.has(key));
     const pairs = missing.map((key) => samplePair(key, project));
     const added = missing.length > 0 ? [addToConfig(file, topology, pairs)] : [];
-    const title = `Use \`${name}\`${missing.length > 0 ? ` (fill in ${listed(missing)})` : ''}`;
-    return suggestionOf(title, [replace(given.range, name), ...renamed.values(), ...added]);
+    const caveat = missing.length > 0 ? `Fill in ${listed(missing)}.` : undefined;
+    return suggestionOf({ title, caveat }, [replace(given.range, name), ...renamed.values(), ...added]);
   });
 }
 
@@ -128,7 +129,7 @@ export function withOwnName(file: FileFacts, { name, strategyName = '' }: Topolo
     .toLowerCase();
   const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
   const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
-  return suggestionOf(`Rename it to \`${fresh}\``, [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);
+  return suggestionOf('Give this topology its own name', [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);
 }
 
 export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
@@ -144,5 +145,5 @@ export function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
   const app = appAt(project, project.dependencies.get('libcluster')?.place?.path ?? '');
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
   const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
-  return suggestionOf('Start `Cluster.Supervisor` with the application', [child]);
+  return suggestionOf('Start Cluster.Supervisor with the application', [child]);
 }

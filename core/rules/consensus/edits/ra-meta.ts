@@ -41,7 +41,7 @@ function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): 
     edits.push(replace(call.range, code));
   }
   return {
-    title: isClock ? "Use the leader's time, `meta.system_time`" : "Use the command's index, `meta.index`, as the unique value",
+    title: isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value",
     edits,
   };
 }
@@ -166,7 +166,7 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
     for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
       edits.push(placedIn(file, path, replace(range, before + code + after)));
   }
-  return { title: 'Pass the value in the command (check all senders; an existing log needs a new machine version)', edits };
+  return { title: 'Pass the value in the command', caveat: 'Check all senders. An existing log needs a new machine version.', edits };
 }
 
 function nameFor({ module = '', name }: Call): string {
@@ -195,5 +195,5 @@ function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undef
   const isTaken = [...descendants(clause.clause)].some((e) => e !== meta && isVariable(e, name));
   if (name !== meta.name && isTaken) return undefined;
   const edits = [replace(call.range, `${name}.system_time`), ...(name === meta.name ? [] : [replace(meta.range, name)])];
-  return { title: `Use \`${name}.system_time\``, edits };
+  return { title: 'Use system_time from the metadata', edits };
 }

@@ -18,5 +18,5 @@ export function matchQueryResult({ range, ...reply }: Expr): Suggestion {
   const edits = isWrapped
     ? [insertAt(range.end, ', _leader')]
     : [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, '}, _leader')];
-  return { title: 'Match `{:ok, {{index, term}, reply}, leader}`', edits };
+  return { title: 'Match {:ok, {{index, term}, reply}, leader}', edits };
 }

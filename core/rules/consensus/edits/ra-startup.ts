@@ -13,10 +13,11 @@ import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { replaceableNodeList } from '../../../project/usage/node-lists';
+import type { Label } from '../../../text/labels';
 import type { TextEdit } from '../../../text/positions';
 
 /** Like `:ra.start/0` the function returns `:ok` or raises, but it leaves a running system alone. */
-function withSystemStart(file: FileFacts, near: Call, title: string, use: (call: string) => TextEdit): readonly Suggestion[] {
+function withSystemStart(file: FileFacts, near: Call, label: Label | string, use: (call: string) => TextEdit): readonly Suggestion[] {
   const name = freshName(file, near, 'start_ra_system');
   const helper = addFunction(
     file,
@@ -31,24 +32,24 @@ function withSystemStart(file: FileFacts, near: Call, title: string, use: (call:
         end
       end`,
   );
-  return helper ? suggest(title, use(`${name}()`), helper) : [];
+  return helper ? suggest(label, use(`${name}()`), helper) : [];
 }
 
 export const keepRunningSuggestions = (file: FileFacts, start: Call): readonly Suggestion[] =>
-  withSystemStart(file, start, 'Start the default system without restarting `:ra`', (call) => replace(start.range, call));
+  withSystemStart(file, start, 'Start the default system without restarting :ra', (call) => replace(start.range, call));
 
 /** None for another system, whose configuration only the user knows. */
 export function startSystemSuggestions(file: FileFacts, server: Call): readonly Suggestion[] {
   const [system] = server.args;
   if (!system || !isAtom(definitionOf(file, system), 'default')) return [];
-  const title = 'Start the default system first (every member has to, at each boot)';
-  return withSystemStart(file, server, title, (call) => insertBefore(file, server, `:ok = ${call}`));
+  const label = { title: 'Start the default system first', caveat: 'Every member has to, at each boot.' };
+  return withSystemStart(file, server, label, (call) => insertBefore(file, server, `:ok = ${call}`));
 }
 
 export function configuredMembersSuggestions(file: FileFacts, project: ProjectFacts | undefined, members: Expr): readonly Suggestion[] {
   const visible = replaceableNodeList(file, members);
   const edit = visible && replace(visible.range, configuredNodes(file, project, 'ra_nodes'));
-  return suggest('Take the members from the configuration (set the same nodes on every member)', edit);
+  return suggest({ title: 'Take the members from the configuration', caveat: 'Set the same nodes on every member.' }, edit);
 }
 
 /** Where a setting for production goes: at the end of `if config_env() == :prod`, else at the end of the file. */
@@ -61,7 +62,7 @@ function productionEndIn({ script, text }: FileFacts) {
 
 export function dataDirSuggestions({ code }: ProjectFacts): readonly Suggestion[] {
   const setting = `config :ra, data_dir: String.to_charlist(System.fetch_env!("${tabStop('RA_DATA_DIR')}"))`;
-  const title = 'Set `data_dir` in production (point the variable at a volume, and move an existing log there)';
+  const title = 'Set data_dir in production';
   for (const path of ['config/runtime.exs', 'config/releases.exs']) {
     const [end] = code.gatherIn(path, productionEndIn);
     if (!end) continue;
@@ -70,12 +71,13 @@ export function dataDirSuggestions({ code }: ProjectFacts): readonly Suggestion[
       : path === 'config/runtime.exs'
         ? `if config_env() == :prod do\n  ${setting}\nend`
         : setting;
-    return [{ title, edits: [{ ...insertAt(end.at, `\n\n${text}`), path }] }];
+    const caveat = 'Point the variable at a volume, and move an existing log there.';
+    return [{ title, caveat, edits: [{ ...insertAt(end.at, `\n\n${text}`), path }] }];
   }
   const [end] = code.gatherIn('config/prod.exs', productionEndIn);
   const literal = `\n\nconfig :ra, data_dir: ~c"${tabStop('/var/lib/ra')}"`;
   return suggest(
-    'Set `data_dir` in production (name a path on a volume, and move an existing log there)',
+    { title, caveat: 'Name a path on a volume, and move an existing log there.' },
     end && { ...insertAt(end.at, literal), path: 'config/prod.exs' },
   );
 }
@@ -87,6 +89,6 @@ export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr):
   const code = codeOf(file, given.range);
   const literal = isEmpty ? '%{}' : value.kind === 'list' && value.bare ? `%{${code}}` : `%{${code.slice(1, -1)}}`;
   const map = !isEmpty && !isKeyword ? `%{${tabStop('config')}: ${code}}` : given === value ? literal : `Map.new(${code})`;
-  const title = isEmpty ? 'Pass an empty map' : 'Pass a map (`init/1` has to read it as one)';
-  return [{ title, edits: [isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map)] }];
+  const label = isEmpty ? { title: 'Pass an empty map' } : { title: 'Pass a map', caveat: '`init/1` has to read it as one.' };
+  return [{ ...label, edits: [isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map)] }];
 }

@@ -18,7 +18,10 @@ export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonl
     endsFunction(file, branch) &&
     resultsOf(branch).some((result) => atomOrTagOf(result) === 'error');
   const clause = returnsErrors ? '{:timeout, _server} -> {:error, :timeout}' : '{:timeout, server} -> exit({:timeout, server})';
-  return suggest('Add a clause for a timeout, after which the outcome is unknown', addCaseClause(file, branch, clause));
+  return suggest(
+    { title: 'Add a clause for a timeout', caveat: 'After a timeout, the outcome is unknown.' },
+    addCaseClause(file, branch, clause),
+  );
 }
 
 /** `results` are the failures or the retries of the timeout's clause. None for `false`, whose callers would take an error tuple for success. */
@@ -30,8 +33,8 @@ export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Exp
       return replace({ start: backoffBefore(file, result).range.start, end: result.range.end }, '{:error, :timeout}');
     return reason ? replaceCode(file, reason.range, `{:timeout, ${codeOf(file, reason.range)}}`) : [];
   });
-  const title = 'Return `{:error, :timeout}` (callers have to treat the outcome as unknown)';
-  return edits.length > 0 && edits.length === results.length ? [{ title, edits }] : [];
+  const label = { title: 'Return {:error, :timeout}', caveat: 'Callers have to treat the outcome as unknown.' };
+  return edits.length > 0 && edits.length === results.length ? [{ ...label, edits }] : [];
 }
 
 /** The sleep before a retry, else the result itself. */

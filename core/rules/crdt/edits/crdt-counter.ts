@@ -46,7 +46,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
     ...others.map((call) => replace(withDefault(file, call).range, `${sum}(${argumentsOf(call)})`)),
     ...(removal ? [removal] : []),
   ];
-  return suggest(`Count under one key per replica (other modules have to read with \`${sum}/2\`)`, ...edits, helpers);
+  return suggest({ title: 'Count under one key per replica', caveat: `Other modules have to read with \`${sum}/2\`.` }, ...edits, helpers);
 }
 
 const accesses = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map((name) => `DeltaCrdt.${name}`);

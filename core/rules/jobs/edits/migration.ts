@@ -29,13 +29,17 @@ export function migrationLockSuggestions(file: FileFacts, project: ProjectFacts)
   const disabled = project.code.gather(['@disable_migration_lock'], disabledLocksIn);
   const removals = disabled.map(({ path, range }) => editIn(project, path, (text) => removeLines(text, range)));
   if (!disabled.some(({ path }) => /concurrent/i.test(project.textOf(path) ?? '')))
-    return suggestionOf('Remove `@disable_migration_lock` (check that no index is built concurrently)', removals, file.path);
+    return suggestionOf(
+      { title: 'Remove @disable_migration_lock', caveat: 'Check that no index is built concurrently.' },
+      removals,
+      file.path,
+    );
   const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
   // The setting would also apply to the other databases that are migrated through a dynamic repository.
   const migratesOthers = project.code.filesWith(['dynamic_repo', 'Migrator']).length > 0;
   if (repos.length === 0 || migratesOthers || isBefore(project, 'ecto_sql', '3.9')) return [];
   const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
-  return suggestionOf('Migrate under an advisory lock, and remove `@disable_migration_lock`', [...settings, ...removals], file.path);
+  return suggestionOf('Migrate under an advisory lock', [...settings, ...removals], file.path);
 }
 
 /** For all environments: under Ecto's default lock, a concurrent index without the attribute would hang. */

@@ -32,7 +32,7 @@ export function withLifeline(
   const disabled = settings.filter((entry) => isSetting('lifeline')(entry) && isDisabled(entry.evaluated)).at(-1);
   if (disabled) {
     const edit = { path: disabled.path, ...replace(disabled.value.range, `[rescue_after: ${rescueAfter(slowest)}]`) };
-    return suggestionOf('Enable Lifeline (set `rescue_after` above your longest job)', [edit], file.path);
+    return suggestionOf({ title: 'Enable Lifeline', caveat: 'Set `rescue_after` above your longest job.' }, [edit], file.path);
   }
   const queues = settings.find(isSetting('queues'));
   const edits =
@@ -41,12 +41,16 @@ export function withLifeline(
       : lists.flatMap(({ path, value }) =>
           value.kind === 'list' ? [editIn(project, path, (text) => addItems(text, value, [plugin]))] : [],
         );
-  return suggestionOf(isPro ? 'Add DynamicLifeline' : 'Add Lifeline (set `rescue_after` above your longest job)', edits, file.path);
+  return suggestionOf(
+    isPro ? 'Add DynamicLifeline' : { title: 'Add Lifeline', caveat: 'Set `rescue_after` above your longest job.' },
+    edits,
+    file.path,
+  );
 }
 
 /** `given` is the value of `rescue_after`; `options` are the plugin's, or its name where it has none. */
 export function withLaterRescue(file: FileFacts, options: Expr, given: Expr | undefined, slowest: number): readonly Suggestion[] {
-  const title = 'Raise `rescue_after` above the longest timeout';
+  const title = 'Raise rescue_after above the longest timeout';
   const period = rescueAfter(slowest, given?.kind === 'tuple');
   if (given) return suggestionOf(title, [replace(given.range, period)]);
   if (options.kind === 'list') return suggestionOf(title, [addItems(file.text, options, [`rescue_after: ${period}`])]);
@@ -67,7 +71,9 @@ export function withUniqueJob(file: FileFacts, project: ProjectFacts, job: Call)
       ? addItems(file.text, options, [unique])
       : appendArgument(file, job, unique, '')?.edits[0];
   return suggestionOf(
-    isChain ? 'Insert the job only if none is waiting or running' : 'Make the job unique (set a period longer than a deployment)',
+    isChain
+      ? 'Insert the job only if none is waiting or running'
+      : { title: 'Make the job unique', caveat: 'Set a period longer than a deployment.' },
     [edit],
   );
 }

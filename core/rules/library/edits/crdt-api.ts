@@ -16,8 +16,12 @@ const mapType = 'DeltaCrdt.AWLWWMap';
 
 export function mapTypeSuggestions(file: FileFacts, type: Range): readonly Suggestion[] {
   const name = textOf(file, type);
-  const how = /Counter/.test(name) ? ' (a counter is one key per replica)' : /Set|SWOT/.test(name) ? ' (a set is one key per element)' : '';
-  return [{ title: `Use \`${mapType}\`${how}`, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
+  const caveat = /Counter/.test(name)
+    ? 'A counter is one key per replica.'
+    : /Set|SWOT/.test(name)
+      ? 'A set is one key per element.'
+      : undefined;
+  return [{ title: `Use ${mapType}`, caveat, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
 }
 
 /** The line that makes the alias, where the replaced name is its only use. */
@@ -29,7 +33,7 @@ function removeAlias({ text }: FileFacts, name: string): readonly TextEdit[] {
 
 export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
   const first = options.kind === 'list' ? options.items[0] : undefined;
-  return first ? [{ title: `Pass \`crdt: ${mapType}\``, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
+  return first ? [{ title: `Pass crdt: ${mapType}`, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
 }
 
 /** A function of a type, called as if the type were the process. */
@@ -40,12 +44,12 @@ export function typeCallSuggestions(file: FileFacts, call: Call): readonly Sugge
   const args = call.args.map((arg) => codeOf(file, arg.range));
   if (/^(?:start|start_link)$/.test(call.name) && args.length < 2) {
     const start = replaceCode(file, call.range, `DeltaCrdt.start_link(${[isMap ? written : mapType, ...args].join(', ')})`);
-    return [{ title: 'Start a replica with `DeltaCrdt.start_link/2`', edits: [start, ...(isMap ? [] : removeAlias(file, written))] }];
+    return [{ title: 'Start a replica with DeltaCrdt.start_link/2', edits: [start, ...(isMap ? [] : removeAlias(file, written))] }];
   }
   if (/^(?:in|de)crement$/.test(call.name)) return counterSuggestions(file, call, call.name, call.args.slice(1));
   const name = `${call.name}/${args.length}` === 'value/1' && isMap ? 'to_map' : call.name;
   if (!['put/3', 'get/2', 'delete/2', 'merge/2', 'to_map/1'].includes(`${name}/${args.length}`)) return [];
-  return [{ title: `Call \`DeltaCrdt.${name}\``, edits: [replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written)] }];
+  return [{ title: `Call DeltaCrdt.${name}`, edits: [replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written)] }];
 }
 
 /** For `mutate(crdt, operation, arguments)`, also without the arguments. */
@@ -63,7 +67,7 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
     [/^(?:clear|reset)\/0$/, 'drop', [`Map.keys(DeltaCrdt.to_map(${target}))`, ...args]],
   ];
   const [, name, rest = []] = equivalents.find(([operation]) => operation.test(`${tag.value}/${given.length}`)) ?? [];
-  return name ? suggest(`Call \`DeltaCrdt.${name}\``, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
+  return name ? suggest(`Call DeltaCrdt.${name}`, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
 }
 
 /** `given`: nothing, an amount, a key, or a key and an amount. */
@@ -111,12 +115,12 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
   else if (holder?.kind === 'match' && holder.value === call) edit = returningOk(file, call, code);
   else if (holder?.kind === 'clause' && branch?.kind === 'case' && branch.subject === call && statementOf(file, branch) === branch)
     edit = replaceCode(file, branch.range, `${code}\n${codeOf(file, holder.body.range).trim()}`);
-  return suggest('Remove the match on `:ok` (the call exits on failure)', edit);
+  return suggest({ title: 'Remove the match on :ok', caveat: 'The call exits on failure.' }, edit);
 }
 
 /** `put` and `delete` answer the CRDT where `mutate` answers `:ok`: only where nobody looks at it. */
 export function modernCallFix(file: FileFacts, call: Call, name: string, args: readonly Expr[]): Fix | undefined {
   if (call.piped || call.applied || !call.parens || isResultUsed(file, call)) return undefined;
   const edits = [replace(call.range, `${prefixOf(file, call)}${name}(${args.map((arg) => textOf(file, arg.range)).join(', ')})`)];
-  return { title: `Call \`DeltaCrdt.${name}\``, edits };
+  return { title: `Call DeltaCrdt.${name}`, edits };
 }

@@ -21,7 +21,7 @@ export function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, has
     areNodeNames(file, members)
   ) {
     const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
-    yield { title: 'Pass the default system, and convert the nodes to `{name, node}` server ids', edits: callWith(ids) };
+    yield { title: 'Pass the default system and {name, node} server ids', edits: callWith(ids) };
   }
   if (!hasFix) yield { title: `Pass the default system${timed ? ', and remove the timeout' : ''}`, edits: callWith(args) };
 }

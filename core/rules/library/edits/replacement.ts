@@ -16,20 +16,20 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
   if (at.kind === 'capture') {
     const meant = meantFunction(unknown);
     const code = textOf(file, at.range).replace(`${name}/`, `${meant}/`);
-    return meant && exports.get(meant)?.includes(arity) ? [{ title: `Capture \`${meant}\``, edits: [replace(at.range, code)] }] : [];
+    return meant && exports.get(meant)?.includes(arity) ? [{ title: `Capture ${meant}`, edits: [replace(at.range, code)] }] : [];
   }
   const [, template, note] = replacements.find(([invented]) => invented === `${module}.${name}/${arity}`) ?? [];
   if (template) {
     const args = at.args.map((arg) => codeOf(file, arg.range));
     const code = template.replace(/\$(\d)/g, (_, index) => (note && index === '1' ? tabStop(args[0] ?? '') : (args[index - 1] ?? '')));
-    const title = `Call \`${template.replace(/\(.*/, '')}\`${note ? ` (${note})` : ''}`;
-    return [{ title, edits: [replaceCode(file, at.range, code)] }];
+    const title = `Call ${template.replace(/\(.*/, '')}`;
+    return [{ title, caveat: note, edits: [replaceCode(file, at.range, code)] }];
   }
   const last = at.args.at(-1);
   const isTimeout = last && (last.kind === 'integer' || /timeout|^:infinity$/.test(textOf(file, last.range)));
   const edit =
     isTimeout && exports.get(name)?.includes(arity - 1) && !leavesUnusedVariable(file, last) && spliceArguments(file, at, arity - 1, 1, []);
-  return edit ? [{ title: `Remove the last argument, which \`${name}\` does not accept`, edits: [edit] }] : [];
+  return edit ? [{ title: 'Remove the last argument', edits: [edit] }] : [];
 }
 
 /** The nearest name, where it takes as many arguments. */
@@ -37,5 +37,5 @@ export function renameFix(file: FileFacts, unknown: UnknownFunction): Fix | unde
   const { at, name, arity, exports } = unknown;
   const meant = exports.has(name) || instead[`${unknown.module}.${name}`] ? undefined : meantFunction(unknown);
   if (meant === undefined || at.kind !== 'call' || at.applied || !exports.get(meant)?.includes(arity)) return undefined;
-  return textOf(file, at.callee).endsWith(name) ? { title: `Call \`${meant}\``, edits: [renameCall(at, meant)] } : undefined;
+  return textOf(file, at.callee).endsWith(name) ? { title: `Call ${meant}`, edits: [renameCall(at, meant)] } : undefined;
 }

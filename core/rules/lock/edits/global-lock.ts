@@ -44,7 +44,7 @@ export function refusalSuggestions(
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
   const [refusal, success] = call.name === 'trans' ? [':aborted', '_result'] : ['false', 'true'];
-  const title = `Handle \`${refusal}\` (choose the result)`;
+  const title = `Handle ${refusal} when the lock is taken`;
   const statement = statementOf(file, call);
   const failure = failureAt(file, statement, ':locked', 'Could not acquire the lock');
   const parent = parentOf(file, call);
@@ -58,8 +58,5 @@ export function refusalSuggestions(
   const isOnlyBranch = statement.kind === 'if' && (!statement.consequent || !statement.alternative);
   if (!isOnlyBranch || losesComment(file, statement.range, [logged.range])) return [];
   const clauses = [clauseOf('true', work), clauseOf('false', `${codeOf(file, logged.range)}\n${failure}`)];
-  return suggest(
-    'Do the work only with the lock (choose the result without it)',
-    replaceCode(file, rest.range, caseOn(file, call, clauses)),
-  );
+  return suggest('Do the work only with the lock', replaceCode(file, rest.range, caseOn(file, call, clauses)));
 }

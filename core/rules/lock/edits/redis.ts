@@ -22,7 +22,7 @@ function appendItems(file: FileFacts, { list }: RedisCommand, items: string): Te
 }
 
 export function expirySuggestions(file: FileFacts, lock: RedisCommand): readonly Suggestion[] {
-  const title = 'Add a TTL to the lock (choose one longer than the work)';
+  const title = { title: 'Add a TTL to the lock', caveat: 'Choose one longer than the work.' };
   if (lock.verb === 'SET') return suggest(title, appendItems(file, lock, ttl));
   // `SET … NX` returns "OK" and nil where `SETNX` returns 1 and 0, so every test of the reply has to be in sight.
   const [call, verb] = [parentOf(file, lock.list), lock.list.items[0]];
@@ -55,7 +55,7 @@ export function setOnceSuggestions(file: FileFacts, write: RedisCommand, doesExp
     ...(call.name === 'command' ? ['{:error, reason} -> {:error, reason}'] : []),
   ];
   const code = caseOn(file, call, clauses, [added]);
-  return suggest('Take the lock with `NX` (choose the result if it is taken)', replaceCode(file, rest.range, code));
+  return suggest('Take the lock with NX', replaceCode(file, rest.range, code));
 }
 
 /** None where every holder stores the same value: there is no token to compare. */
@@ -79,7 +79,7 @@ export function compareAndDeleteSuggestions(file: FileFacts, release: RedisComma
   const edit = replaceCode(file, statement.range, code);
   if (isInScope || !lastParam) return suggest('Delete the lock only if it still holds the token', edit);
   return suggest(
-    'Delete the lock only if it still holds the token (callers must pass it)',
+    { title: 'Delete the lock only if it still holds the token', caveat: 'Callers must pass the token.' },
     insertAt(lastParam.range.end, `, ${token.name}`),
     edit,
   );

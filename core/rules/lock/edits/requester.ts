@@ -33,7 +33,7 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
     edits.push(replace(other.range, `{${written}, self()}`));
   }
   if (lockedElsewhere(file, project).some((other) => mayEqual(other, resource))) return undefined;
-  return { title: 'Use `self()` as the requester', edits };
+  return { title: 'Use self() as the requester', edits };
 }
 
 /** The same edit at every use of the id in the file, where it changes what callers have to do. None if other code locks the same resource. */
@@ -45,11 +45,11 @@ export function requesterSuggestions(file: FileFacts, pair: Tuple, project: Proj
     return id && isSame(resourceOf(file, definitionOf(file, id))) ? { call, id } : [];
   });
   if (users.some(({ call }) => hasRealRequester(file, call)) || lockedElsewhere(file, project).some(isSame)) return [];
-  const duty = users.some(({ call }) => call.name !== 'trans')
-    ? 'the same process must release the lock'
-    : 'callers may now fail to get the lock';
+  const caveat = users.some(({ call }) => call.name !== 'trans')
+    ? 'The same process must release the lock.'
+    : 'Callers may now fail to get the lock.';
   const edits = users.map(({ id }) => replace(id.range, `{${codeOf(file, id.range)}, self()}`));
-  return suggest(`Use \`self()\` as the requester (${duty})`, ...edits);
+  return suggest({ title: 'Use self() as the requester', caveat }, ...edits);
 }
 
 const locking = [':global.trans', ':global.set_lock', ':global.del_lock'];

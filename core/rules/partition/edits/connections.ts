@@ -46,7 +46,7 @@ export function checkedConnectSuggestions(file: FileFacts, at: Call | Capture): 
 export function cookieForOneNode(file: FileFacts, call: Call, target: Expr | undefined): readonly Suggestion[] {
   const known = target && codeAt(file, target, call);
   const node = known ?? tabStop('String.to_atom(System.fetch_env!("REMOTE_NODE"))');
-  const title = `Set the cookie for that node only${known ? '' : ' (name the node)'}`;
+  const title = 'Set the cookie for that node only';
   const [first, second] = call.args;
   if (first && second) return suggest(title, replaceCode(file, first.range, node));
   if (!call.piped) return suggest(title, spliceArguments(file, call, 0, 0, [node]));
@@ -74,7 +74,7 @@ export function stopWithChannel(file: FileFacts, module: ModuleDef, consume: Cal
       {:stop, {:channel_down, reason}, state}
     end`;
   return suggest(
-    'Monitor the channel, and stop so that the supervisor reconnects',
+    'Monitor the channel, and stop when it goes down',
     next && insertBefore(file, next, `Process.monitor(${textOf(file, channel.range)}.pid)`),
     ...addCallbackClause(file, module, 'handle_info', ['DOWN', undefined, 'process', undefined, undefined], clause),
   );

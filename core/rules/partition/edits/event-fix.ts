@@ -28,7 +28,7 @@ export function ignoreEventsFix(
   const last = handler.clauses.at(-1);
   if (!last || !module.behaviours.includes('GenServer')) return undefined;
   if (events.includes('nodedown') && !eventPatternsOf(file, module).some(({ event }) => event === 'nodedown')) return undefined;
-  const names = events.map((event) => `\`:${event}\``).join(' and ');
+  const names = events.map((event) => `:${event}`).join(' and ');
   return {
     title: `Ignore ${names}${ofOneNode.length > 0 ? ' of other nodes' : ''}`,
     edits: [ignoreEvents(file, last, events, subscription)],
@@ -64,5 +64,5 @@ export function subscribeAsMatched(
   const list = [...entries.filter(isReason).map(() => ':nodedown_reason'), ...entries.filter((entry) => !isReason(entry))];
   const code = wanted === 'map' ? `%{${entries.join(', ')}}` : `[${list.join(', ')}]`;
   const edit = options ? replace(options.range, code) : insertAt(on.range.end, `, ${code}`);
-  return [{ title: `Subscribe with a ${wanted} of options${wanted === 'map' ? ' (needs OTP 25.1)' : ''}`, edits: [edit] }];
+  return [{ title: `Subscribe with a ${wanted} of options`, caveat: wanted === 'map' ? 'Needs OTP 25.1.' : undefined, edits: [edit] }];
 }

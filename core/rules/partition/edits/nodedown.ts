@@ -52,7 +52,7 @@ export function nodedownSuggestions(
   const undone = up && undo(file, up);
   const info = size === 3 ? ', _info' : '';
   const ignored = `def handle_info({:nodeup, _node${info}}, state), do: {:noreply, state}`;
-  if (up && undone !== undefined && !ignoresNodeup) return suggest('Remove the node on `:nodedown`', insertClauseAfter(file, up, undone));
+  if (up && undone !== undefined && !ignoresNodeup) return suggest('Remove the node on :nodedown', insertClauseAfter(file, up, undone));
   const isInHandler = !up || (!parentOf(file, up.clause) && functionClauseOf(file, up.tuple)?.def.name === 'handle_info');
   if (!module.behaviours.includes('GenServer') || !isInHandler) return [];
   const clause = elixir`
@@ -66,7 +66,7 @@ export function nodedownSuggestions(
     up && !ignoresNodeup
       ? [insertClauseAfter(file, up, code)]
       : addCallbackClause(file, module, 'handle_info', ['nodedown', undefined, undefined].slice(0, size), code);
-  return suggest('Handle `:nodedown` (remove what is kept about the node)', ...requireLogger(file, module), ...added);
+  return suggest({ title: 'Handle :nodedown', caveat: 'Remove what is kept about the node.' }, ...requireLogger(file, module), ...added);
 }
 
 function insertClauseAfter(file: FileFacts, { clause }: EventPattern, code: string): TextEdit {
@@ -137,6 +137,6 @@ export function startWithNodes(file: FileFacts, subscription: Call, at: Expr, st
   const type = keywordValue(subscription.args[1], 'node_type');
   const nodes = `Node.list(${isAtom(type, 'all') ? ':connected' : isAtom(type, 'hidden') ? ':hidden' : ''})`;
   const doesMore = clause.body.kind === 'block' && clause.body.body.some((e) => e.kind === 'call' && e.module !== 'Logger');
-  const title = `Start with the connected nodes${doesMore ? ' (also run the `:nodeup` logic for them)' : ''}`;
+  const title = { title: 'Start with the connected nodes', caveat: doesMore ? 'Also run the `:nodeup` logic for them.' : undefined };
   return suggest(title, replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
 }

@@ -45,8 +45,10 @@ export function migrationSuggestions(file: FileFacts, calls: readonly Call[], un
   const edits = calls.map((call) => migrate(file, call));
   if (!edits.every((edit) => edit !== undefined)) return [];
   const scope = unstarted && startScope(file, unstarted);
-  const title = scope ? 'Use `:pg`, and start its default scope' : 'Use `:pg` (its default scope has to be running)';
-  return [{ title, edits: [...edits, ...(scope ? [scope] : [])] }];
+  const label = scope
+    ? { title: 'Use :pg, and start its default scope' }
+    : { title: 'Use :pg', caveat: 'Its default scope has to be running.' };
+  return [{ ...label, edits: [...edits, ...(scope ? [scope] : [])] }];
 }
 
 function migrate(file: FileFacts, call: Call): TextEdit | undefined {
@@ -79,7 +81,7 @@ export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, ar
   const code = !isOne ? loop : pids.kind === 'variable' ? remote : `${pid} = ${codeOf(file, pids.range)}\n${remote}`;
   if (code.includes('\n') && statementOf(file, call) !== call) return [];
   return suggest(
-    `Call \`:pg.${call.name}\` on the process's node${areMembers ? ', without waiting' : ''}`,
+    `Call :pg.${call.name} on the process's node${areMembers ? ', without waiting' : ''}`,
     replaceCode(file, call.range, code),
   );
 }

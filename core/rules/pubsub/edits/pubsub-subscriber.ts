@@ -46,7 +46,7 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
   const state = names.find((name) => name !== '') ?? 'state';
   const own = messages.map((message) => `def handle_info(${patternOf(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`);
   const offers = [
-    [`Add a clause for ${own.length > 1 ? 'each message' : 'the message'} (fill in what it does)`, own.join('\n')],
+    [`Add a clause for ${own.length > 1 ? 'each message' : 'the message'}`, own.join('\n')],
     ['Add a catch-all clause that ignores other messages', `def handle_info(_message, ${state}), do: {${reply}, ${state}}`],
   ] as const;
   return offers.flatMap(([title, code]) => suggest(title, addFunctionClause(file, def, code)));
@@ -56,10 +56,7 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: Spot): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
-  return [
-    ...moveToMount(file, call),
-    ...suggest('Unsubscribe from the topic first, so that one subscription remains', first && placedIn(file, path, first)),
-  ];
+  return [...moveToMount(file, call), ...suggest('Unsubscribe from the topic first', first && placedIn(file, path, first))];
 }
 
 /** Only a topic that depends on nothing is known in `mount`, and only `handle_params` is certain to run right after it. */
@@ -74,7 +71,7 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
   const { body } = mount.clause;
   const subscribe = `if connected?(${socket.name}), do: ${codeOf(file, call.range)}`;
   const first = statementsOf(body)[0];
-  return removal && first ? [{ title: 'Subscribe in `mount/3`', edits: [insertBefore(file, first, subscribe), removal] }] : [];
+  return removal && first ? [{ title: 'Subscribe in mount/3', edits: [insertBefore(file, first, subscribe), removal] }] : [];
 }
 
 /** For each `subscribe` the edit that makes it idempotent: `unsubscribe` removes every subscription of the process to the topic. */

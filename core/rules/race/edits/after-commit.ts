@@ -12,6 +12,7 @@ import { assigned, codeOf, elixir, losesComment, replaceCode, suggest } from '..
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import type { Label } from '../../../text/labels';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { isRepo, writes } from '../analysis/commits';
 
@@ -19,7 +20,7 @@ import { isRepo, writes } from '../analysis/commits';
 export function afterCommitSuggestions(
   code: Code,
   file: FileFacts,
-  title: string,
+  title: Label | string,
   body: Expr,
   moved: readonly Call[],
 ): readonly Suggestion[] {

@@ -35,7 +35,7 @@ export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef 
   if (own && isGenServer(own)) return suggest(stopsInOrder, spliceArguments(file, call, 2, 0, [notify]), ...stopOnConflict(file, own));
   const module = moduleOf(file, call);
   if (module && findFunction(module, 'resolve_name_conflict', 3)?.kind === 'def')
-    return suggest('Use `resolve_name_conflict/3`', spliceArguments(file, call, 2, 0, ['&__MODULE__.resolve_name_conflict/3']));
+    return suggest('Use resolve_name_conflict/3', spliceArguments(file, call, 2, 0, ['&__MODULE__.resolve_name_conflict/3']));
   const name = freshName(file, call, 'resolve_name_conflict');
   const resolver = elixir`
     # Called by :global when two nodes have registered the name. Returns the process that keeps it.
@@ -49,7 +49,7 @@ export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef 
       winner
     end`;
   return suggest(
-    'Add a resolver that logs the conflict and shuts the loser down',
+    'Add a resolver that logs the conflict and stops the loser',
     ...requireLogger(file, module),
     spliceArguments(file, call, 2, 0, [`&__MODULE__.${name}/3`]),
     addFunction(file, call, resolver),

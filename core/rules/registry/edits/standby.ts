@@ -43,25 +43,25 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
     end`;
   const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`, true);
   // A supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
-  const limit = singletons > 3 ? ` (raise the supervisor’s \`max_restarts\` above ${singletons})` : '';
-  return suggest(`Stand by if another node runs it, and take over when it exits${limit}`, ...edits, addFunction(file, start, helper));
+  const caveat = singletons > 3 ? `Raise the supervisor’s \`max_restarts\` above ${singletons}.` : undefined;
+  return suggest({ title: 'Stand by, and take over when the running one exits', caveat }, ...edits, addFunction(file, start, helper));
 }
 
 export function wrapSuggestions(file: FileFacts, { path, range }: Place): readonly Suggestion[] {
   const edits = [insertAt(range.start, `{${singletonWrapper.module}, `), insertAt(range.end, '}')];
-  return suggest(`Start it on one node with \`${singletonWrapper.module}\``, ...edits.map((edit) => placedIn(file, path, edit)));
+  return suggest(`Start it on one node with ${singletonWrapper.module}`, ...edits.map((edit) => placedIn(file, path, edit)));
 }
 
 /** For a supervisor that moves the child to another node by itself. */
 function ignoreSuggestions(file: FileFacts, start: Call, result: Expr): readonly Suggestion[] {
-  const title = 'Return `:ignore` if the name is taken (callers of `start_child` must accept it)';
+  const title = { title: 'Return :ignore if the name is taken', caveat: 'Callers of `start_child` must accept `:ignore`.' };
   return suggest(title, ...whenTaken(file, start, result, () => ':ignore', false));
 }
 
 function temporarySuggestions(file: FileFacts, module: ModuleDef): readonly Suggestion[] {
   const use = module.uses.find((each) => /^(?:GenServer|Agent)$/.test(each.module));
   if (!use || findFunction(module, 'child_spec', 1)) return [];
-  const title = 'Use `restart: :temporary` (callers must start it again on demand)';
+  const title = { title: 'Use restart: :temporary', caveat: 'Callers must start it again on demand.' };
   const { options, range } = use;
   const restart = keywordValue(options, 'restart');
   if (restart) return suggest(title, replace(restart.range, ':temporary'));

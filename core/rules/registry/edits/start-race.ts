@@ -23,7 +23,7 @@ export function startRaceSuggestions(file: FileFacts, race: Race): readonly Sugg
 }
 
 function acceptAlreadyStarted(file: FileFacts, start: Call): readonly Suggestion[] {
-  const title = 'Treat `{:error, {:already_started, pid}}` as success';
+  const title = 'Treat :already_started as success';
   const parent = parentOf(file, start);
   const success = parent?.kind === 'case' ? parent.clauses[0] : undefined;
   const pattern = parent?.kind === 'match' ? parent.pattern : success?.patterns[0];
@@ -54,7 +54,7 @@ function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call)
   const rest = restOfBlock(file, statement);
   const lost = `# Another caller was faster: use its process.\n${stop}\n${own.def.name}(${params.join(', ')})`;
   const code = caseOn(file, registration, [clauseOf(':yes', rest.code || ':yes'), clauseOf(':no', lost)]);
-  return suggest('Stop the new process if the name is taken, and use the registered one', replaceCode(file, rest.range, code));
+  return suggest('Stop the new process if the name is taken', replaceCode(file, rest.range, code));
 }
 
 function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): string | undefined {

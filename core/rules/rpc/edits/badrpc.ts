@@ -17,7 +17,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { continuesAfter, fallbackFor, hasErpc, runsFirst } from './failure-flow';
 
-const handle = 'Handle `{:badrpc, reason}` (choose the result)';
+const handle = 'Handle {:badrpc, reason}';
 
 const failureHead = (call: Call, reason: string): string =>
   call.module === ':rpc' ? `{:badrpc, ${reason}}` : `{tag, ${reason}} when tag in [:badrpc, :badtcp]`;
@@ -37,7 +37,7 @@ export function checkedCallSuggestions(file: FileFacts, call: Call, project: Pro
     return runsFirst(file, call, statement) ? returnedFailureSuggestions(file, call, statement) : [];
   const raising =
     textOf(file, call.callee) === ':rpc.call' && hasErpc(project)
-      ? suggest('Use `:erpc.call`, which raises on failure', replace(call.callee, ':erpc.call'))
+      ? suggest('Use :erpc.call, which raises on failure', replace(call.callee, ':erpc.call'))
       : [];
   const failure = failureClause(file, call, statement);
   if (!runsFirst(file, call, statement) || (raising.length > 0 && failure.includes('raise "'))) return raising;
@@ -66,8 +66,8 @@ function returnedFailureSuggestions(file: FileFacts, call: Call, match: Match): 
     rest.code || match.pattern.kind === 'atom' ? clauseOf(pattern, rest.code || pattern) : clauseOf(`${pattern} = ${result}`, result);
   return suggest(
     skipsNode
-      ? 'Log `{:badrpc, reason}` and skip this node (choose the result)'
-      : 'Log `{:badrpc, reason}` and return an error (check the callers)',
+      ? 'Log {:badrpc, reason} and skip this node'
+      : { title: 'Log {:badrpc, reason} and return an error', caveat: 'Check that the callers handle the error.' },
     ...requireLogger(file, moduleOf(file, call)),
     replaceCode(file, rest.range, caseOn(file, call, [success, failure])),
   );
@@ -100,7 +100,7 @@ export function failedResultsSuggestions(file: FileFacts, call: Call): readonly 
 export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): readonly Suggestion[] {
   const isCaught = runnersOf(file, call).some((runner) => runner === 'catch' || runner === 'rescue');
   const canSwitch = textOf(file, call.callee) === ':erpc.call' && call.args.length >= 4 && !isCaught;
-  const switched = canSwitch ? suggest('Use `:rpc.call`, which returns `{:badrpc, reason}`', replace(call.callee, ':rpc.call')) : [];
+  const switched = canSwitch ? suggest('Use :rpc.call, which returns {:badrpc, reason}', replace(call.callee, ':rpc.call')) : [];
   const branching = parentOf(file, call);
   if (branching?.kind !== 'case' || branching.subject !== call) return switched;
   const { clauses, range } = branching;
@@ -136,5 +136,5 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
     else
       ${remaining}
     end`;
-  return [...suggest('Catch the error that `:erpc.call` raises', replaceCode(file, range, code)), ...switched];
+  return [...suggest('Catch the error that :erpc.call raises', replaceCode(file, range, code)), ...switched];
 }

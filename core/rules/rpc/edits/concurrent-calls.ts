@@ -94,7 +94,7 @@ function asMulticall(file: FileFacts, call: Call, { whole, name, list, body }: L
     ...(isStatement(file, whole) ? [] : [':ok']),
   ];
   const required = call.module === ':rpc' ? requireLogger(file, moduleOf(file, call)) : [];
-  return suggest(`Call all nodes at once with \`${callee}\``, ...required, replaceCode(file, whole.range, lines.join('\n')));
+  return suggest(`Call all nodes at once with ${callee}`, ...required, replaceCode(file, whole.range, lines.join('\n')));
 }
 
 /** The loop runs over the results of a multicall. A failed node still raises, in the caller and after all nodes have been called. */
@@ -146,10 +146,7 @@ function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: 
   const pipeline = `${visit}${rest}`;
   const used = isAssigned ? `${codeOf(file, statement.pattern.range)} =${`\n${pipeline}`.replaceAll('\n', '\n  ')}` : pipeline;
   const code = `${bound}${isServer ? `{${results}, _bad_nodes}` : results} = ${callee}(${nodes}, ${given})\n\n${used}`;
-  return suggest(
-    `Call all nodes at once with \`${callee}\` (choose the result for a failed node)`,
-    replaceCode(file, statement.range, code),
-  );
+  return suggest(`Call all nodes at once with ${callee}`, replaceCode(file, statement.range, code));
 }
 
 const isCapture = ({ pattern }: Loop): boolean => isVariable(pattern, '&1');

@@ -36,7 +36,7 @@ export function catchExitSuggestions(file: FileFacts, call: Call): readonly Sugg
   const { range } = isAlone ? statement : restOfBlock(file, statement);
   const body = isAlone ? log : `${log}\n${tabStop(fallbackFor(file, statement, reason))}`;
   return suggest(
-    `Catch the exit and log it (${isAlone ? 'check that the code below may run after a failure' : 'choose the result'})`,
+    { title: 'Catch the exit and log it', caveat: isAlone ? 'Check that the code below may run after a failure.' : undefined },
     ...requireLogger(file, moduleOf(file, call)),
     replaceCode(file, range, tryCatch(codeOf(file, range), clauseOf(`:exit, ${reason}`, body))),
   );
@@ -79,7 +79,7 @@ export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Sug
       end
     end`;
   return suggest(
-    'Use `async_nolink` and handle a failed task (choose the result)',
+    'Use async_nolink and handle a failed task',
     ...requireLogger(file, own.def.module),
     isCaught ? insertAt(call.callee.end, '_nolink') : replace(call.callee, start),
     ...calls.map(({ callee }) => replace(callee, name)),
@@ -102,7 +102,7 @@ export function missingExitSuggestions(
     // A boolean has no value for "unknown", and an error tuple would count as `true`.
     const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => /^(?:true|false)$/.test(textOf(file, e.range))));
     if (isBoolean || continuesAfter(file, attempt)) return [];
-    const title = 'Handle an unreachable node (choose the result: its process may still be running)';
+    const title = { title: 'Handle an unreachable node', caveat: 'Its process may still be running.' };
     return suggest(title, insertAfter(file, last.range, `:exit, {{:nodedown, _node}, _call} -> ${result}`));
   }
   const isRead = (e: Expr) => usesOfPattern(file, e).length > 0;
@@ -113,7 +113,7 @@ export function missingExitSuggestions(
     const copy = codeOf(file, clause.range, [replace(reason.range, ':noproc')]).trimEnd();
     return suggest('Handle a missing process in the same way', insertAfter(file, clause.range, copy));
   }
-  return suggest('Handle a missing process too (choose the result)', insertAfter(file, last.range, `:exit, {:noproc, _call} -> ${result}`));
+  return suggest('Handle a missing process too', insertAfter(file, last.range, `:exit, {:noproc, _call} -> ${result}`));
 }
 
 /** Turns the `rescue` between the body and its first pattern into `catch`. */
@@ -131,7 +131,7 @@ export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | 
   const keyword = rescueAsCatch(file, body, pattern);
   if (!keyword) return undefined;
   return {
-    title: 'Replace `rescue` with `catch :exit`',
+    title: 'Replace rescue with catch :exit',
     edits: [keyword, replace(pattern.range, `:exit, ${textOf(file, pattern.range)}`)],
   };
 }
@@ -150,7 +150,7 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   if (other || !keyword || !users.every(carriesOver)) {
     const outer = indentationAt(file.text, last.range.start).slice(2);
     const clause = indented(`\ncatch\n  :exit, reason -> ${tabStop('{:error, reason}')}`, outer);
-    return suggest('Catch the exit too (choose the result)', insertAt(endOfLastLine(file, last.range), clause));
+    return suggest('Catch the exit too', insertAt(endOfLastLine(file, last.range), clause));
   }
   return suggest(
     'Catch the exit instead',
@@ -175,9 +175,5 @@ export function stopIfRunningSuggestions(file: FileFacts, call: Call): readonly 
       # The process may still run on the unreachable node.
       :exit, ${wrapped('{{:nodedown, _node}, _request}')} -> ${tabStop(':ok')}
     end`;
-  return suggest(
-    'Continue if the process is gone (choose the result for an unreachable node)',
-    replace(call.callee, name),
-    addFunction(file, call, helper),
-  );
+  return suggest('Continue if the process is gone', replace(call.callee, name), addFunction(file, call, helper));
 }

@@ -84,7 +84,7 @@ function ownFunction(file: FileFacts, def: FunctionDef | undefined, args: readon
     if (textOf(file, keyword) !== 'defp') return undefined;
     return replace(keyword, index === 0 ? `@doc false\n${indentationAt(file.text, range.start)}def` : 'def');
   });
-  return { ...named, title: `Make \`${def.name}/${def.arity}\` public and send it by name`, edits };
+  return { ...named, title: 'Make the function public and send it by name', edits };
 }
 
 /** `fn -> Store.put(key, value) end`, and `fn -> :ok end` as a ping. */

@@ -26,7 +26,7 @@ export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture, proje
   const isThere = existing?.clauses.some(({ clause }) => textOf(file, clause.range).includes(remote)) ?? false;
   const name = isThere ? wanted : freshName(file, use, wanted);
   const renamed = use.kind === 'call' ? replace(use.callee, name) : replace(use.range, `&${name}/${arity}`);
-  const title = `Run the call on the process's node${hasErpc(project) ? '' : ' (needs OTP 23)'}`;
+  const title = { title: "Run the call on the process's node", caveat: hasErpc(project) ? undefined : 'Needs OTP 23.' };
   if (isThere) return suggest(title, renamed);
   // What the local function returns for a process that has exited.
   const dead = isInfo ? (use.module === 'Process' ? 'nil' : ':undefined') : 'false';

@@ -47,12 +47,12 @@ function takesEveryFailure(pattern: Expr): boolean {
 }
 
 export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const title = 'Add a timeout (choose how long to wait)';
+  const title = 'Add a timeout';
   const added = withTimeout(file, call, tabStop(timeout));
   const known = libraryFunctionOf(call);
   if (known?.failures === 'pair') {
     const logged = added ? logBadNodes(file, call, [added]) : [];
-    if (logged.length > 0) return suggest('Add a timeout and log the nodes that do not reply (choose how long to wait)', ...logged);
+    if (logged.length > 0) return suggest('Add a timeout and log the nodes that do not reply', ...logged);
   }
   if (call.module === ':erpc' && call.name === 'call') {
     const caught = catchTimeout(file, call);
@@ -68,7 +68,7 @@ export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string,
   return suggest(handled, added, addCaseClause(file, branching, `{:badrpc, :timeout} -> ${failure}`, index));
 }
 
-const handled = 'Add a timeout and handle it (choose how long to wait, and the result)';
+const handled = 'Add a timeout and handle it';
 
 /** Whether `{:badrpc, :timeout}` would count as true, or go from a variable into a collection or a function of Erlang or `Enum`. */
 function isTakenForData(file: FileFacts, call: Call): boolean {
@@ -78,7 +78,7 @@ function isTakenForData(file: FileFacts, call: Call): boolean {
 }
 
 function raisingCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const title = 'Add a timeout and raise if the call fails (choose how long to wait)';
+  const title = 'Add a timeout and raise if the call fails';
   const added = spliceArguments(file, call, call.args.length, 0, [tabStop(timeout)]);
   if (!added) return [];
   if (hasErpc(project) && added.newText.startsWith(':rpc.call('))

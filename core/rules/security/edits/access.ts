@@ -19,7 +19,7 @@ export function withGossipSecret(file: FileFacts, { strategy, config, environmen
   // Development and tests go on without the variable.
   const secret = current && environment === undefined ? `if(${current} == :prod, do: ${read})` : read;
   const isReadAtBuild = isConfig && !/(?:runtime|releases)\.exs$/.test(file.path);
-  const title = `Give Gossip a secret (set \`CLUSTER_SECRET\` ${isReadAtBuild ? 'at build time' : 'on every node'})`;
+  const title = { title: 'Give Gossip a secret', caveat: `Set \`CLUSTER_SECRET\` ${isReadAtBuild ? 'at build time' : 'on every node'}.` };
   if (!config) return suggestionOf(title, [strategy && addItemAfter(file.text, strategy.range, `config: [secret: ${secret}]`)]);
   const list = evaluate(file, config.value).expr;
   if (list.kind !== 'list') return [];
@@ -43,7 +43,7 @@ export function withAllowList(file: FileFacts, named: readonly NamedByRequest[])
     if (!input || others.length > 0 || (parent?.kind === 'call' && parent.applied)) return undefined;
     return replace(conversion.range, `Map.fetch!(%{${tabStop(sampleEntries[what])}}, ${codeOf(file, input.range)})`);
   });
-  return suggestionOf(`Look up the ${named.map(({ what }) => what).join(' and ')} in an allowlist (fill in its entries)`, edits);
+  return suggestionOf(`Look up the ${named.map(({ what }) => what).join(' and ')} in an allowlist`, edits);
 }
 
 const inputsOf = (e: Expr): readonly Expr[] =>

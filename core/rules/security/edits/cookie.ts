@@ -12,8 +12,8 @@ import { kindOf } from '../../../project/manifests';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 
-const readTitle = 'Read the cookie from the environment (set `RELEASE_COOKIE` to a new secret)';
-const removeTitle = 'Remove the cookie (set `RELEASE_COOKIE` to a new secret on every node)';
+const readLabel = { title: 'Read the cookie from the environment', caveat: 'Set `RELEASE_COOKIE` to a new secret.' };
+const removeLabel = { title: 'Remove the cookie', caveat: 'Set `RELEASE_COOKIE` to a new secret on every node.' };
 
 /** For `Node.set_cookie`: replaces the literal, wherever it is written. */
 export function cookieFromEnvironment(file: FileFacts, call: Call, cookie: Expr): readonly Suggestion[] {
@@ -24,7 +24,7 @@ export function cookieFromEnvironment(file: FileFacts, call: Call, cookie: Expr)
   const isOwn = !node || (node.kind === 'call' && node.args.length === 0 && /^(?:node|self)$/.test(node.name));
   const read = `System.fetch_env!("${isOwn ? 'RELEASE_COOKIE' : tabStop('PEER_COOKIE')}")`;
   const code = kind === 'text' ? read : `String.to_atom(${read})`;
-  const title = isOwn ? readTitle : 'Read the cookie from the environment (name the variable, and set it to a new secret)';
+  const title = isOwn ? readLabel : { ...readLabel, caveat: 'Name the variable, and set it to a new secret.' };
   const write = parentOf(file, literal);
   if (write?.kind !== 'attribute-write') {
     const isEvaluated = functionClauseOf(file, literal) === undefined ? !moduleOf(file, literal)?.name : isInBody(file, literal);
@@ -57,9 +57,9 @@ export function withoutReleaseCookie(file: FileFacts, range: Range, isRead: bool
   const isOnlyRead = write?.kind === 'attribute-write' && readsOf(file, write.name, write).length === 1;
   if (!contains(range, literal.range) && !isOnlyRead) return [];
   const unused = isOnlyRead ? [removeLines(file.text, write.range)] : [];
-  if (!isRead) return suggestionOf(removeTitle, [...unused, removeItem(file.text, range)]);
+  if (!isRead) return suggestionOf(removeLabel, [...unused, removeItem(file.text, range)]);
   const code = 'System.get_env("RELEASE_COOKIE") || Base.encode32(:crypto.strong_rand_bytes(40))';
-  return suggestionOf('Take the cookie from `RELEASE_COOKIE` at build time, or else generate one', [
+  return suggestionOf({ title: 'Take the cookie from RELEASE_COOKIE, or generate one', caveat: 'The variable is read at build time.' }, [
     ...unused,
     replace(pair.value.range, code),
   ]);
@@ -79,20 +79,24 @@ export function withoutManifestCookie(
   const isMixRelease = /(?:^|\/)rel\/.*\.eex$/.test(path) && !project.dependencies.has('distillery');
   const kind = kindOf(path);
   if (kind === 'flags') {
-    if (project.dependencies.has('nerves')) return suggestionOf(readTitle, [replace(word, '<%= System.fetch_env!("RELEASE_COOKIE") %>')]);
-    if (isMixRelease) return suggestionOf(removeTitle, [removeSetting(text, range)]);
+    if (project.dependencies.has('nerves')) return suggestionOf(readLabel, [replace(word, '<%= System.fetch_env!("RELEASE_COOKIE") %>')]);
+    if (isMixRelease) return suggestionOf(removeLabel, [removeSetting(text, range)]);
     // Where nothing expands variables, the reference itself would become the cookie.
     const expands = project.release.some((other) => other.path === path && /\$\{\w/.test(other.value));
-    return suggestionOf(readTitle, expands ? [replace(word, `\${RELEASE_COOKIE}`)] : []);
+    return suggestionOf(readLabel, expands ? [replace(word, `\${RELEASE_COOKIE}`)] : []);
   }
   // A Mix release passes `RELEASE_COOKIE` to the VM itself.
-  if (isFlag) return suggestionOf(removeTitle, project.releaseNames.length > 0 ? [removeSetting(text, range)] : []);
-  if (kind === 'shell') return suggestionOf(readTitle, [replace(word, `"${required}"`)]);
-  if (kind === 'image') return suggestionOf(removeTitle, [removeSetting(text, range)]);
+  if (isFlag) return suggestionOf(removeLabel, project.releaseNames.length > 0 ? [removeSetting(text, range)] : []);
+  if (kind === 'shell') return suggestionOf(readLabel, [replace(word, `"${required}"`)]);
+  if (kind === 'image') return suggestionOf(removeLabel, [removeSetting(text, range)]);
   if (kind === 'fly')
-    return suggestionOf('Remove the cookie (run `fly secrets set RELEASE_COOKIE=…` with a new one)', [removeLines(text, range)]);
-  if (!/^apiVersion:/m.test(text)) return suggestionOf(readTitle, [replace(value, required)]);
-  return suggestionOf('Read the cookie from a Secret (create it with a new cookie)', [secretReference(text, word, project.apps[0]?.name)]);
+    return suggestionOf({ title: 'Remove the cookie', caveat: 'Run `fly secrets set RELEASE_COOKIE=…` with a new one.' }, [
+      removeLines(text, range),
+    ]);
+  if (!/^apiVersion:/m.test(text)) return suggestionOf(readLabel, [replace(value, required)]);
+  return suggestionOf({ title: 'Read the cookie from a Secret', caveat: 'Create the Secret with a new cookie.' }, [
+    secretReference(text, word, project.apps[0]?.name),
+  ]);
 }
 
 /** `value: …` of a Kubernetes variable becomes `valueFrom:`. */

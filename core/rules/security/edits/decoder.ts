@@ -15,12 +15,12 @@ export function withSafeDecoder(file: FileFacts, project: ProjectFacts | undefin
   const isSafe = options?.items.some((item) => isAtom(item, 'safe'));
   const safe = options ? addItems(file.text, options, [':safe']) : appendArgument(file, call, '[:safe]', '')?.edits[0];
   const edits = [replace(call.callee, decoder), ...(isSafe ? [] : [safe])];
-  const title = `Decode with \`${decoder}/2\``;
+  const title = `Decode with ${decoder}`;
   if (['plug_crypto', 'plug', 'phoenix'].some((name) => project?.dependencies.has(name))) return suggestionOf(title, edits);
   const dependency = project && addDependency(project, '{:plug_crypto, "~> 2.0"}');
   return dependency
-    ? suggestionOf(`${title} (run \`mix deps.get\`)`, [...edits, dependency], file.path)
-    : suggestionOf(`${title} (needs \`:plug_crypto\`)`, edits);
+    ? suggestionOf({ title, caveat: 'Run `mix deps.get`.' }, [...edits, dependency], file.path)
+    : suggestionOf({ title, caveat: 'Needs `:plug_crypto`.' }, edits);
 }
 
 export function decodeSafely({ project }: Context, call: Call, isSafe: boolean): Fix | undefined {

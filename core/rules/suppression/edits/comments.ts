@@ -4,7 +4,7 @@ import type { Fix, SuppressedRule, Suppression } from '../../../lint/rule';
 import type { Range } from '../../../text/positions';
 
 export function replaceBy(range: Range, newText: string): Fix {
-  return { title: `Replace with \`${newText}\``, safety: 'unsafe', edits: [{ range, newText }] };
+  return { title: `Replace with ${newText}`, safety: 'unsafe', edits: [{ range, newText }] };
 }
 
 /** Takes out the rule's name; the whole comment when none of its rules turns anything off. */
@@ -18,7 +18,7 @@ export function removal(text: string, suppression: Suppression, rule: Suppressed
   const range = next
     ? { start: rule.range.start, end: next.range.start }
     : { start: previous?.range.end ?? rule.range.start, end: rule.range.end };
-  return { title: `Remove \`${rule.id}\` from this suppression`, edits: [{ range, newText: '' }] };
+  return { title: 'Remove this rule from the suppression', edits: [{ range, newText: '' }] };
 }
 
 /** The comment with the white space before it, and with its line when nothing else stands there. */

@@ -15,7 +15,7 @@ import { isBefore, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { lazyOptionOf } from '../analysis/node-list-reads';
 
-const caveat = '(discovery must connect during its own start)';
+const caveat = 'Discovery must connect during its own start.';
 
 /** For a child that is listed after discovery. */
 export function readAtStartSuggestions(
@@ -25,7 +25,7 @@ export function readAtStartSuggestions(
   spec: Expr,
   read: Call,
 ): readonly Suggestion[] {
-  const title = `Read the nodes when this child starts ${caveat}`;
+  const title = { title: 'Read the nodes when this child starts', caveat };
   if (lazyOptionOf(child, spec) === read && read.args.length === 0 && !isBefore(project, mnesiaCache.package, mnesiaCache.takesMfaSince)) {
     const written = textOf(file, read.callee);
     const module = read.local ? read.module : written.slice(0, written.lastIndexOf('.'));
@@ -48,12 +48,12 @@ export function configuredPeersSuggestions(file: FileFacts, project: ProjectFact
   const nodes = configuredNodes(file, project, 'nodes');
   const omitsSelf = read.kind !== 'call' || (read.args.length === 0 && /^(?:Node|:erlang)$/.test(read.module ?? ''));
   const code = omitsSelf ? `List.delete(${nodes}, node())` : nodes;
-  return suggest('Use a configured node list (set it in config/runtime.exs)', replaceCode(file, read.range, code));
+  return suggest({ title: 'Use a configured node list', caveat: 'Set it in `config/runtime.exs`.' }, replaceCode(file, read.range, code));
 }
 
 /** Configuration cannot read the application environment that it is building. */
 export const nodesFromVariableSuggestions = (file: FileFacts, read: Call): readonly Suggestion[] =>
   suggest(
-    'Read the other nodes from the environment (set `CLUSTER_NODES`)',
+    { title: 'Read the other nodes from the environment', caveat: 'Set `CLUSTER_NODES`.' },
     replaceCode(file, read.range, 'Enum.map(String.split(System.fetch_env!("CLUSTER_NODES"), ","), &String.to_atom/1)'),
   );

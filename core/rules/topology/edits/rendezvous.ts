@@ -19,7 +19,7 @@ export function rendezvousSuggestions(file: FileFacts, pick: Call, list: Expr, k
   const owner = `Enum.max_by(${lacksSelf ? `[node() | ${others}]` : others}, ${score})`;
   const staysPiped = pick.piped && pick.args[0] === list && !isTuple && !lacksSelf && pick.name !== 'fetch';
   return suggest(
-    'Use rendezvous hashing (keys move once: deploy to all nodes together)',
+    { title: 'Use rendezvous hashing', caveat: 'Keys move once: deploy to all nodes together.' },
     staysPiped
       ? replaceCode(file, { start: pick.callee.start, end: pick.range.end }, `Enum.max_by(${score})`)
       : replaceCode(file, pick.range, pick.name === 'fetch' ? `{:ok, ${owner}}` : owner),
