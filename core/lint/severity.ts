@@ -18,7 +18,7 @@ import { isLocalLock } from '../analysis/values/lock-arguments';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';
-import { evidenceOf, runsAlone } from '../project/evidence';
+import { evidenceOf, isUnreachable, runsAlone } from '../project/evidence';
 import type { ProjectFacts } from '../project/project';
 import { type Configuration, type Level, overrideOf } from './configuration';
 import type { Finding, Rule, Severity } from './rule';
@@ -74,7 +74,9 @@ function mayRunInCluster({ cluster, project, file }: Circumstances): boolean {
 
 /** A `{:global, name}` also works on one node, so it counts only until deployment files show how the project runs. */
 function isOwnSign(file: FileFacts, project: ProjectFacts): boolean {
-  return (!runsAlone(project) && callsDistribution(file)) || (project.replicas.length === 0 && hasGlobalName(file));
+  return (
+    (!runsAlone(project) && callsDistribution(file)) || (project.replicas.length === 0 && !isUnreachable(project) && hasGlobalName(file))
+  );
 }
 
 const callsDistribution = onceFor((file: FileFacts): boolean =>

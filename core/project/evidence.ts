@@ -30,6 +30,16 @@ const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
 export const runsAlone = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean =>
   replicas.length > 0 && replicas.every(({ count, kind }) => count === 1 && kind !== 'fly');
 
+/** Whether the release has a name at which no other host can reach it, or no distribution. */
+export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boolean =>
+  release.some(
+    ({ name, value, path }) =>
+      !path.includes('remote.vm.args') &&
+      (name === 'RELEASE_DISTRIBUTION'
+        ? value === 'none'
+        : /^(?:-s?name|RELEASE_NODE)$/.test(name) && /^[^$@]+@(?:localhost|127\.)/.test(value)),
+  );
+
 /** Whether the deployment asks for more than one instance. */
 export const runsSeveral = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean => replicas.some(({ count }) => count > 1);
 
@@ -42,7 +52,7 @@ export function isApplication({ package: published, code }: Pick<ProjectFacts, '
 export const signsThatCount: readonly string[] = [
   'a dependency for communication between nodes, unless it is only for development and tests: libcluster, horde, ra, delta_crdt, …',
   'a call that requires other nodes, outside of tests and scripts: `Node.connect/1`, `Node.ping/1`, `:net_kernel.monitor_nodes/2`, `:global.trans/2`, `:rpc`, `:erpc`, …',
-  `for the findings of one file: a \`{:global, name}\` in it (without deployment files), or a call of ${[...distributionModules].map((name) => `\`${name}\``).join(', ')}`,
+  `for the findings of one file: a \`{:global, name}\` in it (without deployment files, or a node name at loopback), or a call of ${[...distributionModules].map((name) => `\`${name}\``).join(', ')}`,
   '`DNS_CLUSTER_QUERY` in `env.sh`, an image or a manifest',
   '`-name` in `vm.args`, or `RELEASE_DISTRIBUTION=name` in `env.sh`, an image or a manifest',
   '`"cluster": true` in `.netsplit.json`',

@@ -6,6 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { type CodeAction, DiagnosticSeverity, FileChangeType, type MarkupContent } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { SnippetParser } from 'vscode-snippet-parser';
+import { oneCause, zones } from '../support/one-cause';
 import { pulls, rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
@@ -101,4 +102,17 @@ test('a client that cannot create files is told what to set', async (t) => {
   const action = await declaration(await opened(t, undefined));
   assert.match(action?.title ?? '', /set "cluster": true in \.netsplit\.json/);
   assert.deepEqual(changesOf(action), []);
+});
+
+test('one cause is one diagnostic, and the light bulb of each related place has its own edit', async (t) => {
+  const folder = temporaryFolder(t, 'no-cluster');
+  for (const [name, content] of Object.entries(oneCause)) writeFileSync(path.join(folder, name), content);
+  const editor = await startEditor(t, inMemory, { capabilities: modern, folders: [uriOf(folder)] });
+  const uri = uriOf(folder, 'lib/zones.ex');
+  await editor.open(uri, zones);
+  const [diagnostic, ...more] = await editor.diagnostics(uri);
+  assert.deepEqual([diagnostic?.relatedInformation?.map(({ location }) => location.range.start.line), more], [[7, 8], []]);
+  const [action] = await editor.codeActions(uri, rangeOf(zones, '{:global, :south}'), { only: ['quickfix'] });
+  assert.deepEqual(action?.diagnostics, [diagnostic]);
+  assert.equal(changesOf(action)[0].textDocument.uri, uriOf(folder, 'lib/south.ex'));
 });

@@ -1,11 +1,11 @@
-import { exprsAt, type FileFacts, stepsUpFrom } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
+import { startConditionOf } from '../../project/child-conditions';
 import { configIn } from '../../project/config';
-import { type ProjectFacts, versionOf } from '../../project/project';
+import { type ChildPlace, type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
-import type { Place } from '../../text/positions';
 import { jobForOne, schedulersOf } from './analysis/quantum';
 import { onOneNode } from './edits/scheduler';
 
@@ -23,7 +23,7 @@ export default {
     yield* ignoredOptions(file, project, schedulers);
     if (!project.hasSigns) return;
     for (const scheduler of schedulers) {
-      const places = (project.children.get(scheduler) ?? []).filter((place) => place.path === file.path && !isSingle(file, project, place));
+      const places = (project.children.get(scheduler) ?? []).filter((place) => place.path === file.path && !isSingle(project, place));
       const job = places.length > 0 ? jobForOne(project, scheduler) : undefined;
       if (job)
         for (const { range } of places)
@@ -36,15 +36,8 @@ const onEachNode =
   'Duplicate scheduled jobs: every node starts this Quantum scheduler, so each job runs once per node. Run it under `Highlander`, or use Oban’s cron.';
 
 /** Whether something makes the scheduler run on one node, or decides whether it runs at all. */
-function isSingle(file: FileFacts, project: ProjectFacts, place: Place): boolean {
-  if (isOnOneNode(project, place)) return true;
-  const [child] = exprsAt(file, place.range);
-  for (const [parent, at] of child ? stepsUpFrom(file, child) : []) {
-    if (parent.kind === 'if' && at !== parent.condition) return true;
-    if (parent.kind === 'case' || parent.kind === 'cond') return true;
-  }
-  return false;
-}
+const isSingle = (project: ProjectFacts, place: ChildPlace): boolean =>
+  isOnOneNode(project, place) || startConditionOf(project, place) !== undefined;
 
 /** `global: true` in the configuration of a scheduler, or where it is defined. */
 function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {

@@ -3,6 +3,7 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo } from '../../elixir/facts';
 import { type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { startConditionOf } from '../../project/child-conditions';
 import type { ProjectFacts } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import { startCallbackOf } from '../../project/usage/startup';
@@ -50,5 +51,5 @@ function mayBeThereTwice(job: Expr, { code }: ProjectFacts): boolean {
 function runsOnEachNode({ module, behaviour }: Summary, project: ProjectFacts): boolean {
   if (behaviour === 'Application' || behaviour === 'Supervisor') return true;
   const places = project.children.get(module) ?? [];
-  return places.length > 0 && places.every((place) => !isOnOneNode(project, place));
+  return places.length > 0 && places.every((place) => !isOnOneNode(project, place) && startConditionOf(project, place) !== 'node');
 }

@@ -5,6 +5,7 @@ import { isGuarded, registries, wordsFor } from '../../libraries/functions';
 import { singletonWrapper } from '../../libraries/highlander';
 import { placedIn, suggest } from '../../lint/edits/code';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import { type StartCondition, startConditionOf } from '../../project/child-conditions';
 import { runsAlone, runsSeveral } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
 import type { StartedChild } from '../../project/on-demand';
@@ -58,7 +59,8 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
       : []),
     ...standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project)),
   ];
-  if (everywhere) related.push({ message: 'Every node starts it here.', range: everywhere.range, path: everywhere.path });
+  const condition = project && everywhere && startConditionOf(project, everywhere);
+  if (everywhere) related.push({ message: startedHere(condition), range: everywhere.range, path: everywhere.path });
   else {
     if (isGuarded(start.name.registry)) return undefined;
     const started = onDemand(file, module, start.name.registry, shared, project);
@@ -91,7 +93,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
   // What names the module without listing it as a child may start it on one node.
   const isStartedUnseen = !everywhere && project?.code.isNamedElsewhere(module);
-  const severity = weightOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project);
+  const severity = weightOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
   // Other callers of `start_link` would take the task for the process.
   const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
   if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions };
@@ -106,9 +108,20 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
 }
 
 /** A name of `:global` is taken on every second node. The other registries may have no members, so there the deployment has to show one. */
-function weightOf(registry: string | undefined, isChild: boolean, project: ProjectFacts | undefined): 'warning' | 'info' {
+function weightOf(
+  registry: string | undefined,
+  isChild: boolean,
+  project: ProjectFacts | undefined,
+  condition: StartCondition | undefined,
+): 'warning' | 'info' {
+  if (condition === 'node') return 'info';
   if (isChild && project && runsSeveral(project)) return 'warning';
   return registry === ':global' && !(project && (runsAlone(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
+}
+
+function startedHere(condition: StartCondition | undefined): string {
+  if (condition === 'node') return 'It is started here, under a condition that may hold on one node only.';
+  return condition ? 'It is started here, under a condition that is the same on all nodes.' : 'Every node starts it here.';
 }
 
 const foreign =
@@ -133,12 +146,12 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const name = value && clusterNameOf(file, value, project);
     const shared = name && isSharedClusterName(file, name);
     if (!shared || !described(file, project.code, module.name, serversIn)?.passesName) continue;
-    const isChild = staticChildren(project, module.name).some((p) => p.path === file.path && p.range.start === e.range.start);
-    const started = isChild ? undefined : onDemand(file, module.name, name.registry, shared, project);
+    const child = staticChildren(project, module.name).find((p) => p.path === file.path && p.range.start === e.range.start);
+    const started = child ? undefined : onDemand(file, module.name, name.registry, shared, project);
     if (started?.path === file.path && started.argument?.start === options.range.start && !isGuarded(name.registry)) {
       yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry) };
     }
-    if (!isChild || shared !== 'same') continue;
+    if (!child || shared !== 'same') continue;
     // Where the module is started in other ways too, those callers would get the task.
     const isOnlyStart = project.children.get(module.name)?.length === 1 && !project.code.mayCall(`${module.name}.start_link`);
     const standby = isOnlyStart ? described(file, project.code, module.name, standbyIn) : undefined;
@@ -146,7 +159,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     yield {
       range: value.range,
       cause: `children of ${moduleOf(file, e)?.name}`,
-      severity: weightOf(name.registry, true, project),
+      severity: weightOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggest(standby.title, ...edits) : []),
       message:
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. Make `start_link` monitor the pid and take over.',

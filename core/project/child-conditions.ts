@@ -1,0 +1,80 @@
+/** Whether all nodes start a child, or a condition decides that. */
+
+import { bindingAt, usesOf } from '../analysis/values/bindings';
+import { calledFunction, callSitesOf, dependenciesOf, exprsRunBy, resultsOfFunction } from '../analysis/values/data-flow';
+import { exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
+import type { Call, Expr } from '../elixir/ir';
+import { childrenIn } from './children';
+import type { ChildPlace, ProjectFacts } from './project';
+
+/** `build`: the condition is settled when the release is built, so its nodes agree. `node`: it may hold on one node only. */
+export type StartCondition = 'build' | 'node';
+
+/** What decides whether the child, or a supervisor above it, is started; undefined where nothing does. */
+export function startConditionOf(project: ProjectFacts, place: ChildPlace, hops = 3): StartCondition | undefined {
+  const own = project.code.gatherIn(place.path, conditionalChildren).find(({ start }) => start === place.range.start);
+  if (own && (own.readsMore || own.settings.some((key) => isSetAtBoot(project, key)))) return 'node';
+  const above = (hops > 0 ? (project.children.get(place.supervisor ?? '') ?? []) : []).map((at) => startConditionOf(project, at, hops - 1));
+  if (above.length > 0 && above.every((condition) => condition === 'node')) return 'node';
+  return own || (above.length > 0 && !above.includes(undefined)) ? 'build' : undefined;
+}
+
+const isSetAtBoot = ({ config }: ProjectFacts, key: string): boolean =>
+  config.some(({ keys, path }) => keys[0] === key && /(?:runtime|releases)\.exs$/.test(path));
+
+const conditionalChildren = (file: FileFacts) =>
+  childrenIn(file).flatMap(({ range }) => {
+    const child = exprsAt(file, range).at(-1);
+    const conditions = child ? conditionsOf(file, child, 4) : [];
+    if (conditions.length === 0) return [];
+    const inputs = conditions.flatMap((condition) => [...dependenciesOf(file, condition)]);
+    const calls = exprsRunBy(file, inputs).filter((e): e is Call => e.kind === 'call' && !calledFunction(file, e));
+    const keys = calls.flatMap(({ module, name, args }) => (module === 'Application' && !/^compile/.test(name) ? args.slice(1, 2) : []));
+    return {
+      start: range.start,
+      settings: keys.flatMap((key) => (key.kind === 'atom' ? key.value : key.kind === 'alias' ? key.name : [])),
+      readsMore: calls.some(
+        ({ module = '', name }) => name === 'node' || !/^(?:Application|Mix|Code|Kernel|Keyword|Map|Enum)$/.test(module),
+      ),
+    };
+  });
+
+/** The conditions on the way from an expression to the supervisor, through variables and the functions of its file. */
+function conditionsOf(file: FileFacts, e: Expr, hops: number): readonly Expr[] {
+  const onEveryWay = (ways: readonly Expr[]): readonly Expr[] => {
+    const each = hops > 0 ? ways.map((way) => conditionsOf(file, way, hops - 1)) : [];
+    return each.every((conditions) => conditions.length > 0) ? each.flat() : [];
+  };
+  const conditions: Expr[] = [];
+  for (const [parent, at] of stepsUpFrom(file, e)) {
+    conditions.push(...conditionsAt(file, parent, at));
+    const binding = parent.kind === 'match' ? bindingAt(file, parent.pattern) : undefined;
+    const uses = binding ? usesOf(file, binding) : [];
+    // What both branches of one condition use is started in any case.
+    if (uses.length === 1) conditions.push(...onEveryWay(uses));
+  }
+  const def = functionClauseOf(file, e)?.def;
+  const sites = def ? callSitesOf(file, def) : [];
+  const choices = def && def.clauses.length > 1 ? sites.flatMap(({ args }) => args) : [];
+  return [...conditions, ...choices, ...(sites.length === 1 ? onEveryWay(sites) : [])];
+}
+
+function conditionsAt(file: FileFacts, parent: Expr, at: Expr): readonly Expr[] {
+  switch (parent.kind) {
+    case 'if':
+      return at === parent.condition ? [] : [parent.condition];
+    case 'case':
+      return at === parent.subject ? [] : [parent.subject];
+    case 'cond':
+      return parent.clauses.flatMap(({ patterns }) => patterns);
+    case 'binary':
+      return at === parent.right && (parent.operator === '&&' || parent.operator === 'and') ? [parent.left] : [];
+    case 'call': {
+      // `children |> maybe_add(Child, primary?())`
+      const isChoice = at !== parent.args[0] && resultsOfFunction(calledFunction(file, parent)).length > 1;
+      return isChoice ? parent.args.slice(1).filter((arg) => arg !== at) : [];
+    }
+    default:
+      return [];
+  }
+}
