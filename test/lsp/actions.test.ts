@@ -148,8 +148,8 @@ end
   assert.deepEqual(simulationsOf(await actionsOn(wonByHalf)), [['Show what happens in a partition', [{ preset: 'half-is-a-quorum' }]]]);
   const everything = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
   assert.deepEqual(simulationsOf(await editor.codeActions(uri, everything)), [
-    ['Show what happens in a partition: quorum-half-is-not-majority', [{ preset: 'half-is-a-quorum' }]],
-    ['Show what happens in a partition: quorum-from-visible-nodes', [{ preset: 'quorum-of-visible-nodes' }]],
+    ['Simulate a partition: quorum-half-is-not-majority', [{ preset: 'half-is-a-quorum' }]],
+    ['Simulate a partition: quorum-from-visible-nodes', [{ preset: 'quorum-of-visible-nodes' }]],
   ]);
 
   const withoutScenario = await opened(t, timing, simulates);
