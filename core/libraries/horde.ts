@@ -135,3 +135,4 @@ export const instead = { 'Horde.Cluster.join_hordes': 'Call `Horde.Cluster.set_m
 export const replacements: Replacements = [['Horde.Cluster.join_hordes/2', 'Horde.Cluster.set_members($1, [$1, $2])', 'List all members.']];
 
 export const hordeRegistry = 'Horde.Registry';
+export const hordeSupervisors: readonly string[] = ['Horde.DynamicSupervisor', 'Horde.Supervisor'];

@@ -5,10 +5,10 @@ import { mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
-import { hordeRegistry, joining } from '../../libraries/horde';
+import { hordeRegistry, hordeSupervisors, joining } from '../../libraries/horde';
 import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { startsOf } from '../../project/sites';
+import { constantsOf, startsOf } from '../../project/sites';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
 import { clusterSourceOf, handedIn } from './analysis/found-processes';
 import { isSentProcess } from './analysis/sent-processes';
@@ -44,7 +44,7 @@ export default {
       if (call.name === 'terminate_child' && !isLocalName(file, call.args[0])) continue;
       const source = clusterSourceOf(code, file, pid);
       const evidence = source ? found(source) : evidenceFor(file, pid, project);
-      if (!evidence || isLocal(source)) continue;
+      if (!evidence || isLocal(source) || (call.name === 'terminate_child' && mayBeOfHorde(file, call, project))) continue;
       yield {
         range: call.callee,
         message: message(call, call.args.length),
@@ -74,6 +74,22 @@ export default {
 function isLocalName(file: FileFacts, supervisor: Expr | undefined): boolean {
   const name = supervisor && definitionOf(file, supervisor);
   return name?.kind === 'alias' || name?.kind === 'atom';
+}
+
+/** `terminate_child/2` only sends a request, which a supervisor of Horde forwards to the node of the child. */
+function mayBeOfHorde(file: FileFacts, { args: [supervisor] }: Call, project: ProjectFacts | undefined): boolean {
+  const [name] = constantsOf(supervisor && definitionOf(file, supervisor));
+  const namesOf = (module: string) =>
+    startsOf(module, { project, file }).map(({ given, callback }) => given.name?.constants[0] ?? callback);
+  const distributed = hordeSupervisors.flatMap(namesOf);
+  if (distributed.includes(name)) return true;
+  if (namesOf('DynamicSupervisor').includes(name)) return false;
+  const starting = hordeSupervisors.map((module) => `${module}.start_child`);
+  // A name that is passed in at the start may be this one.
+  return (
+    callsTo(file, starting).some(({ args: [other] }) => other && supervisor && sameValue(file, other, supervisor)) ||
+    hordeSupervisors.some((module) => startsOf(module, { project, file }).some(({ given }) => !given.name?.constants[0]))
+  );
 }
 
 /** Few tasks are started from another node, so that `$callers` seldom names one. */
