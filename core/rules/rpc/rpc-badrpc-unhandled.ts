@@ -2,12 +2,14 @@ import { runnersOf } from '../../analysis/calls/call-graph';
 import { usesOfPattern } from '../../analysis/values/bindings';
 import { mayMatch, namesTag } from '../../analysis/values/pattern-matching';
 import { isTruthTest, type Use, usesOfValue } from '../../analysis/values/result-branches';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, isAtom, isUnderscored, tupleItems } from '../../elixir/ir';
+import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { type Call, type Expr, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
 import { isLocal, isWrapper } from '../../project/usage/remote';
-import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions } from './edits/badrpc';
+import { misuseOf, namesBadrpc } from './analysis/collected-results';
+import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions, skippedFailureSuggestions } from './edits/badrpc';
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
@@ -29,6 +31,10 @@ export default {
       if (uses.some((use) => looksAt(use))) continue;
       if (isTruthTest(file, call)) {
         yield { range: call.range, message: truthy, suggestions: () => checkedCallSuggestions(file, call, context.project) };
+        continue;
+      }
+      if (uses.every((use) => use.kind === 'returned' || (use.kind === 'operand' && use.by.kind === 'for' && use.by.body === use.at))) {
+        yield* misusedLater(file, call, context.project);
         continue;
       }
       for (const use of uses) {
@@ -59,7 +65,30 @@ export default {
   },
 } satisfies Rule;
 
-const namesBadrpc = onceFor((about: FunctionClause | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
+/** The result is misused further on: as an element of a collection, or by a caller in the file. */
+function misusedLater(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Finding[] {
+  const misuse = misuseOf(file, call, takesApart);
+  if (!misuse) return [];
+  const { effect, by } = misuse;
+  const outcome = effect === 'raises' ? 'and a later use of it raises' : 'which `Enum.max` ranks above any number';
+  return [
+    {
+      range: call.range,
+      ...(effect === 'is truthy' ? { message: truthy } : { message: `${failed}, ${outcome}. Handle it first.`, severity: 'info' }),
+      related: [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }],
+      suggestions: () => [...skippedFailureSuggestions(file, misuse), ...checkedCallSuggestions(file, call, project)],
+    },
+  ];
+}
+
+const hasOperands = (by: Expr): boolean =>
+  by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : /^(?:field|access|for|arrow)$/.test(by.kind);
+
+/** A comparison raises for no value, and a collection may store any. */
+const takesApart = (by: Expr): boolean =>
+  by.kind === 'call'
+    ? iterates(by) && !/^(?:put|put_new|insert_at|wrap|flatten|member\?|get)$/.test(by.name)
+    : hasOperands(by) && !(by.kind === 'binary' && /^[<>]=?$/.test(by.operator));
 
 /** Where the first element of `{results, bad_nodes}` is taken apart or added up, in a function that never mentions `:badrpc`. */
 function resultUse(file: FileFacts, call: Call): Expr | undefined {
@@ -104,9 +133,7 @@ function unhandled(call: Call, use: Use): Finding | undefined {
   const { by } = use;
   const message = `${failed}, which is used here as a valid result. Match on it first.`;
   const related = use.at !== call && call.range.start < use.at.range.start ? [source] : [];
-  const isTakenApart =
-    by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : /^(?:field|access|for|arrow)$/.test(by.kind);
-  if (isTakenApart) return { range: use.at.range, severity, message, related };
+  if (hasOperands(by)) return { range: use.at.range, severity, message, related };
   if (by.kind !== 'call' || !iterates(by)) return undefined;
   return by.piped && by.args[0] === use.at
     ? { range: by.callee, severity, message, related: [source] }

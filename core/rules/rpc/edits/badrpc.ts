@@ -4,17 +4,19 @@ import { runnersOf } from '../../../analysis/calls/call-graph';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { endsFunction, isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Case, type Expr, type Match, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, insertAfter, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
+import { passedThrough } from '../../../lint/edits/pipes';
 import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
+import type { Misuse } from '../analysis/collected-results';
 import { continuesAfter, fallbackFor, hasErpc, runsFirst } from './failure-flow';
 
 const handle = 'Handle {:badrpc, reason}';
@@ -81,6 +83,20 @@ function isInLoopOverNodes(file: FileFacts, { args: [node] }: Call, statement: E
   const loop = fn ? parentOf(file, fn) : holder;
   const isLoop = loop?.kind === 'for' || (loop?.kind === 'call' && /^(?:each|map)$/.test(loop.name));
   return isLoop && binding?.source.from === 'element' && contains(loop.range, binding.at.range);
+}
+
+/** Drops the failures from the collected results before they are used. */
+export function skippedFailureSuggestions(file: FileFacts, { over }: Misuse): readonly Suggestion[] {
+  if (!over || over.layers.includes('each') || isInCapture(file, over.call)) return [];
+  const pattern = over.layers.reduceRight(
+    (inside, layer) =>
+      layer === 'each' ? inside : `{${Array.from({ length: layer.size }, (_, at) => (at === layer.index ? inside : '_')).join(', ')}}`,
+    '{:badrpc, _}',
+  );
+  return suggest(
+    'Leave out the nodes that fail (the result is partial)',
+    passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`),
+  );
 }
 
 /** For `{results, bad_nodes} = :rpc.multicall(…)`. */

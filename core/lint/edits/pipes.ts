@@ -1,0 +1,28 @@
+/** Passes a value through one more function, in the style in which it is written. */
+
+import { type FileFacts, textOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
+import { indentationAt, type TextEdit } from '../../text/positions';
+import { insertAt } from './basic';
+import { codeOf, replaceCode } from './code';
+
+/** `name(e, rest)`, or one more step where `e` is a pipeline. */
+export function wrappedIn(file: FileFacts, e: Expr, name: string, rest = ''): TextEdit {
+  const code = codeOf(file, e.range);
+  if (e.kind !== 'call' || !e.piped) return replaceCode(file, e.range, `${name}(${code}${rest && `, ${rest}`})`);
+  return insertAt(e.range.end, `${gapBefore(file, e)}|> ${name}(${rest})`);
+}
+
+/** The same for an argument of a call, which may come through a pipe. */
+export function passedThrough(file: FileFacts, call: Call, index: number, name: string, rest = ''): TextEdit | undefined {
+  const argument = call.args[index];
+  if (!argument || call.applied) return undefined;
+  if (index > 0 || !call.piped) return wrappedIn(file, argument, name, rest);
+  return insertAt(call.callee.start, `${name}(${rest})${gapBefore(file, call)}|> `);
+}
+
+/** What stands before the `|>` of a call. */
+function gapBefore(file: FileFacts, { callee: { start } }: Call): string {
+  const startsLine = /\n[ \t]*\|>\s*$/.test(textOf(file, { start: Math.max(0, start - 200), end: start }));
+  return startsLine ? `\n${indentationAt(file.text, start)}` : ' ';
+}
