@@ -239,3 +239,12 @@ export const byHosts = /\.Epmd$/;
 
 export const strategyBehaviour = 'Cluster.Strategy';
 export const gossip = 'Cluster.Strategy.Gossip';
+
+/** The channel is the cookie unless `option` names one. `limit` is in bytes, and before `quotedSince` `NOTIFY` gets it without quotes. */
+export const postgresChannel = {
+  package: 'libcluster_postgres',
+  strategy: 'LibclusterPostgres.Strategy',
+  option: 'channel_name',
+  limit: 63,
+  quotedSince: '0.2.0',
+} as const;

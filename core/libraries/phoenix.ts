@@ -54,3 +54,6 @@ export const decoder = 'Plug.Crypto.non_executable_binary_to_term';
 /** The child that `dns_cluster` discovers nodes with. */
 export const dnsClusterChild = 'DNSCluster';
 export const dnsClusterPackage = 'dns_cluster';
+
+/** Modules that listen for HTTP, and their functions. */
+export const httpServers = /Endpoint$|^(?:Bandit|Plug\.Cowboy)\b/;

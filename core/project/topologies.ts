@@ -2,7 +2,7 @@
 
 import { roleOf } from '../analysis/sources/file-role';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { entriesOf, type ListValue, optionsOf, type Value } from '../analysis/values/evaluation/value';
+import { entriesOf, type ListValue, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
 import { type Call, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
@@ -255,6 +255,9 @@ export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nod
   if (!libcluster.byHosts.test(topology.strategyName ?? '') || !topology.config) return undefined;
   const config = evaluate(file, topology.config.value);
   const entry = entriesOf(config)?.find((e) => e.name === 'hosts');
+  const words = entry?.value.expr;
+  if (words?.kind === 'sigil' && /^[wW]$/.test(words.name) && words.parts.length === 0 && words.text.includes('@'))
+    return { nodes: words.text.trim().split(/\s+/), range: words.range };
   if (entry?.value.kind !== 'list' || entry.value.open) return undefined;
   const nodes = entry.value.items.map((item) => nodeOf(file, item));
   return nodes.includes(undefined) ? undefined : { nodes: nodes as string[], range: entry.value.expr.range };
@@ -276,7 +279,7 @@ export function membersOf(file: FileFacts, call: Call): { readonly nodes: readon
 /** The name of a node; of `:"app@10.0.0.#{i}"`, which is only known when it runs but is one node, as written. */
 function nodeOf(file: FileFacts, value: Value): string | undefined {
   const written = value.kind === 'unknown' && value.expr.kind === 'unknown' ? textAt(file, value.expr.range) : '';
-  const name = value.kind === 'atom' ? value.value : /^:["']/.test(written) ? written.slice(2, -1) : '';
+  const name = textOf(value) ?? (/^:["']/.test(written) ? written.slice(2, -1) : '');
   return name.includes('@') ? name : undefined;
 }
 

@@ -40,6 +40,8 @@ const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, 
   'service-in-other-namespace': ['service-not-found'],
   'selector-matches-nothing': ['discovery-finds-nobody'],
   'role-lacks-resource': ['kubernetes-forbidden'],
+  'peers-hidden-until-ready': ['no-ready-pods'],
+  'invalid-channel': ['discovery-finds-nobody'],
   'no-multicast': ['gossip-gets-no-packets'],
 };
 
@@ -54,6 +56,7 @@ const causesOfCheck: Readonly<Partial<Record<CheckId, readonly string[]>>> = {
   'service-not-found': ['service-not-found'],
   'service-without-port': ['service-not-found'],
   'rbac-missing': ['kubernetes-forbidden'],
+  'channel-from-cookie': ['discovery-finds-nobody'],
   'multicast-unknown': ['gossip-gets-no-packets'],
   'ports-blocked': ['port-blocked'],
 };

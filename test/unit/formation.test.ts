@@ -90,6 +90,45 @@ const overlay = (text: string, more: Files = {}): Files => ({
   ...more,
 });
 
+const flyImage = (tag: string, base: string, ...before: readonly string[]): Files => ({
+  ...dnsCluster,
+  ...fly(`[build]\nimage = "registry.example.com/shop:${tag}"\n`),
+  ...script(...before, ipv6, 'export RELEASE_DISTRIBUTION=name', `export RELEASE_NODE="${base}@$FLY_PRIVATE_IP"`),
+});
+
+const postgres = (version: string, secret: string, config = '[hostname: "db"]'): Files => ({
+  ...gossip,
+  ...named('shop@$POD_IP', secret && `export RELEASE_COOKIE=${secret}`),
+  ...k8s(workload({ env: podIp })),
+  'mix.lock': `%{\n  "libcluster_postgres": {:hex, :libcluster_postgres, "${version}", "0", [:mix], [], "hexpm", "0"},\n}\n`,
+  'config/runtime.exs': `import Config\nconfig :libcluster, topologies: [main: [strategy: LibclusterPostgres.Strategy, config: ${config}]]\n`,
+});
+
+const probed = workload({
+  container: 'readinessProbe:\n  httpGet:\n    path: /health/ready\nvolumeMounts:\n  - {name: data, mountPath: /data}\n',
+}).concat('      volumes:\n        - {name: data, persistentVolumeClaim: {claimName: data}}\n');
+const published = service({ spec: '  clusterIP: None\n  publishNotReadyAddresses: true\n' });
+const booting = (body: string, children = 'Shop.Boot, ShopWeb.Endpoint'): Files => ({
+  ...dns,
+  ...long,
+  ...k8s(probed),
+  'lib/shop/application.ex': application(`{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies)]}, ${children}`),
+  'lib/shop/boot.ex': `defmodule Shop.Boot do\nuse GenServer\ndef init(_) do\nwait(3)\n{:ok, nil}\nend\ndefp wait(n) do\n${body}\nend\nend\n`,
+});
+const forTables = ':mnesia.wait_for_tables([:carts], :infinity)';
+const forNodes = (next: string) => `if length(Node.list()) < 2 do\nProcess.sleep(100)\nwait(${next})\nend`;
+const answering = (ready: string, route = 'ready'): Files => ({
+  ...booting(':ok'),
+  'lib/shop_web/router.ex': `defmodule ShopWeb.Router do\nscope "/health", ShopWeb do\nget "/${route}", HealthController, :show\nend\nend\n`,
+  'lib/shop_web/health_controller.ex': `defmodule ShopWeb.HealthController do\ndef show(conn, _) do\nif Shop.Health.ready?(), do: send_resp(conn, 200, ""), else: send_resp(conn, 503, "")\nend\nend\n`,
+  'lib/shop/health.ex': `defmodule Shop.Health do\ndef ready? do\n${ready}\nend\nend\n`,
+});
+const inPlug = (head: string): Files => ({
+  ...booting(':ok'),
+  'lib/shop/probe.ex': `defmodule Shop.Probe do\n${head} do\ncase Node.list() do\n[] -> send_resp(conn, :service_unavailable, "")\n_ -> send_resp(conn, 200, "")\nend\nend\nend\n`,
+});
+const hidden: readonly ContradictionId[] = ['peers-hidden-until-ready'];
+
 /** Each suggestion must leave no contradiction. */
 type Case = readonly [title: string, files: Files, contradictions: readonly ContradictionId[], checks?: readonly CheckId[] | undefined];
 
@@ -375,6 +414,54 @@ const cases: readonly Case[] = [
     [],
   ],
   ['Kustomize: a prefix renames the Service', { ...dns, ...long, ...overlay('namePrefix: prod-\n') }, ['service-name-differs']],
+  ['the tag of the image in the name', flyImage('2.4.1', 'shop-$tag', `tag="\${FLY_IMAGE_REF##*:}"`), ['invalid-node-name']],
+  ['the name that Fly.io generates, with a tag', flyImage('2.4.1', `shop-\${FLY_IMAGE_REF##*-}`), ['invalid-node-name']],
+  ['a tag that `cut` selects', flyImage('2.4.1', 'shop-$tag', 'tag=$(echo "$FLY_IMAGE_REF" | cut -d: -f2)'), ['invalid-node-name']],
+  ['a tag without dots', flyImage('v241', `shop-\${FLY_IMAGE_REF##*:}`), []],
+  ['a tag whose dots are replaced', flyImage('2.4.1', 'shop-$tag', `tag=$(echo "\${FLY_IMAGE_REF##*:}" | tr . -)`), []],
+  ['the major version of a tag', flyImage('2.4.1', `shop-\${tag%%.*}`, `tag=\${FLY_IMAGE_REF##*:}`), []],
+  ['the version of the release in the name', flyImage('1', 'shop-$RELEASE_VSN'), ['invalid-node-name']],
+  ['an address in the basename', { ...gossip, ...named('shop-$POD_IP@$POD_IP'), ...k8s() }, ['invalid-node-name']],
+  [
+    'a variable of the pod with a build number',
+    { ...gossip, ...named('shop-$BUILD@$POD_IP'), ...k8s(workload({ env: podIp + variable('BUILD', 'v2+41') })) },
+    ['invalid-node-name'],
+  ],
+  ['a cookie of 64 bytes as the channel', postgres('0.2.0', 'a'.repeat(64)), ['invalid-channel']],
+  ['a cookie of 63 bytes as the channel', postgres('0.2.0', 'A'.repeat(63)), [], []],
+  ['a long cookie, with the options of the Repo', postgres('0.2.0', 'a'.repeat(64), 'Shop.Repo.config()'), ['invalid-channel']],
+  ['a long cookie and a channel', postgres('0.1.3', 'a'.repeat(64), '[channel_name: "shop"]'), [], []],
+  ['capitals in a channel that is not quoted', postgres('0.1.3', 'Secret'), ['invalid-channel']],
+  ['a dash in a channel that is not quoted', postgres('0.1.3', 'a', '[channel_name: "shop-nodes"]'), ['invalid-channel']],
+  ['a generated cookie as the channel', postgres('0.2.0', ''), [], ['cookie-per-build']],
+  ['a generated cookie as a channel that is not quoted', postgres('0.1.3', ''), [], ['cookie-per-build', 'channel-from-cookie']],
+  ['the start waits for tables', booting(forTables), hidden],
+  ['the start waits for nodes', booting(forNodes('n')), hidden],
+  ['the start waits for nodes, and gives up', booting(forNodes('n - 1')), []],
+  ['the start waits for tables of its own', booting(`:mnesia.create_table(:carts, disc_copies: [node()])\n${forTables}`), []],
+  ['the start waits in a task', booting(`Task.start(fn -> ${forTables} end)`), []],
+  ['the start waits after the endpoint is up', booting(forTables, 'ShopWeb.Endpoint, Shop.Boot'), []],
+  ['the start waits, without a probe', { ...booting(forNodes('n')), ...k8s() }, []],
+  ['the start waits, and the Service lists all pods', { ...booting(forTables), ...k8s(probed, published) }, []],
+  [
+    'the start waits, and pods start in order',
+    { ...booting(forTables), ...k8s(probed.replace('Deployment', 'StatefulSet'), published) },
+    hidden,
+  ],
+  ['the probe asks for peers', answering('Shop.Repo.up?() and Node.list() != []'), hidden],
+  ['the probe asks for a quorum', answering('length([node() | Node.list()]) >= Application.fetch_env!(:shop, :quorum)'), hidden],
+  ['the probe asks for peers, and discovery for endpoints', { ...answering('not Enum.empty?(Node.list())'), ...api() }, hidden],
+  [
+    'the probe asks for peers, and discovery for pods',
+    { ...answering('Node.list() != []'), ...api(', kubernetes_ip_lookup_mode: :pods') },
+    [],
+  ],
+  ['one node is enough for the probe', answering('length(Node.list()) + 1 >= Application.get_env(:shop, :quorum, 1)'), []],
+  ['the probe asks for peers or a timeout', answering('Node.list() != [] or Shop.Clock.settled?()'), []],
+  ['the probe only logs the peers', answering('IO.inspect(Node.list() == [])\ntrue'), []],
+  ['another path asks for peers', answering('Node.list() != []', 'cluster'), []],
+  ['a route of Plug asks for peers', inPlug('get "/health/ready"'), hidden],
+  ['a plug asks for peers', inPlug('def call(%{path_info: ["health", "ready"]} = conn, _)'), hidden],
   ['Kustomize: a remote component', { ...dns, ...overlay('components: [https://example.com/c]\n') }, [], ['names-unknown']],
 ];
 
@@ -631,6 +718,13 @@ test('an option that is absent or empty is not called computed', () => {
   ]);
   assert.deepEqual(rowsIn(topology('DNSPoll', 'node_basename: "shop"'), 'Looks up'), ['unknown (did not find the option `query`)']);
   assert.deepEqual(rowsIn(topology('Epmd', 'hosts: []'), 'Connects to'), ['no node (`hosts` is empty)']);
+  const split = topology('Epmd', 'hosts: String.split(System.fetch_env!("PEERS"), ",")');
+  assert.deepEqual(rowsIn(split, 'Connects to'), ['unknown (`hosts` comes from `PEERS`)']);
+  for (const hosts of ['["a@b.c"]', '~w(a@b.c)a'])
+    assert.deepEqual(
+      rowsIn(topology('Epmd', `hosts: ${hosts}`), 'Connects to'),
+      rowsIn(topology('Epmd', 'hosts: [:"a@b.c"]'), 'Connects to'),
+    );
   assert.deepEqual(rowsIn(topology('Epmd', 'hosts: Shop.hosts()'), 'Connects to'), ['unknown (`hosts` is computed at run time)']);
 });
 

@@ -141,6 +141,7 @@ function dialledBy(node: Node, { site, finder, basename, host }: Dialer): Settin
     return { value: nodeNameOf({ base: [base], host: [rest.includes('#{') ? { label: rest } : rest] }), origin: '`hosts`', place: site };
   }
   if (site.hosts) return { reason: '`hosts` is empty', place: site };
+  if (site.hostsVariable) return { reason: `\`hosts\` comes from ${code(site.hostsVariable)}`, place: site.options.hosts };
   if (finder.mechanism === 'hosts' && site.options.hosts) return { reason: '`hosts` is computed at run time', place: site.options.hosts };
   if (!host)
     return {

@@ -1,7 +1,8 @@
 /** Where the code of a project configures node discovery, as plain data. */
 
 import { roleOf } from '../../analysis/sources/file-role';
-import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
 import { entriesOf, isNil, optionsOf, textOf, type Value } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -43,6 +44,8 @@ export interface DiscoverySite extends Place {
   /** Its own functions resolve names or make connections. */
   readonly isCustom: boolean;
   readonly hosts?: { readonly nodes: readonly string[]; readonly range: Range };
+  /** The variable of the system from which `hosts` is computed. */
+  readonly hostsVariable?: string;
   readonly topology?: { readonly name: string; readonly isOfLibcluster: boolean; readonly disconnects: boolean; readonly config?: Range };
 }
 
@@ -116,6 +119,12 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
   return { ...site, options: { ...site.options, ...Object.fromEntries(merged) } };
 }
 
+function variableBehind(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable'> {
+  const reads = (hosts ? ingredientsOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
+  const value = reads[0] && reads.length === 1 ? evaluate(file, reads[0]) : undefined;
+  return value?.kind === 'unknown' && value.source?.kind === 'variable' ? { hostsVariable: value.source.name } : {};
+}
+
 function topologySites(file: FileFacts): readonly DiscoverySite[] {
   return topologiesIn(file).flatMap((topology) => {
     const { strategy, strategyName, environment = 'prod', config, connect, disconnect } = topology;
@@ -133,7 +142,7 @@ function topologySites(file: FileFacts): readonly DiscoverySite[] {
       isCustom:
         given.options.resolver !== undefined ||
         (connect !== undefined && !/connect_node|Node, :connect/.test(sourceOf(file, connect.range))),
-      ...(hosts && { hosts }),
+      ...(hosts ? { hosts } : variableBehind(file, config && writtenOptionsIn(file, config.value).get('hosts'))),
       topology: {
         name: topology.name,
         isOfLibcluster: isOfLibcluster(file, topology),

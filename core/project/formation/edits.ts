@@ -59,14 +59,14 @@ export function marginAt({ project }: Files, path: string, offset: number): stri
   return text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset);
 }
 
-export type Yaml = string | readonly Yaml[] | { readonly [key: string]: Yaml };
+export type Yaml = string | boolean | readonly Yaml[] | { readonly [key: string]: Yaml };
 
 const scalarOf = (text: string): string =>
   /^[a-z][\w.@$()/-]*$/i.test(text) && !/^(?:true|false|yes|no|on|off|null|y|n)$/i.test(text) ? text : JSON.stringify(text);
 
-function blockOf(value: Exclude<Yaml, string>): readonly string[] {
+function blockOf(value: Exclude<Yaml, string | boolean>): readonly string[] {
   return Object.entries(value).flatMap(([key, item]) => {
-    if (typeof item === 'string') return `${Array.isArray(value) ? '-' : `${key}:`} ${scalarOf(item)}`;
+    if (typeof item !== 'object') return `${Array.isArray(value) ? '-' : `${key}:`} ${typeof item === 'string' ? scalarOf(item) : item}`;
     const lines = blockOf(item);
     return Array.isArray(value)
       ? lines.map((line, i) => `${i === 0 ? '-' : ' '} ${line}`)
@@ -75,7 +75,7 @@ function blockOf(value: Exclude<Yaml, string>): readonly string[] {
 }
 
 /** Adds entries at the start of a mapping, or items at the start of a list. */
-export function prepending(subject: Files, data: Data | undefined, added: Exclude<Yaml, string>): Edit | undefined {
+export function prepending(subject: Files, data: Data | undefined, added: Exclude<Yaml, string | boolean>): Edit | undefined {
   if (!data) return undefined;
   const { path, range } = data.place;
   const written = textIn(subject, data.place);

@@ -10,6 +10,7 @@ import { isElixir, isManifest } from '../manifests';
 import { leftOutOf } from '../platforms/left-out';
 import type { ProjectFacts } from '../project';
 import { isUnreadAt } from '../topologies';
+import { testChannel } from './channel';
 import { startConditionsIn } from './conditions';
 import { testCookies } from './cookies';
 import { deploymentOf } from './deployment';
@@ -45,10 +46,12 @@ export const rules: Readonly<Record<ContradictionId, string>> = {
   'service-in-other-namespace': 'discovery-finds-no-nodes',
   'selector-matches-nothing': 'discovery-finds-no-nodes',
   'role-lacks-resource': 'discovery-finds-no-nodes',
+  'peers-hidden-until-ready': 'discovery-finds-no-nodes',
+  'invalid-channel': 'discovery-finds-no-nodes',
   'no-multicast': 'discovery-finds-no-nodes',
 };
 
-const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testEnabled];
+const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testChannel, testEnabled];
 
 /** With the nodes that it holds for. */
 export type Found<Item> = Item & { readonly nodes: readonly [Node, ...Node[]] };
@@ -101,6 +104,9 @@ export function problemsOf(project: ProjectFacts, rule: string, file?: FileFacts
   const { problems } = file && project.textOf(file.path) !== file.text ? analysisWith(file, project) : analysisOf(project);
   return problems.filter(({ id, place }) => rules[id] === rule && (file ? place.path === file.path : !isElixir(place.path)));
 }
+
+/** Each release in each environment, as it starts. */
+export const nodesOf = (project: ProjectFacts): readonly Node[] => analysisOf(project).nodes;
 
 const sitesOf = ({ code }: ProjectFacts): readonly DiscoverySite[] => code.gather([siteWords], discoverySitesIn);
 

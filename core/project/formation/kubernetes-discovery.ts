@@ -6,6 +6,7 @@ import type { Pod } from '../platforms/workload';
 import type { Option } from './discovery-sites';
 import { appending, prepending, remedy, replacingMapping, rewriting } from './edits';
 import { access, policies } from './kubernetes-access';
+import { readiness } from './kubernetes-readiness';
 import { lookupMode, matches, namePlace, type Selector, selectorOf } from './kubernetes-selectors';
 import type { Dialer } from './node';
 import {
@@ -213,6 +214,7 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
     const message = `The Service \`${name}\` has no port. Without one it has no SRV records, and on some clusters no addresses, so discovery may find no nodes.`;
     yield { id: 'service-without-port', message, place: namePlace(found), confirm: endpoints(name) };
   }
+  if (isOwn && isHeadless(found) && selects(found, pod.labels)) yield* readiness(subject, pod, found, place);
 }
 
 /** A second Service beside the one that balances the load. */
@@ -262,6 +264,8 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
   const services = ofKind(pod.bundle, 'Service');
   const serving = services.filter((each) => selects(each, pod.labels) !== false);
   const [first] = [...serving.filter(isHeadless), ...serving];
+  const [only, second] = serving.filter((each) => matches(selector, at(each, 'metadata', 'labels')) !== false);
+  if (mode === 'endpoints' && only && !second) yield* readiness(subject, pod, only, place);
   if (mode === 'pods' && podLabelsIn(pod).every((labels) => matches(selector, labels) === false)) {
     yield {
       id: 'selector-matches-nothing',

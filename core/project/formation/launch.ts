@@ -6,7 +6,7 @@ import { containersIn, type OwnContainer, samplesIn } from '../platforms/contain
 import { flyVariables } from '../platforms/fly';
 import { readFlags } from '../platforms/release';
 import { commandFlags, runShell, type Shell } from '../platforms/shell';
-import { expandWord, withoutEex } from '../platforms/shell-words';
+import { expandWord, releaseVersion, withoutEex } from '../platforms/shell-words';
 import { type Hole, holesIn, interpolate, literalOf, show, type Text, type Unread, type Variable, withDefaults } from '../platforms/values';
 import { isCalled, resolvePath } from '../platforms/workload';
 import type { ProjectFacts, Release } from '../project';
@@ -56,7 +56,7 @@ export interface Flag extends Variable {
 const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlags, 'ERL_FLAGS', 'ERL_ZFLAGS'];
 
 /** The system, the platform or the release script sets these without a word in the files. */
-const isAmbient = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|VSN|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS|ECS)_\w+)$|_SERVICE_|_PORT/;
+const isAmbient = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS|ECS)_\w+)$|_SERVICE_|_PORT/;
 
 /** With `ofSamples`, those of the files that are samples by their path. */
 export function launchesOf(project: ProjectFacts, ofSamples = false): readonly Launch[] {
@@ -178,6 +178,7 @@ function launchOf(
   function outside(variable: string, loaded: Unread | undefined): Text {
     if (variable === 'HOSTNAME') return [hostname];
     if (variable === 'RELEASE_NAME') return releaseName;
+    if (variable === 'RELEASE_VSN') return [releaseVersion];
     const label = `\${${variable}}`;
     const ofFly = container?.isSure ? undefined : flyVariables.get(variable);
     const unread = loaded ?? container?.unread ?? stray(variable);

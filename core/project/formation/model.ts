@@ -122,6 +122,8 @@ export type ContradictionId =
   | 'service-in-other-namespace'
   | 'selector-matches-nothing'
   | 'role-lacks-resource'
+  | 'peers-hidden-until-ready'
+  | 'invalid-channel'
   | 'no-multicast';
 
 export interface Contradiction {
@@ -151,6 +153,7 @@ export type CheckId =
   | 'service-not-found'
   | 'service-without-port'
   | 'rbac-missing'
+  | 'channel-from-cookie'
   | 'multicast-unknown'
   | 'ports-blocked';
 

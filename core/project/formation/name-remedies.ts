@@ -1,8 +1,9 @@
 /** The changes that give a node a valid name, the one that discovery connects to, or one that stays. */
 import type { Place } from '../../text/positions';
+import { kindOf } from '../manifests';
 import { kindOfResource } from '../platforms/kubernetes';
-import { holesIn, show, splitAtSign, type Text } from '../platforms/values';
-import { type Edits, textIn } from './edits';
+import { holesIn, literalOf, show, splitAtSign, type Text } from '../platforms/values';
+import { type Edits, matchIn, remedy, textIn } from './edits';
 import { type Change, changing, flagFor, hostFor, ownHostname } from './launch-edits';
 import { type Dialer, hostKindOf, type Name } from './node';
 import { hasSeveral, type Remedy, type Subject, wordOf } from './problem';
@@ -50,6 +51,23 @@ export const withBase = (subject: Subject, base: string, caveat?: string): reado
     { title: base.length > 30 ? 'Rename the node' : `Name the node ${base.replace(/\$\{(\w+)\}/g, '$$$1')}`, caveat },
     { base },
   );
+
+/** A script that computes the basename keeps doing so: a version in it keeps the nodes of two versions apart. */
+export function withValidBase(subject: Subject, name: Name, forbidden: RegExp): readonly Remedy[] {
+  const { place, valueRange } = subject.node.name;
+  const written = place && valueRange && { path: place.path, range: valueRange };
+  const base = written && matchIn(subject, written, /^(?:<%.{0,99}?%>|[^@"'<])+(?=@)/);
+  const text = base ? textIn(subject, base) : '';
+  const isComputed = /\$|<%/.test(text) && !/\{[^}]*$/.test(text) && /^(?:shell|script)$/.test(kindOf(base?.path ?? '') ?? '');
+  // Discovery connects to one basename, which an address in it or a changed one would not be.
+  const isFixed = subject.dialers.some(({ basename }) => basename) || holesIn(name.base).some(({ host }) => host);
+  if (base && isComputed && !isFixed) {
+    const newText = `$(printf %s "${text}" | tr -c 'A-Za-z0-9_-' _)`;
+    return remedy('Replace the characters that are not allowed', [{ ...base, newText }]);
+  }
+  const literal = isComputed ? undefined : literalOf(name.base);
+  return withBase(subject, literal?.split(forbidden).join('_') ?? usualBase(subject));
+}
 
 /** The basename that discovery looks for, or else the name of the release. */
 export const usualBase = ({ node, dialers }: Subject): string =>

@@ -4,12 +4,12 @@ import { textOf } from '../../analysis/values/evaluation/value';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
 import { isForTrial } from '../manifests';
-import { holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
+import { type Hole, holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
 import type { TextFile } from '../text-files';
 import { insertion, matchIn, remedy, rewriting, wholeFile } from './edits';
 import { selectsOwnPods } from './kubernetes-discovery';
 import { addressOf, changing, editsFor, flagFor, ownHostname } from './launch-edits';
-import { usualBase, withBase, withDomain, withHost, withLongNames, withStableName } from './name-remedies';
+import { usualBase, withBase, withDomain, withHost, withLongNames, withStableName, withValidBase } from './name-remedies';
 import { type Dialer, hostKindOf, type Name, type Node } from './node';
 import {
   type Doubt,
@@ -164,6 +164,15 @@ function byDefault(subject: Subject): Problem['others'] {
   return related(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
 }
 
+/** Erlang allows letters, digits, `_` and `-` before the `@`. Other signs than these may be the syntax of a template. */
+const forbidden = /[./: +=,]/;
+
+/** A text with the signs that a part of a name surely has. */
+const sampleOf = (part: string | Hole): string =>
+  typeof part === 'string'
+    ? part
+    : (part.current?.text ?? (part.host === 'ipv6' ? ':' : part.hasDot || part.host === 'address' ? '.' : ''));
+
 function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Problem | undefined {
   const { node } = subject;
   const { place } = node.name;
@@ -210,16 +219,16 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
           : withHost(subject),
     };
   }
-  const character = /[./: ]/.exec(strings(name.base))?.[0] ?? (holesIn(name.base).some((hole) => hole.hasDot) ? '.' : undefined);
+  const character = forbidden.exec(name.base.map(sampleOf).join(''))?.[0];
   if (character !== undefined) {
-    const base = literalOf(name.base)?.replace(/[./: ]/g, '_') ?? usualBase(subject);
+    const source = holesIn(name.base).find(({ current }) => forbidden.test(current?.text ?? ''))?.current;
     const message = `Invalid node name: \`${character}\` is not allowed before the \`@\`, so the node does not boot. Use letters, digits, \`_\` and \`-\`.`;
     return {
       id: 'invalid-node-name',
       message,
       place,
-      others: [],
-      remedies: withBase(subject, base),
+      others: related(source?.place, `The name gets \`${source?.text}\` from here.`),
+      remedies: withValidBase(subject, name, forbidden),
     };
   }
   const { distribution } = node;
@@ -410,7 +419,7 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
 function* doubts({ node, dialers }: Subject): Iterable<Doubt> {
   const { name, distribution } = node;
   const holes = name.value ? holesIn([...name.value.base, ...name.value.host]) : [];
-  if (name.place && holes.some((hole) => hole.variable === 'FLY_IMAGE_REF')) {
+  if (name.place && holes.some((hole) => hole.variable === 'FLY_IMAGE_REF' && !hole.current && !hole.hasDot)) {
     yield {
       id: 'image-ref-in-name',
       message:

@@ -303,7 +303,8 @@ function kernelSetting<Otherwise>(
   return start.unreadFlag(name) ?? { value: otherwise, origin: 'the default of Erlang' };
 }
 
-function resolve(project: ProjectFacts, start: Command, written: Written, depth = 0): Text {
+/** A value of the code, with the settings of the project and the variables of one node. */
+export function resolve(project: ProjectFacts, start: Command, written: Written, depth = 0): Text {
   return written.flatMap((part): Text => {
     if (typeof part === 'string') return [part];
     const { variable, setting, fallback } = part;

@@ -6,7 +6,7 @@ import type { Range } from '../../text/positions';
 import { nestedTooDeeply, syntaxError } from '../../text/problem';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
 import { flyAddress } from './shell-words';
-import type { Text, Variable } from './values';
+import { type Hole, holesIn, type Text, type Variable } from './values';
 import { type Container, environmentIn, resolvePath } from './workload';
 import type { DeploymentFacts, Workload } from './yaml';
 
@@ -59,7 +59,8 @@ export const flyVariables: ReadonlyMap<string, Text> = new Map<string, Text>([
   ['FLY_PRIVATE_IP', [flyAddress]],
   ...['APP_NAME', 'MACHINE_ID', 'ALLOC_ID', 'REGION', 'PROCESS_GROUP', 'IMAGE_REF', 'MACHINE_VERSION'].map((suffix): [string, Text] => {
     const variable = `FLY_${suffix}`;
-    return [variable, [{ label: `\${${variable}}`, variable, isSet: true, ...(/IMAGE|VERSION/.test(suffix) && { changes: true }) }]];
+    const hole: Hole = { label: `\${${variable}}`, variable, isSet: true, ...(/IMAGE|VERSION/.test(suffix) && { changes: true }) };
+    return [variable, [suffix === 'IMAGE_REF' ? { ...hole, hasDot: true } : hole]];
   }),
 ]);
 
@@ -69,6 +70,13 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
   const place = { path, range: app?.range ?? { start: 0, end: 0 } };
   const variables = new Map<string, Variable>([...flyVariables].map(([name, value]) => [name, { value, place }]));
   if (app) variables.set('FLY_APP_NAME', { value: [app.value], place });
+  if (image) {
+    const current = { text: image.value, place: { path, range: image.range } };
+    variables.set('FLY_IMAGE_REF', {
+      value: holesIn(flyVariables.get('FLY_IMAGE_REF') ?? []).map((hole) => ({ ...hole, current })),
+      place,
+    });
+  }
   for (const { path: key, value, range, valueRange } of strings) {
     if (key.startsWith('env.')) variables.set(key.slice('env.'.length), { value: [value], place: { path, range }, valueRange });
   }

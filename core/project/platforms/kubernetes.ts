@@ -148,8 +148,9 @@ const substituted = (text: string, place: Place): Text => templated(text.replace
 function fieldOf(field: string, workload: Data): Text {
   if (field === 'status.podIP') return [{ label: '<pod IP>', host: 'address', isSet: true, changes: true }];
   if (field === 'metadata.name') return [{ ...podName(workload), host: 'hostname' }];
-  const namespace = field === 'metadata.namespace' ? namespaceOf(workload) : undefined;
-  if (namespace !== undefined && !isTemplated(namespace)) return [namespace];
+  const [, kind, key = ''] = /^metadata\.(labels|annotations)\['(.+)'\]$/.exec(field) ?? [];
+  const written = field === 'metadata.namespace' ? namespaceOf(workload) : kind && textAt(podTemplateOf(workload), 'metadata', kind, key);
+  if (written !== undefined && !isTemplated(written)) return [written];
   return [{ label: field === 'metadata.namespace' ? '<namespace>' : `<${field}>`, isSet: true }];
 }
 

@@ -1,5 +1,6 @@
 /** What a word of the shell, or of an EEx template of a release, expands to. */
-import { bounded, either, type Hole, holesIn, isEmpty, opaque, orElse, type Text, unknownMark } from './values';
+import { filtered, trimmed } from './shell-text';
+import { bounded, either, type Hole, holesIn, isEmpty, literalOf, opaque, orElse, type Text, unknownMark } from './values';
 
 export interface Context {
   readonly release: Text;
@@ -24,6 +25,8 @@ export function withoutEex(text: string): string {
   });
 }
 
+export const releaseVersion: Hole = { label: '<version>', isSet: true, hasDot: true, changes: true };
+
 const simplePart = /\uE000+|\uE001+|\uE002+|\$(?:[A-Za-z_]\w*|[\d@*#?$!])|[^\\'"`$\uE000-\uE002]+/y;
 
 export function expandWord(word: string, context: Context, depth = 0): Text {
@@ -43,7 +46,7 @@ export function expandWord(word: string, context: Context, depth = 0): Text {
     const character = word.charAt(at);
     let end = at + (simple?.length ?? 1);
     if (character === nameMark) add(...context.release);
-    else if (character === versionMark) add({ label: '<version>', isSet: true, hasDot: true, changes: true });
+    else if (character === versionMark) add(releaseVersion);
     else if (character === unknownMark) add(opaque);
     else if (character === quote) quote = '';
     else if (quote === "'") add(simple ?? character);
@@ -56,11 +59,11 @@ export function expandWord(word: string, context: Context, depth = 0): Text {
       add(escaped.endsWith('\n') ? '' : escaped);
     } else if (character === '`') {
       end = (word.indexOf('`', end) + 1 || word.length) as number;
-      add(outputOf(word.slice(at + 1, end - 1), context));
+      add(substituted(word.slice(at + 1, end - 1), context, depth));
     } else if (character === '$' && /[({]/.test(word.charAt(end))) {
       end = closeOf(word, end) + 1;
       const inside = word.slice(at + 2, end - 1);
-      add(...(word[at + 1] === '(' ? [outputOf(inside, context)] : parameter(inside, context, depth)));
+      add(...(word[at + 1] === '(' ? [substituted(inside, context, depth)] : parameter(inside, context, depth)));
     } else add(character);
     at = end;
   }
@@ -84,7 +87,8 @@ function parameter(inside: string, context: Context, depth: number): Text {
   const value = context.lookUp(name);
   if (operator === undefined && head !== inside) {
     const changes = holesIn(value).some((hole) => hole.changes);
-    return isEmpty(value) ? value : [{ label: `\${${inside}}`, variable: name, ...(changes && { changes }) }];
+    const hole: Hole = { label: `\${${inside}}`, variable: name, ...(changes && { changes }) };
+    return isEmpty(value) ? value : [derived(value, (text) => trimmed(text, inside.slice(head.length)), hole)];
   }
   if (operator === undefined || operator.endsWith('?')) return value;
   const other = expandWord(inside.slice(head.length), context, depth + 1);
@@ -92,6 +96,26 @@ function parameter(inside: string, context: Context, depth: number): Text {
   const result = orElse(value, other);
   if (operator.endsWith('=')) context.assign(name, result);
   return result;
+}
+
+/** What `change` makes of a value, as far as that is known; `hole` stands for the rest. */
+function derived(value: Text, change: (text: string) => string | undefined, hole: Hole): string | Hole {
+  const literal = literalOf(value);
+  if (literal !== undefined) return change(literal) ?? hole;
+  const parts = value.filter((part) => part !== '');
+  const current = parts.length === 1 ? holesIn(parts)[0]?.current : undefined;
+  const text = current && change(current.text);
+  return current && text !== undefined ? { ...hole, current: { ...current, text } } : hole;
+}
+
+/** `$(command)`. */
+function substituted(command: string, context: Context, depth: number): string | Hole {
+  const output = outputOf(command, context);
+  const [first = '', ...filters] = command.split('|');
+  const word = /^\s*echo (?:-n )?("?\$[^\s()]+)\s*$/.exec(first)?.[1];
+  if (word === undefined || typeof output === 'string') return output;
+  const change = (text: string) => filters.reduce<string | undefined>((rest, each) => rest && filtered(rest, each), text);
+  return derived(expandWord(word, context, depth + 1), change, output);
 }
 
 /** What a command prints, for the commands that find a host's name or address. */

@@ -24,6 +24,8 @@ export interface Hole {
   readonly isSecret?: true;
   readonly isRandom?: true;
   readonly hasDot?: true;
+  /** What the files give it for the next deploy, and where. */
+  readonly current?: { readonly text: string; readonly place: Place };
   readonly host?: HostKind;
   /** A host name, with or without a domain. */
   readonly isName?: true;

@@ -1,0 +1,216 @@
+/** Where the code of a node needs other nodes before it has started, or before it answers a probe with success. */
+
+import { callersOfFunction, placeOf, runsElsewhere, type Spot, spotOf, spotsOf, stepAt, stepsIn } from '../../analysis/calls/call-graph';
+import { gatherNamed } from '../../analysis/summaries/descriptions';
+import type { Code } from '../../analysis/summaries/project-code';
+import { branchEndsOf, callSitesOf, definitionsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { originsOf } from '../../analysis/values/origins';
+import {
+  ancestorsOf,
+  callsIn,
+  callsTo,
+  collect,
+  exprsIn,
+  type FileFacts,
+  fullNameOf,
+  functionClauseOf,
+  functionsIn,
+  moduleOf,
+  textOf,
+} from '../../elixir/facts';
+import {
+  arrowValuesOf,
+  atomOrTagOf,
+  type Binary,
+  calledName,
+  conditionOf,
+  descendants,
+  type Expr,
+  isAtom,
+  isEmptyList,
+  stringValue,
+} from '../../elixir/ir';
+import { httpServers } from '../../libraries/phoenix';
+import type { Place } from '../../text/positions';
+import type { ProjectFacts } from '../project';
+
+const listsNodes = /Node\.list|erlang\.nodes/;
+
+/** Of the expression, if it is the visible nodes or their number: how many a node sees that is alone. */
+function countAlone(file: FileFacts, e: Expr): number | undefined {
+  if (e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer') {
+    const count = countAlone(file, e.left);
+    return count === undefined ? undefined : e.right.value + count;
+  }
+  const nodes = originsOf(file, e).find(
+    (origin) => origin.kind === 'nodes' && /^(?:Node\.list|:erlang\.nodes)$/.test(calledName(origin.at)),
+  );
+  return nodes?.kind === 'nodes' ? Number(nodes.self) : undefined;
+}
+
+/** Whether a comparison asks for more nodes than one that is alone has. */
+function asksForMore(file: FileFacts, { operator, left, right }: Binary): boolean {
+  const alone = /^(?:[<>]=?|[=!]==?)$/.test(operator) ? countAlone(file, left) : undefined;
+  if (alone === undefined) return false;
+  const given = evaluate(file, right);
+  const wanted = given.kind === 'unknown' ? (given.fallback ?? given) : given;
+  return wanted.kind !== 'number' || wanted.value > alone || (wanted.value === alone && !/^(?:>=|<)$/.test(operator));
+}
+
+function testsPeers(file: FileFacts, e: Expr): boolean {
+  if (e.kind === 'binary') return asksForMore(file, e);
+  const list = e.kind === 'case' && e.clauses.some(({ patterns }) => isEmptyList(patterns[0])) ? e.subject : undefined;
+  const tested = e.kind === 'call' && /^Enum\.(?:empty|any)\?$/.test(calledName(e)) && e.args.length === 1 ? e.args[0] : list;
+  return tested !== undefined && countAlone(file, tested) === 0;
+}
+
+const conditionsOf = (e: Expr): readonly Expr[] =>
+  e.kind === 'with' ? arrowValuesOf(e) : e.kind === 'cond' ? e.clauses.flatMap(({ patterns }) => patterns) : [conditionOf(e) ?? []].flat();
+
+const isFailure = (e: Expr): boolean => /^(?:false|error|not_ready|unhealthy|service_unavailable)$/.test(atomOrTagOf(e) ?? '');
+
+/** What a verdict depends on. */
+interface Verdict {
+  readonly test: Place | undefined;
+  /** Functions of other files. */
+  readonly calls: readonly string[];
+}
+
+/** Follows what must hold for success. Not `or`, whose other side may be enough, nor data that is only reported. */
+function verdictOf(file: FileFacts, start: readonly Expr[]): Verdict {
+  const parts = [
+    ...reachedFrom(start, (e): readonly Expr[] => {
+      if (e.kind === 'binary') return /^(?:and|&&|==)$/.test(e.operator) ? [e.left, e.right] : [];
+      if (e.kind === 'unary') return [e.operand];
+      if (e.kind === 'call' && calledName(e) === 'Enum.all?') return e.args[0] ? [e.args[0]] : [];
+      if (e.kind === 'list') return e.items;
+      if (conditionsOf(e).length === 0) return branchEndsOf(e) ? [e.kind === 'block' ? (e.body.at(-1) ?? e) : e] : definitionsOf(file, e);
+      return e.kind === 'with' || resultsOf(e).some(isFailure) ? conditionsOf(e) : [];
+    }),
+  ];
+  const test = parts.find((e) => (e.kind !== 'case' || start.includes(e) || resultsOf(e).some(isFailure)) && testsPeers(file, e));
+  return { test: test && { path: file.path, range: test.range }, calls: parts.map(calledName).filter((name) => /^[A-Z]/.test(name)) };
+}
+
+const verdictsIn = (file: FileFacts) =>
+  functionsIn(file).map((def) => ({
+    name: fullNameOf(def),
+    ...verdictOf(
+      file,
+      def.clauses.map(({ clause }) => clause.body),
+    ),
+  }));
+
+function testBehind(code: Code, verdict: Verdict): Place | undefined {
+  const further = (name: string) => (code.mayReach(name, listsNodes, 3) ? gatherNamed(code, name, verdictsIn) : []);
+  const names = reachedFrom(verdict.calls, (name) => further(name).flatMap(({ calls }) => calls));
+  return verdict.test ?? [...names].flatMap(further).find(({ test }) => test)?.test;
+}
+
+const lastSegment = (path: string): string => path.replace(/\/?(?:\?.*)?$/, '').replace(/^.*\//, '');
+
+/** The branches that answer with the status 503, with the paths that their own route or clause names. */
+const refusalsIn = (file: FileFacts) =>
+  collect(file.exprs, (e) => {
+    if (!isAtom(e, 'service_unavailable') && !(e.kind === 'integer' && e.value === 503)) return [];
+    const around = [...ancestorsOf(file, e)];
+    const branch = around.find((each) => conditionsOf(each).length > 0);
+    const clause = functionClauseOf(file, e);
+    const route = around.find((each) => each.kind === 'call' && /^(?:get|match)$/.test(each.name) && each.blocks);
+    const heads = route?.kind === 'call' ? route.args : (clause?.clause.patterns ?? []);
+    const paths = heads.flatMap((head) => [...descendants(head)]).flatMap((part) => stringValue(part) ?? []);
+    if (!branch) return [];
+    return {
+      module: moduleOf(file, e)?.name ?? '',
+      name: clause?.def.name,
+      paths: paths.map(lastSegment),
+      ...verdictOf(file, [branch, ...conditionsOf(branch)]),
+    };
+  });
+
+/** `get "/ready", HealthController, :ready`, and `forward` to a plug. */
+const routesIn = (file: FileFacts) =>
+  collect(file.exprs, (e) => {
+    const [path, module, action] = e.kind === 'call' && /^(?:get|forward)$/.test(e.name) ? e.args : [];
+    const text = stringValue(path);
+    if (text === undefined || module?.kind !== 'alias') return [];
+    return { path: lastSegment(text), module: module.name, name: action?.kind === 'atom' ? action.value : 'call' };
+  });
+
+/** The test for other nodes that makes a request for this path fail. */
+export function peerTestAt({ code }: ProjectFacts, probed: string): Place | undefined {
+  const path = lastSegment(probed);
+  const routes = code.gather([`${path}"`, /\b(?:get|forward)[ (]"\//], routesIn).filter((route) => route.path === path);
+  const refusals = code.gather([/\b503\b|service_unavailable/], refusalsIn).filter(({ paths, module, name }) => {
+    if (paths.length > 0) return paths.includes(path);
+    return routes.some((route) => `.${module}`.endsWith(`.${route.module}`) && route.name === name);
+  });
+  return refusals.flatMap((refusal) => testBehind(code, refusal) ?? [])[0];
+}
+
+/** Calls that do not return, or crash, while the node is alone. */
+const waitsIn = (file: FileFacts) => {
+  const forTables = callsTo(file, [':mnesia.wait_for_tables']).filter((call) => {
+    const [parent] = ancestorsOf(file, call);
+    const timeout = call.args[1] && evaluate(file, call.args[1]);
+    return (timeout?.kind === 'atom' && timeout.value === 'infinity') || (parent?.kind === 'match' && isAtom(parent.pattern, 'ok'));
+  });
+  const forNodes = functionsIn(file).flatMap((def) => {
+    const again = callSitesOf(file, def).filter((call) => functionClauseOf(file, call)?.def === def);
+    // One that counts its attempts or reads a clock gives up.
+    const givesUp =
+      again.some(({ args }) => args.some((arg) => arg.kind !== 'variable' && arg.kind !== 'attribute')) ||
+      def.clauses.some((clause) => callsIn(file, clause).some(({ name }) => /_time$|_now$/.test(name)));
+    if (again.length === 0 || givesUp || !def.clauses.some((clause) => /sleep|receive/.test(textOf(file, clause.clause.range)))) return [];
+    const branches = def.clauses.flatMap((clause) => exprsIn(file, clause)).filter((e) => conditionsOf(e).length > 0);
+    return verdictOf(file, [...branches, ...branches.flatMap(conditionsOf)]).test ? again.slice(0, 1) : [];
+  });
+  return [...forTables, ...forNodes].flatMap((call) => {
+    const spot = spotOf(file, call);
+    return spot ? { within: `${spot.by.module}.${spot.by.name}`, start: call.callee.start, isForTables: forTables.includes(call) } : [];
+  });
+};
+
+/** Whether Mnesia may wait for a copy on another node, and nothing forces it to go on. */
+function awaitsCopies(code: Code): boolean {
+  const has = (words: RegExp): boolean => code.filesWith([/[Mm]nesia/, words]).length > 0;
+  return (
+    !has(/force_load_table|set_master_nodes|delete_schema/) && (!has(/create_table/) || has(/add_table_copy|extra_db_nodes|Node\.list/))
+  );
+}
+
+/** Whether a server of HTTP is started before the child, or before a supervisor above it. */
+function followsServer({ children, code }: ProjectFacts, module: string): boolean {
+  const serves = (name: string): boolean =>
+    httpServers.test(name) || (code.defines(name) && stepsIn(code, name).some(({ calls }) => httpServers.test(calls)));
+  const above = reachedFrom(children.get(module) ?? [], ({ supervisor }) => children.get(supervisor ?? '') ?? []);
+  return [...children].some(
+    ([name, places]) =>
+      places.some(({ path, range }) => [...above].some((own) => own.path === path && range.start < own.range.start)) && serves(name),
+  );
+}
+
+/** A call that keeps the application from serving HTTP until another node is there. */
+export function bootWaitOf(project: ProjectFacts, hasDisk: boolean): Place | undefined {
+  const { code, children } = project;
+  const blocksBoot = ({ by, at }: Spot): boolean =>
+    by.callback === 'Application.start/2'
+      ? !by.steps.slice(0, at).some(({ calls }) => calls === 'Supervisor.start_link')
+      : by.name === 'init' && children.has(by.module) && !followsServer(project, by.module);
+  const spots = code
+    .gather([/wait_for_tables|Node\.list|erlang\.nodes/, /wait_for_tables|sleep|receive/], waitsIn)
+    .filter(({ isForTables }) => !isForTables || (hasDisk && awaitsCopies(code)))
+    .flatMap(({ within, start }) =>
+      code
+        .functionsNamed(within)
+        .flatMap(spotsOf)
+        .filter((spot) => placeOf(spot).range.start === start),
+    );
+  const isDirect = (spot: Spot): boolean => !runsElsewhere(stepAt(spot));
+  const found = spots.filter(isDirect).find((spot) => {
+    const ways = reachedFrom([spot], ({ by }) => (by.callback ? [] : callersOfFunction(code, by).filter(isDirect)));
+    return [...ways].some(blocksBoot);
+  });
+  return found && placeOf(found);
+}

@@ -1,0 +1,32 @@
+/** What the shell makes of a known text: `${NAME##pattern}` and its like, and a few filters. Undefined for anything else. */
+
+/** Of a pattern whose only wildcard is `*`, at most twice. */
+function patternOf(glob: string): string | undefined {
+  const plain = glob.replaceAll('\\', '');
+  return /^[\w.:/@+*-]{1,40}$/.test(plain) && plain.split('*').length <= 3
+    ? plain.replace(/[.+]/g, '\\$&').replaceAll('*', '.*')
+    : undefined;
+}
+
+/** `operation` is what follows the name in `${…}`. */
+export function trimmed(text: string, operation: string): string | undefined {
+  const [, sign = '', glob = ''] = /^(##?|%%?)(.*)$/.exec(operation) ?? [];
+  const pattern = text.length <= 300 ? patternOf(glob) : undefined;
+  if (pattern === undefined) return undefined;
+  const whole = new RegExp(`^${pattern}$`);
+  const lengths = Array.from({ length: text.length + 1 }, (_, length) => length);
+  const isPrefix = sign.startsWith('#');
+  const cut = (sign.length > 1 ? lengths.reverse() : lengths).find((length) =>
+    whole.test(isPrefix ? text.slice(0, length) : text.slice(text.length - length)),
+  );
+  return isPrefix ? text.slice(cut) : text.slice(0, text.length - (cut ?? 0));
+}
+
+/** `cut`, `awk` or `sed` that selects a part. */
+export function filtered(text: string, command: string): string | undefined {
+  const words = command.replace(/["']/g, '').trim();
+  const [, separator, field] = /^cut -d ?(\S) -f ?(\d)$/.exec(words) ?? /^awk -F ?(\S) \{ ?print \$(\d|NF) ?\}$/.exec(words) ?? [];
+  if (separator !== undefined) return text.split(separator).at(field === 'NF' ? -1 : Number(field) - 1);
+  const last = /^sed s\/\^?\.\*([:@-])\/\/$/.exec(words)?.[1];
+  return last && text.split(last).at(-1);
+}
