@@ -155,3 +155,9 @@ export const parts: readonly PartKind[] = [
 export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];
 
 export const storesWithOwnRule = [':mnesia', 'Memento.Query'];
+
+export const waitForTables = ':mnesia.wait_for_tables';
+
+/** The first argument of these is a list of nodes, and so is the second of `changeConfig` with `:extra_db_nodes`. */
+export const schemaFunctions: readonly string[] = [':mnesia.create_schema', ':mnesia.delete_schema'];
+export const changeConfig = ':mnesia.change_config';

@@ -110,3 +110,6 @@ export const packages: Packages = {
     waitsOnlyWith: /Phoenix\.(?:Tracker|Presence)/,
   },
 };
+
+/** It drops the broadcasts that carry its own `node_name`. Older versions compare a random reference. */
+export const redisAdapter = { module: 'Phoenix.PubSub.Redis', package: 'phoenix_pubsub_redis', filtersByNameSince: '3' } as const;

@@ -255,9 +255,6 @@ export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nod
   if (!libcluster.byHosts.test(topology.strategyName ?? '') || !topology.config) return undefined;
   const config = evaluate(file, topology.config.value);
   const entry = entriesOf(config)?.find((e) => e.name === 'hosts');
-  const words = entry?.value.expr;
-  if (words?.kind === 'sigil' && /^[wW]$/.test(words.name) && words.parts.length === 0 && words.text.includes('@'))
-    return { nodes: words.text.trim().split(/\s+/), range: words.range };
   if (entry?.value.kind !== 'list' || entry.value.open) return undefined;
   const nodes = entry.value.items.map((item) => nodeOf(file, item));
   return nodes.includes(undefined) ? undefined : { nodes: nodes as string[], range: entry.value.expr.range };

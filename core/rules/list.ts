@@ -17,6 +17,7 @@ export { default as libclusterMissingOrUnknownKey } from './configuration/libclu
 export { default as libclusterSupervisorWiring } from './configuration/libcluster-supervisor-wiring';
 export { default as libclusterUnknownStrategy } from './configuration/libcluster-unknown-strategy';
 export { default as mnesiaNodeNameChanges } from './configuration/mnesia-node-name-changes';
+export { default as nodeNameAsString } from './configuration/node-name-as-string';
 export { default as overlappingPartitionsDisabled } from './configuration/overlapping-partitions-disabled';
 export { default as partisanUnknownConfig } from './configuration/partisan-unknown-config';
 export { default as releaseCookieMismatch } from './configuration/release-cookie-mismatch';
@@ -72,6 +73,7 @@ export { default as nodeupWithoutNodeList } from './partition/nodeup-without-nod
 export { default as channelEndRemovesUser } from './pubsub/channel-end-removes-user';
 export { default as pgMisuse } from './pubsub/pg-misuse';
 export { default as pubsubMessageUnhandled } from './pubsub/pubsub-message-unhandled';
+export { default as pubsubNodeNameShared } from './pubsub/pubsub-node-name-shared';
 export { default as pubsubPoolSizeVaries } from './pubsub/pubsub-pool-size-varies';
 export { default as pubsubSubscribedAgain } from './pubsub/pubsub-subscribed-again';
 export { default as trackerDiffBlocking } from './pubsub/tracker-diff-blocking';
@@ -101,6 +103,7 @@ export { default as repoCheckThenUpdate } from './race/repo-check-then-update';
 export { default as repoReadModifyWrite } from './race/repo-read-modify-write';
 export { default as rowsWipedAtStart } from './race/rows-wiped-at-start';
 export { default as toldBeforeCommit } from './race/told-before-commit';
+export { default as upsertBatchesDeadlock } from './race/upsert-batches-deadlock';
 export { default as globalConflictMessageUnhandled } from './registry/global-conflict-message-unhandled';
 export { default as globalDefaultResolverKills } from './registry/global-default-resolver-kills';
 export { default as globalNameAlreadyStarted } from './registry/global-name-already-started';

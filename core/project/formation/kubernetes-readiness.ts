@@ -9,6 +9,7 @@ import { bootWaitOf, peerTestAt } from './peer-waits';
 import { type Edit, hasSeveral, isOn, type Problem, related, type Subject } from './problem';
 
 const publish = 'publishNotReadyAddresses';
+const recreate = 'Kubernetes cannot change this policy in place. Delete the StatefulSet with `--cascade=orphan`, and apply it again.';
 const policy = 'podManagementPolicy';
 
 /** The place that keeps a pod from becoming ready while it is alone. */
@@ -59,7 +60,7 @@ export function readiness(subject: Subject, pod: Pod, service: Data, place: Plac
         ...related(isHidden ? namePlace(service) : undefined, `The Service \`${nameOfResource(service)}\` lists only ready pods.`),
         ...related(isOrdered ? namePlace(workload) : undefined, 'This StatefulSet starts a pod when the one before it is ready.'),
       ],
-      remedies: remedy(isOrdered ? `${title} (recreate the StatefulSet)` : title, [
+      remedies: remedy({ title, caveat: isOrdered ? recreate : undefined }, [
         ...(isHidden ? [canPublish ? setting(subject, at(service, 'spec'), publish, true) : undefined] : []),
         ...(isOrdered ? [setting(subject, at(workload, 'spec'), policy, 'Parallel')] : []),
       ]),

@@ -31,6 +31,7 @@ import {
   isEmptyList,
   stringValue,
 } from '../../elixir/ir';
+import { waitForTables } from '../../libraries/mnesia';
 import { httpServers } from '../../libraries/phoenix';
 import type { Place } from '../../text/positions';
 import type { ProjectFacts } from '../project';
@@ -151,7 +152,7 @@ export function peerTestAt({ code }: ProjectFacts, probed: string): Place | unde
 
 /** Calls that do not return, or crash, while the node is alone. */
 const waitsIn = (file: FileFacts) => {
-  const forTables = callsTo(file, [':mnesia.wait_for_tables']).filter((call) => {
+  const forTables = callsTo(file, [waitForTables]).filter((call) => {
     const [parent] = ancestorsOf(file, call);
     const timeout = call.args[1] && evaluate(file, call.args[1]);
     return (timeout?.kind === 'atom' && timeout.value === 'infinity') || (parent?.kind === 'match' && isAtom(parent.pattern, 'ok'));

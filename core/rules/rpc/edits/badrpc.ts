@@ -94,7 +94,7 @@ export function skippedFailureSuggestions(file: FileFacts, { over }: Misuse): re
     '{:badrpc, _}',
   );
   return suggest(
-    'Leave out the nodes that fail (the result is partial)',
+    { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' },
     passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`),
   );
 }

@@ -1,0 +1,44 @@
+/** Turns the names of nodes from strings into atoms. */
+
+import { isOnlyUse } from '../../../analysis/values/bindings';
+import { definitionsOf } from '../../../analysis/values/data-flow';
+import { exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
+import { suggest } from '../../../lint/edits/code';
+import { passedThrough, wrappedIn } from '../../../lint/edits/pipes';
+import type { Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
+import type { Shape, Strings } from '../analysis/string-names';
+
+const title = 'Convert the node names to atoms';
+
+export function atomSuggestions(file: FileFacts, e: Expr, shape: Shape, { isMixed, source }: Strings): readonly Suggestion[] {
+  const literals = asLiterals(file, e);
+  if (literals) return suggest(title, ...literals);
+  const isCharlist = source?.path === file.path && /^(?:'|~[cC])|to_charlist/.test(textOf(file, source.range));
+  if (isMixed || isCharlist) return [];
+  if (e.kind === 'capture')
+    return suggest(title, replace(e.range, `&${textOf(file, e.range).replace(/^&|\/1$/g, '')}(String.to_atom(&1))`));
+  if (shape === 'list' && isInCapture(file, e)) return [];
+  const [name, rest] = shape === 'list' ? ['Enum.map', '&String.to_atom/1'] : ['String.to_atom', ''];
+  const call = parentOf(file, e);
+  return suggest(
+    title,
+    call?.kind === 'call' ? passedThrough(file, call, call.args.indexOf(e), name, rest) : wrappedIn(file, e, name, rest),
+  );
+}
+
+/** Where the strings are written out, and nothing else uses them. */
+function asLiterals(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {
+  const written = textOf(file, e.range);
+  if (e.kind === 'atom' || written.startsWith(':"')) return [];
+  if (/^~[wW]/.test(written)) return [replace(e.range, written.replace(/[sc]?$/, 'a'))];
+  if (e.kind === 'string') return /^"(?!"")/.test(written) ? [insertAt(e.range.start, ':')] : undefined;
+  const reads = (name: string) =>
+    exprsIn(file, moduleOf(file, e) ?? file).filter((each) => each.kind === 'attribute' && each.name === name);
+  const isOnly = e.kind === 'attribute' ? reads(e.name).length === 1 : isOnlyUse(file, e);
+  const parts = e.kind === 'list' && !e.tail ? e.items : isOnly ? definitionsOf(file, e) : [];
+  const edits = parts.map((part) => asLiterals(file, part));
+  return parts.length > 0 && edits.every((each) => each !== undefined) ? edits.flat() : undefined;
+}

@@ -1,0 +1,87 @@
+import { optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom } from '../../elixir/ir';
+import { byHosts } from '../../libraries/libcluster';
+import { changeConfig, schemaFunctions } from '../../libraries/mnesia';
+import type { Rule } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
+import { isUnread, topologiesIn } from '../../project/topologies';
+import { contains } from '../../text/positions';
+import { listGivenTo, type Shape, stringsIn } from './analysis/string-names';
+import { atomSuggestions } from './edits/node-atoms';
+
+const named = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);
+
+/** By what their first argument is. */
+const takingOne = [
+  ...named('Node', 'connect disconnect ping monitor start spawn spawn_link spawn_monitor'),
+  ...named(':net_kernel', 'connect_node hidden_connect_node'),
+  ...named(':rpc', 'call block_call cast async_call'),
+  ...named(':erpc', 'call cast send_request'),
+  ':net_adm.ping',
+];
+const takingList = [
+  ...named(':rpc', 'multicall/5'),
+  ...named(':erpc', 'multicall multicast'),
+  ...named('GenServer', 'multi_call/4 abcast/3'),
+  ...schemaFunctions,
+];
+const calls = [...takingOne, ...takingList, ':rpc.multicall/4', 'GenServer.multi_call/3', changeConfig];
+
+export default {
+  id: 'node-name-as-string',
+  summary: 'A node name is a string where an atom is required.',
+  category: 'correctness',
+  severity: 'error',
+  hasSuggestions: true,
+  triggers: { calls, words: ['Epmd'] },
+
+  *check(file, { project }) {
+    for (const { e, names = e, shape, by } of [...hostsIn(file, project), ...argumentsIn(file)]) {
+      const strings = stringsIn(file, names, shape, project);
+      const { source } = strings;
+      if (!source) continue;
+      const isHere = source.path === file.path && contains(e.range, source.range);
+      yield {
+        range: e.range,
+        message: `Node name as a string: ${by} takes only atoms and fails on this, so the node is never reached. Convert it to an atom.`,
+        ...(!isHere && { related: [{ message: 'The string comes from here.', ...source }] }),
+        suggestions: () => atomSuggestions(file, e, shape, strings),
+      };
+    }
+  },
+} satisfies Rule;
+
+interface Taken {
+  readonly e: Expr;
+  /** Where `e` is a captured function, what it is called with. */
+  readonly names?: Expr;
+  readonly shape: Shape;
+  readonly by: string;
+}
+
+function hostsIn(file: FileFacts, project: ProjectFacts | undefined): readonly Taken[] {
+  return topologiesIn(file).flatMap((topology): readonly Taken[] => {
+    const e = byHosts.test(topology.strategyName ?? '') ? optionsIn(file, topology.config?.value).get('hosts') : undefined;
+    if (!e || topology.connect || isUnread(file, topology, project)) return [];
+    // The application may convert them before it starts libcluster.
+    const isConverted = project?.code.filesWith([/:hosts\b/, /to_(?:existing_)?atom/, /topolog/]).some(({ path }) => path.endsWith('.ex'));
+    return isConverted && file.path.endsWith('.exs') ? [] : [{ e, shape: 'list', by: 'libcluster' }];
+  });
+}
+
+function argumentsIn(file: FileFacts): readonly Taken[] {
+  const captured = takingOne
+    .flatMap((name) => file.captures.get(name) ?? [])
+    .flatMap((e): readonly Taken[] => {
+      const names = listGivenTo(file, e);
+      return names && e.arity === 1 ? [{ e, names, shape: 'list', by: `\`${calledName(e)}\`` }] : [];
+    });
+  return [...callsTo(file, calls).flatMap(argumentOf), ...captured];
+}
+
+function argumentOf(call: Call): readonly Taken[] {
+  const name = calledName(call);
+  const e = name === changeConfig ? isAtom(call.args[0], 'extra_db_nodes') && call.args[1] : call.args[0];
+  return e ? [{ e, shape: takingOne.includes(name) ? 'one' : 'list', by: `\`${name}\`` }] : [];
+}

@@ -1,0 +1,106 @@
+import { roleOf } from '../../analysis/sources/file-role';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
+import { calledName, type Expr, isAlias, isAtom, keywordValue, type List, valueOfPair } from '../../elixir/ir';
+import { redisAdapter } from '../../libraries/phoenix-pubsub';
+import { replace } from '../../lint/edits/basic';
+import { suggest } from '../../lint/edits/code';
+import { withoutLeftovers } from '../../lint/edits/leftovers';
+import { addItems } from '../../lint/edits/lists';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import { environmentNames, environmentsAt, environmentsOfPath } from '../../project/environment';
+import { runsAlone, runsSeveral } from '../../project/evidence';
+import { writtenOf } from '../../project/formation/discovery-sites';
+import { nodesOf } from '../../project/formation/formation';
+import { type Node, resolve } from '../../project/formation/node';
+import { hasSeveral, isOneOff } from '../../project/formation/problem';
+import { literalOf } from '../../project/platforms/values';
+import { isBefore, type ProjectFacts } from '../../project/project';
+import { startsIn } from '../../project/sites';
+import { contains } from '../../text/positions';
+
+export default {
+  id: 'pubsub-node-name-shared',
+  summary: 'All replicas give the Redis adapter of `Phoenix.PubSub` the same node name.',
+  category: 'correctness',
+  severity: 'warning',
+  hasSuggestions: true,
+  triggers: { words: ['PubSub'], pattern: [/Redis/, /adapter/] },
+
+  *check(file, { project }) {
+    if (isBefore(project, redisAdapter.package, redisAdapter.filtersByNameSince) || !/^(?:production|setting)$/.test(roleOf(file.path)))
+      return;
+    for (const pair of file.exprs) {
+      const adapter = valueOfPair(pair, 'adapter');
+      const list = adapter && isAlias(adapter, redisAdapter.module) ? parentOf(file, pair) : undefined;
+      if (list?.kind !== 'list' || !environmentNames(environmentsAt(file, pair) & environmentsOfPath(file.path)).includes('prod')) continue;
+      const start = startsIn(file).find(({ options }) => optionsIn(file, options).get('adapter') === adapter);
+      const given = keywordValue(list, 'node_name') ?? optionsIn(file, start?.options).get('node_name');
+      // Options that are put together elsewhere may get one.
+      const isWhole = start !== undefined && definitionOf(file, start.options) === list && !list.tail;
+      if (!given && !isWhole && (project?.code.mentions('node_name') ?? true)) continue;
+      const finding = sharedName(file, given, project);
+      if (finding) yield { ...finding, range: (given ?? pair).range, suggestions: () => randomName(file, list, given, project) };
+    }
+  },
+} satisfies Rule;
+
+/** Whether the option is missing, or says what its default is. */
+function isOwnName(file: FileFacts, given: Expr | undefined): boolean {
+  const value = given && definitionOf(file, given);
+  if (value?.kind === 'call' && value.name === 'to_string') return isOwnName(file, value.args[0]);
+  return (
+    !value || isAtom(value, 'nil') || (/^(?:Kernel\.node|Node\.self)$/.test(calledName(value)) && value.kind === 'call' && !value.args[0])
+  );
+}
+
+function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFacts | undefined): Omit<Finding, 'range'> | undefined {
+  const written = given && !isOwnName(file, given) ? writtenOf(evaluate(file, given)) : undefined;
+  const constant = written?.every((part) => typeof part === 'string') ? written.join('') : undefined;
+  const nameOn = ({ name, isNameCertain, distribution, start }: Node): string | undefined => {
+    const set = written && project ? literalOf(resolve(project, start, written)) : '';
+    return set !== ''
+      ? set
+      : name.value && (isNameCertain || distribution.value === 'none')
+        ? literalOf([...name.value.base, '@', ...name.value.host])
+        : undefined;
+  };
+  const nodes = (project ? nodesOf(project) : []).filter((node) => !isOneOff(node.container) && nameOn(node) !== undefined);
+  const hasTwin = (node: Node): boolean =>
+    nodes.some(
+      (other) =>
+        other.container !== node.container &&
+        other.container?.platform === node.container?.platform &&
+        other.environment === node.environment &&
+        nameOn(other) === nameOn(node),
+    );
+  const shared = nodes.find((node) => hasSeveral(node) || hasTwin(node));
+  const node = shared ?? nodes[0];
+  const name = node ? nameOn(node) : constant;
+  if (name === undefined || (!shared && project && runsAlone(project) && name !== 'nonode@nohost')) return undefined;
+  const named = written ? undefined : node?.name.place;
+  const replicas = shared?.container?.replicas?.place ?? shared?.container?.place;
+  const related = [
+    ...(named ? [{ message: 'The node gets its name here.', path: named.path, range: named.range }] : []),
+    ...(replicas ? [{ message: 'Several instances run.', path: replicas.path, range: replicas.range }] : []),
+  ];
+  const message =
+    name === 'nonode@nohost' && !given
+      ? 'Missing `node_name`: distribution is off, and the Redis adapter raises at boot on a node without a name. Give each instance its own.'
+      : 'Duplicate PubSub node name: each instance takes the broadcasts of the others for its own and drops them. Give each its own `node_name`.';
+  const isSeveral = shared !== undefined || ((constant !== undefined || !node?.container) && project !== undefined && runsSeveral(project));
+  return { message, related, ...(!isSeveral && { severity: 'info' }) };
+}
+
+/** None where the value is computed once for all instances, or where code addresses an instance by its name. */
+function randomName(file: FileFacts, list: List, given: Expr | undefined, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const isAtBoot = functionClauseOf(file, list) !== undefined || /(?:runtime|releases)\.exs$/.test(file.path);
+  if (!isAtBoot || project?.code.mentions('direct_broadcast')) return [];
+  if (given && (given.kind === 'attribute' || !contains(list.range, given.range))) return [];
+  const random = 'Base.encode16(:crypto.strong_rand_bytes(8))';
+  return suggest(
+    'Give each instance a random node name',
+    ...(given ? [replace(given.range, random), ...withoutLeftovers(file, [given])] : [addItems(file.text, list, [`node_name: ${random}`])]),
+  );
+}

@@ -1,0 +1,197 @@
+import { isRunBy, placeOf, runsElsewhere, type Spot, someWayTo, spotOf, stepAt } from '../../analysis/calls/call-graph';
+import { isRunByMany } from '../../analysis/processes/entry-points';
+import { isLockedByCallers } from '../../analysis/processes/mutual-exclusion';
+import { gatherNamed } from '../../analysis/summaries/descriptions';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { parameterBehind } from '../../analysis/values/bindings';
+import {
+  argumentsPassedTo,
+  calledFunction,
+  capturesOf,
+  definitionOf,
+  definitionsOf,
+  inputsOf,
+  reachedFrom,
+} from '../../analysis/values/data-flow';
+import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { keyOf } from '../../analysis/values/evaluation/value';
+import {
+  ancestorsOf,
+  collect,
+  exprsIn,
+  type FileFacts,
+  findFunction,
+  fullNameOf,
+  functionsIn,
+  isInCapture,
+  moduleOf,
+  parentOf,
+  textOf,
+} from '../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, keywordValue, valueOfPair } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
+import { suggest } from '../../lint/edits/code';
+import { passedThrough } from '../../lint/edits/pipes';
+import type { Rule, Suggestion } from '../../lint/rule';
+import { contains } from '../../text/positions';
+import { isRepo } from './analysis/commits';
+
+export default {
+  id: 'upsert-batches-deadlock',
+  summary: 'Concurrent batches upsert rows in different orders, so they can deadlock.',
+  category: 'availability',
+  severity: 'warning',
+  hasSuggestions: true,
+  triggers: { words: ['insert_all'], pattern: /on_conflict/ },
+
+  *check(file, { project }) {
+    // SQLite has one writer at a time.
+    if (project?.dependencies.has('ecto_sqlite3') && !project.dependencies.has('postgrex')) return;
+    const code = codeAround(file, project);
+    for (const upsert of upsertsIn(file)) {
+      const { call, rows, target, conflict } = upsert;
+      const spot = spotOf(file, call);
+      const parts = partsOf(file, rows);
+      if (!spot || isOrdered(file, code, spot, parts, target) || areDisjoint(parts) || someWayTo(code, spot, takesLock)) continue;
+      const parallel = someWayTo(code, spot, (each) => runsInParallel(code, each) || undefined);
+      if (!parallel && (!isRunByMany(code, file, call) || isLockedByCallers(code, spot).holds)) continue;
+      // Who removes duplicates from a batch, or adds to a row, expects the same key again.
+      const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
+      yield {
+        range: call.callee,
+        message:
+          'Deadlock between upserts: concurrent batches that share rows lock them in different orders, and one is aborted. Sort the rows by the conflict target.',
+        ...(!(parallel && repeats && !isScoped(file, parts, target)) && { severity: 'info' }),
+        ...(parallel && { related: [{ message: 'Batches run concurrently here.', ...placeOf(parallel) }] }),
+        suggestions: () => sortSuggestions(file, upsert, parts, !parallel && isRunBy(code, spot, 'transaction')),
+      };
+    }
+  },
+} satisfies Rule;
+
+interface Upsert {
+  readonly call: Call;
+  readonly rows: Expr;
+  readonly conflict: Expr;
+  /** The columns of `conflict_target`; empty where they are not known. */
+  readonly target: readonly string[];
+  readonly returnsRows: boolean;
+}
+
+/** The calls that update rows of a list whose order the code does not spell out. */
+const upsertsIn = (file: FileFacts): readonly Upsert[] =>
+  collect(file.exprs, (call) => {
+    if (call.kind !== 'call' || call.name !== 'insert_all' || !(isRepo(call) || doesAny(call, 'inserts rows'))) return [];
+    const [rows, options] = [call.args.at(-2), optionsIn(file, call.args.at(-1))];
+    const [given, columns] = [options.get('on_conflict'), options.get('conflict_target')];
+    const conflict = given && definitionOf(file, given);
+    if (!rows || !conflict || conflict.kind === 'variable' || isAtom(conflict, 'nothing') || isAtom(conflict, 'raise')) return [];
+    const list = definitionOf(file, rows);
+    if ((list.kind === 'list' && !list.tail) || (list.kind === 'call' && /^(?:from|select|subquery)$/.test(list.name))) return [];
+    const value = columns && evaluate(file, columns);
+    const target = (value?.kind === 'list' ? value.items : value ? [value] : []).map(keyOf);
+    return {
+      call,
+      rows,
+      conflict,
+      target: target.every((each) => each !== undefined) ? target : [],
+      returnsRows: options.has('returning'),
+    };
+  });
+
+/** What the rows are computed from, also by the callers in the file; the nearest first. */
+function partsOf(file: FileFacts, rows: Expr): readonly Expr[] {
+  const given = (e: Expr): readonly Expr[] => {
+    const parameter = parameterBehind(file, e);
+    if (!parameter) return [];
+    const loops = capturesOf(file, parameter.clause.def).flatMap((capture) => parentOf(file, capture) ?? []);
+    const lists = loops.flatMap((loop) => (loop.kind === 'call' ? loop.args.filter(({ kind }) => kind !== 'capture') : []));
+    return [...argumentsPassedTo(file, parameter.clause.def, parameter.index), ...lists];
+  };
+  const captured = (e: Expr): readonly Expr[] => {
+    const module = e.kind === 'capture' ? moduleOf(file, e) : undefined;
+    const def = module && e.kind === 'capture' && e.module === module.name ? findFunction(module, e.name, e.arity) : undefined;
+    return def?.clauses.map(({ clause }) => clause.body) ?? [];
+  };
+  return [...reachedFrom([rows], (e) => [...inputsOf(file, e), ...definitionsOf(file, e), ...given(e), ...captured(e)])];
+}
+
+const sorting = /^(?:Enum\.sort(?:_by)?|List\.keysort|:lists\.\w*sort|[\w.]+\.order_by)$/;
+/** Maps and sets of one size list their keys in one order. */
+const keying = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:values|keys|to_list)|MapSet\.\w+)$/;
+
+const isSort = (e: Expr): boolean => (e.kind === 'pair' ? isAtom(e.key, 'order_by') : sorting.test(calledName(e)));
+
+/** What the summary of a function leaves out: whether it sorts, and the loops that start tasks. */
+const traitsIn = (file: FileFacts) =>
+  functionsIn(file).map((def) => {
+    const exprs = def.clauses.flatMap((clause) => exprsIn(file, clause));
+    const tasks = exprs.filter((e) => e.kind === 'call' && doesAny(e, 'another process') && [...ancestorsOf(file, e)].some(isEnumeration));
+    return { name: fullNameOf(def), sorts: exprs.some(isSort), tasksInLoops: tasks.map(({ range }) => range) };
+  });
+
+const traitsOf = (code: Code, name: string) => gatherNamed(code, name, traitsIn);
+
+function isOrdered(file: FileFacts, code: Code, spot: Spot, parts: readonly Expr[], target: readonly string[]): boolean {
+  const fieldsIn = (e: Expr): readonly string[] =>
+    [...descendants(e)].flatMap((part) => (part.kind === 'field' ? part.name : part.kind === 'atom' ? part.value : []));
+  const keys = [...target, ...parts.flatMap((e) => target.flatMap((key) => (valueOfPair(e, key) ? fieldsIn(e) : [])))];
+  const sortsIn = (name: string): boolean => traitsOf(code, name).some(({ sorts }) => sorts);
+  const orders = (e: Expr): boolean => {
+    if (e.kind !== 'call') return isSort(e);
+    const name = calledName(e);
+    const fields = name === 'Enum.sort_by' && e.args[1] && target.length > 0 ? fieldsIn(e.args[1]) : [];
+    if (sorting.test(name)) return fields.length === 0 || fields.some((field) => keys.includes(field));
+    return keying.test(name) || (!calledFunction(file, e) && code.defines(e.module ?? '') && sortsIn(name));
+  };
+  const sortsFirst = (caller: Spot): true | undefined =>
+    (caller.by.path !== file.path && sortsIn(`${caller.by.module}.${caller.by.name}`)) || undefined;
+  return parts.some(orders) || someWayTo(code, spot, sortsFirst) !== undefined;
+}
+
+/** Chunks of a list without duplicates. */
+function areDisjoint(parts: readonly Expr[]): boolean {
+  const at = (name: RegExp): number => parts.findIndex((e) => name.test(calledName(e)));
+  return at(/\.chunk_every$/) >= 0 && at(/\.chunk_every$/) < at(/\.uniq(?:_by)?$/);
+}
+
+/** Whether a column of the key has one value for the whole batch, such as its owner: then other batches may have other rows. */
+const isScoped = (file: FileFacts, parts: readonly Expr[], target: readonly string[]): boolean =>
+  parts.some((row) =>
+    target.some((key) => {
+      const value = keywordValue(row, key);
+      const parameter = value && parameterBehind(file, value.kind === 'field' ? value.subject : value);
+      return parameter !== undefined && capturesOf(file, parameter.clause.def).length === 0;
+    }),
+  );
+
+const takesLock = ({ by }: Spot): true | undefined =>
+  by.steps.some(
+    ({ calls, args }) =>
+      /(?<![a-z])lock/.test(calls) || args.some(({ constant, template }) => /advisory|^LOCK /i.test(constant ?? template ?? '')),
+  ) || undefined;
+
+/** In a stream of tasks, or in tasks that a loop starts. */
+function runsInParallel(code: Code, spot: Spot): boolean {
+  const { by } = spot;
+  const { under } = stepAt(spot);
+  if (under.some((name) => /async_stream|^Flow\./.test(name)))
+    return !by.steps.some(({ args }) => args.at(-1)?.options?.max_concurrency === '1');
+  const loops = runsElsewhere(stepAt(spot)) ? traitsOf(code, `${by.module}.${by.name}`).flatMap(({ tasksInLoops }) => tasksInLoops) : [];
+  return loops.some((range) => contains(range, placeOf(spot).range));
+}
+
+/** None where the order of the result matters, or where one transaction holds the locks of several chunks. */
+function sortSuggestions(file: FileFacts, upsert: Upsert, parts: readonly Expr[], isInTransaction: boolean): readonly Suggestion[] {
+  const { call, rows, target, returnsRows } = upsert;
+  const isChunked = parts.some((e) => calledName(e).endsWith('.chunk_every'));
+  if (target.length === 0 || returnsRows || (isChunked && isInTransaction) || definitionOf(file, rows).kind === 'fn') return [];
+  // A row may be a keyword list.
+  const hasField = (key: string) => parts.some((e) => (e.kind === 'map' ? keywordValue(e, key) : e.kind === 'field' && e.name === key));
+  const isMap = target.some(hasField) && !parts.some((e) => e.kind === 'list' && target.some((key) => keywordValue(e, key)));
+  const row = isInCapture(file, call) ? 'row' : '&1';
+  const fields = target.map((key) => (isMap ? `${row}.${key}` : `${row}[:${key}]`)).join(', ');
+  const key = target.length > 1 ? `{${fields}}` : fields;
+  const fun = row === 'row' ? `fn row -> ${key} end` : `&${target.length > 1 ? '' : ' '}${key}`;
+  return suggest('Sort the rows by the conflict target', passedThrough(file, call, call.args.indexOf(rows), 'Enum.sort_by', fun));
+}
