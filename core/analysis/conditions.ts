@@ -7,14 +7,16 @@ import { isLockedByCallers } from './processes/mutual-exclusion';
 import { isBeside } from './sources/file-role';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
 import { isAskedByNoRequest } from './stores/request-state';
-import { isRunByOneServer } from './stores/single-writer';
+import { isKeyedByCallers, isRunByOneServer, type Written } from './stores/single-writer';
 import { type Code, onceInCode } from './summaries/project-code';
 
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: Spot }
   | { readonly unless: 'no listener reads rows'; readonly message: string }
-  | { readonly unless: 'only scripts run it' | 'one server runs it' | 'its callers hold a lock'; readonly call: Spot };
+  | { readonly unless: 'only scripts run it' | 'its callers hold a lock'; readonly call: Spot }
+  | ({ readonly unless: 'one server runs it' } & Written)
+  | { readonly unless: 'its callers are the keys'; readonly call: Spot; readonly parameter: number };
 
 /** How the project settles a condition. */
 export interface Settled {
@@ -43,7 +45,10 @@ export function settle(code: Code, condition: Condition): Settled {
 function keyOfCondition(condition: Condition): string {
   const { unless } = condition;
   if (unless === 'no listener reads rows') return `${unless} ${condition.message}`;
-  if ('call' in condition) return `${unless} ${keyOf(condition.call.by)} ${condition.call.at}`;
+  if ('call' in condition) {
+    const { call, ...rest } = condition;
+    return `${keyOf(call.by)} ${call.at} ${JSON.stringify(rest)}`;
+  }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
   // Where in its function the cache is changed makes no difference.
   return `${unless} ${condition.cache} ${keyOf(condition.change.by)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
@@ -69,7 +74,9 @@ function answerTo(code: Code, condition: Condition): Answer {
     case 'no listener reads rows':
       return isHeardWithoutReading(code, condition.message);
     case 'one server runs it':
-      return isRunByOneServer(code, condition.call);
+      return isRunByOneServer(code, condition);
+    case 'its callers are the keys':
+      return isKeyedByCallers(code, condition.call, condition.parameter);
     case 'its callers hold a lock':
       return isLockedByCallers(code, condition.call);
     case 'only scripts run it':

@@ -1,5 +1,5 @@
 /** Payments with `stripity_stripe`. */
-import type { Functions } from './library';
+import type { Behaviours, Functions } from './library';
 
 export const functions: Functions = [
   ['Stripe.Charge', 'asks another system', 'create update delete cancel capture'],
@@ -10,3 +10,5 @@ export const functions: Functions = [
   ['Stripe.Subscription', 'asks another system', 'create update delete cancel capture'],
   ['Stripe.Transfer', 'asks another system', 'create update delete cancel capture'],
 ];
+
+export const behaviours: Behaviours = { 'Stripe.WebhookHandler': { callbacks: 'handle_event/1', per: 'request' } };

@@ -1,73 +1,172 @@
-/** What the migrations of a project say about tables: which exist, and which columns are unique. */
-import type { FileFacts } from '../elixir/facts';
-import { type Call, descendants, type Expr, isAtom, keywordValue, stringValue } from '../elixir/ir';
+/** What the migrations of a project say about tables, one after the other: which exist, and which columns are unique. */
+import { enclosing, type FileFacts, functionClauseOf, parentOf } from '../elixir/facts';
+import { type Call, callsBelow, type Expr, isAtom, keywordValue, stringValue } from '../elixir/ir';
 import type { ProjectFacts } from './project';
 
-/** What one migration says. */
-interface Tables {
-  readonly created: ReadonlySet<string>;
-  readonly renamed: ReadonlySet<string>;
-  /** Columns of each unique index, by table; none where they are computed. */
-  readonly unique: ReadonlyMap<string, readonly (readonly string[])[]>;
+interface Index {
+  readonly name: string;
+  /** None where one of them is computed. */
+  readonly columns: readonly string[];
+  readonly isPartial: boolean;
 }
 
-/**
- * Whether the database may refuse a second row with the same values in these columns, as far as migrations tell: a unique index has one of them, for
- * the others may be the same for all that a request sees. Undefined where no migration creates the table.
- */
-export function isUnique(project: ProjectFacts | undefined, table: string, columns: readonly string[]): boolean | undefined {
-  if (!project) return undefined;
-  const migrations = project.code.gather(['Migration', table, /create|rename|unique/i], tablesIn);
-  const indexes = migrations.flatMap(({ unique }) => unique.get(table) ?? []);
-  if (indexes.some((index) => index.length === 0 || index.some((column) => columns.includes(column)))) return true;
-  // What was unique under another name is not known.
-  return migrations.some(({ created }) => created.has(table)) && !migrations.some(({ renamed }) => renamed.has(table)) ? false : undefined;
+type Change = { readonly table: string } & (
+  | { readonly does: 'create' | 'drop' }
+  | { readonly does: 'rename'; readonly to: string }
+  | { readonly does: 'add index'; readonly index: Index }
+  | { readonly does: 'drop index'; readonly name: string }
+  | { readonly does: 'change column'; readonly column: string; readonly to: string | undefined }
+);
+
+/** What the database does with a second row that has the same values in the columns of a lookup. */
+export interface Uniqueness {
+  /** `wider`: an index has some of them, and others that may differ. `partial`: it has them, for the rows that meet a condition. */
+  readonly kind: 'unique' | 'partial' | 'wider' | 'none';
+  /** Of the index, where they are known. */
+  readonly columns?: readonly string[] | undefined;
 }
 
-const uniqueInSql = /(?:UNIQUE\s+INDEX[^(]*?\bON|ALTER\s+TABLE(?=[^;]*\bUNIQUE\b))\s+(?:\w+\.)?"?(\w+)/gi;
+/** Undefined where no migration creates the table. */
+export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
+  const { indexes, isCreated } = tableAfter(changesOf(project, table), table);
+  const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));
+  const whole = within.find(({ isPartial }) => !isPartial);
+  if (whole) return { kind: 'unique', columns: whole.columns };
+  if (within.length > 0) return { kind: 'partial' };
+  if (indexes.some((index) => index.columns.length === 0)) return { kind: 'unique' };
+  const wider = indexes.find((index) => index.columns.some((column) => columns.includes(column)));
+  if (wider) return { kind: 'wider', columns: wider.columns };
+  return isCreated ? { kind: 'none' } : undefined;
+}
 
-function tablesIn(file: FileFacts): readonly Tables[] {
-  if (!/(?:^|\/)\w*migrations\//.test(file.path)) return [];
-  const created = new Set<string>();
-  const renamed = new Set<string>();
-  const unique = new Map<string, (readonly string[])[]>();
-  const add = (table: string, columns: readonly string[]): void => {
-    unique.set(table, [...(unique.get(table) ?? []), columns]);
-  };
-  for (const [, table] of file.text.matchAll(uniqueInSql)) if (table) add(table, []);
-  for (const call of [...file.calls.values()].flat()) {
-    const [first, columns, options] = call.args;
-    const table = nameOf(first);
-    if (call.name === 'rename')
-      for (const e of descendants(call)) if (e.kind === 'call' && e.name === 'table') renamed.add(nameOf(e.args[0]) ?? '');
-    if (/^create(?:_if_not_exists)?$/.test(call.name)) {
-      const made = first?.kind === 'call' && first.name === 'table' ? nameOf(first.args[0]) : undefined;
-      if (made !== undefined) created.add(made);
-      for (const [name, column] of primaryKeys(call)) add(name, [column]);
+/** Those of the migrations that name the table, now or formerly, in the order of their versions. */
+function changesOf(project: ProjectFacts, table: string): readonly Change[] {
+  const names = new Set([table]);
+  const migrations = new Map<string, readonly Change[]>();
+  for (const name of names) {
+    for (const { version, changes } of project.code.gather(['Migration', name, /create|rename|unique|drop|remove/i], migrationsIn)) {
+      migrations.set(version, changes);
+      for (const change of changes) if (change.does === 'rename' && change.to === name) names.add(change.table);
     }
-    if (table === undefined || !/^(?:unique_)?index$/.test(call.name)) continue;
-    if (call.name === 'unique_index' || isTrue(keywordValue(options, 'unique'))) add(table, columnsOf(columns));
   }
-  return [{ created, renamed, unique }];
+  return [...migrations].sort(([a], [b]) => Number.parseInt(a, 10) - Number.parseInt(b, 10)).flatMap(([, changes]) => changes);
 }
 
-/** Columns that a new table has for its primary key, with its name. */
-function* primaryKeys(create: Call): Iterable<readonly [table: string, column: string]> {
-  const [made] = create.args;
-  const table = made?.kind === 'call' ? nameOf(made.args[0]) : undefined;
-  for (const e of table === undefined ? [] : (create.blocks ?? []).flatMap((block) => [...descendants(block)])) {
-    const isKey = e.kind === 'call' && e.name === 'add' && isTrue(keywordValue(e.args.at(-1), 'primary_key'));
-    const column = isKey ? nameOf(e.args[0]) : undefined;
-    if (table !== undefined && column !== undefined) yield [table, column];
+function tableAfter(changes: readonly Change[], wanted: string) {
+  const tables = new Map<string, { isCreated: boolean; indexes: readonly Index[] }>();
+  const tableNamed = (name: string) => tables.get(name) ?? { isCreated: false, indexes: [] };
+  for (const change of changes) {
+    const table = tableNamed(change.table);
+    tables.set(change.table, table);
+    switch (change.does) {
+      case 'create':
+        table.isCreated = true;
+        break;
+      case 'rename':
+        tables.set(change.to, table);
+        tables.delete(change.table);
+        break;
+      case 'drop':
+        tables.delete(change.table);
+        break;
+      case 'add index':
+        table.indexes = [...table.indexes, change.index];
+        break;
+      // An index keeps its name when its table or a column gets another, and SQL drops it by that alone.
+      case 'drop index':
+        for (const each of tables.values()) each.indexes = each.indexes.filter(({ name }) => name !== change.name);
+        break;
+      case 'change column': {
+        const { column, to } = change;
+        table.indexes = table.indexes.flatMap((index) => {
+          if (!index.columns.includes(column)) return index;
+          return to === undefined ? [] : { ...index, columns: index.columns.map((each) => (each === column ? to : each)) };
+        });
+      }
+    }
   }
+  return tableNamed(wanted);
 }
+
+function migrationsIn(file: FileFacts): readonly { readonly version: string; readonly changes: readonly Change[] }[] {
+  if (!/(?:^|\/)\w*migrations\//.test(file.path)) return [];
+  const calls = file.exprs.filter((e): e is Call => e.kind === 'call' && functionClauseOf(file, e)?.def.name !== 'down');
+  const changes = calls.sort((a, b) => a.range.start - b.range.start).flatMap((call) => changesBy(file, call));
+  return [{ version: `${file.path.slice(file.path.lastIndexOf('/') + 1)} ${file.path}`, changes }];
+}
+
+function changesBy(file: FileFacts, call: Call): readonly Change[] {
+  const [first, second, third] = call.args;
+  if (call.name === 'execute') return first ? changesInSql(file.text.slice(first.range.start, first.range.end)) : [];
+  if (/^remove(?:_if_exists)?$/.test(call.name)) {
+    const [table, column] = [tableOf(enclosing(file, call, 'call')?.args[0]), nameOf(first)];
+    return table === undefined || column === undefined ? [] : [{ does: 'change column', table, column, to: undefined }];
+  }
+  if (/^(?:unique_)?index$/.test(call.name)) return changesOfIndex(file, call);
+  const table = tableOf(first);
+  if (table === undefined) return [];
+  if (/^drop(?:_if_exists)?$/.test(call.name)) return [{ does: 'drop', table }];
+  if (call.name === 'rename') {
+    const [to, column, newColumn] = [tableOf(keywordValue(second, 'to')), nameOf(second), nameOf(keywordValue(third, 'to'))];
+    if (to !== undefined) return [{ does: 'rename', table, to }];
+    return column === undefined || newColumn === undefined ? [] : [{ does: 'change column', table, column, to: newColumn }];
+  }
+  if (!/^(?:create(?:_if_not_exists)?|alter)$/.test(call.name)) return [];
+  const columns = callsBelow(call).flatMap(({ name, args }) => {
+    const isKey = /^(?:add|modify)$/.test(name) && isTrue(keywordValue(args.at(-1), 'primary_key'));
+    return (isKey && nameOf(args[0])) || [];
+  });
+  const key: Change = { does: 'add index', table, index: { name: `${table}_pkey`, columns, isPartial: false } };
+  return [...(call.name === 'alter' ? [] : [{ does: 'create', table } as const]), ...(columns.length > 0 ? [key] : [])];
+}
+
+function changesOfIndex(file: FileFacts, call: Call): readonly Change[] {
+  const [first, given, options] = call.args;
+  const table = nameOf(first);
+  if (table === undefined) return [];
+  const items = (given?.kind === 'list' ? given.items : given ? [given] : []).map((item) => nameOf(item) ?? '?');
+  // As Ecto names it.
+  const name =
+    nameOf(keywordValue(options, 'name')) ??
+    [table, ...items, 'index'].map((part) => part.replace(/\W/g, '_').replace(/_+$/, '')).join('_');
+  const parent = parentOf(file, call);
+  if (parent?.kind === 'call' && parent.name.startsWith('drop')) return [{ does: 'drop index', table, name }];
+  if (call.name !== 'unique_index' && !isTrue(keywordValue(options, 'unique'))) return [];
+  return [
+    { does: 'add index', table, index: { name, columns: plainColumns(items), isPartial: keywordValue(options, 'where') !== undefined } },
+  ];
+}
+
+const sqlName = String.raw`(?:\w+\.)?\\?"?(\w+)\\?"?`;
+const createdIndex = new RegExp(
+  String.raw`UNIQUE\s+INDEX\s+(?:CONCURRENTLY\s+)?(?:IF NOT EXISTS\s+)?(?:${sqlName}\s+)?ON\s+(?:ONLY\s+)?${sqlName}[^(]*\(([^)]*)\)(\s*WHERE)?`,
+  'i',
+);
+const addedConstraint = new RegExp(
+  String.raw`ALTER\s+TABLE\s+(?:ONLY\s+)?${sqlName}\s+(?:ADD\s+CONSTRAINT\s+${sqlName})?[^(]*?\b(?:UNIQUE|PRIMARY KEY)\b\s*(?:\(([^)]*)\))?`,
+  'i',
+);
+const droppedIndex = new RegExp(String.raw`DROP\s+(?:INDEX|CONSTRAINT)\s+(?:CONCURRENTLY\s+)?(?:IF EXISTS\s+)?${sqlName}`, 'i');
+
+function changesInSql(sql: string): readonly Change[] {
+  const indexOf = (table: string, name = '', list = '?', where?: string): Change => {
+    const columns = plainColumns(list.split(',').map((column) => column.replace(/[\s"\\]/g, '')));
+    return { does: 'add index', table, index: { name, columns, isPartial: where !== undefined } };
+  };
+  return sql.split(';').flatMap((statement): readonly Change[] => {
+    const [created, added, dropped] = [createdIndex, addedConstraint, droppedIndex].map((pattern) => pattern.exec(statement));
+    return [
+      ...(dropped?.[1] ? [{ does: 'drop index', table: '', name: dropped[1] } as const] : []),
+      ...(created?.[2] ? [indexOf(created[2], created[1], created[3], created[4])] : []),
+      ...(added?.[1] ? [indexOf(added[1], added[2], added[3])] : []),
+    ];
+  });
+}
+
+const plainColumns = (items: readonly string[]): readonly string[] => (items.every((item) => /^\w+$/.test(item)) ? items : []);
+
+const tableOf = (e: Expr | undefined): string | undefined => (e?.kind === 'call' && e.name === 'table' ? nameOf(e.args[0]) : undefined);
 
 const nameOf = (e: Expr | undefined): string | undefined => (e?.kind === 'atom' ? e.value : stringValue(e));
 
 const isTrue = (e: Expr | undefined): boolean => isAtom(e, 'true');
-
-/** None where one of them is computed. */
-function columnsOf(e: Expr | undefined): readonly string[] {
-  const items = e?.kind === 'list' ? e.items : e ? [e] : [];
-  return items.every((item) => item.kind === 'atom') ? items.map((item) => (item.kind === 'atom' ? item.value : '')) : [];
-}

@@ -73,7 +73,7 @@ const borders: readonly Border[] = [
   {
     name: 'no folder of the analysis imports one that stands above or beside it',
     files: /^core\/analysis\//,
-    allows: layers('core/analysis', ['values sources', 'summaries', 'calls nodes', 'processes', 'stores', 'conditions']),
+    allows: layers('core/analysis', ['values sources', 'summaries', 'calls nodes', 'processes', 'stores', 'conditions', 'ranking']),
     refuses: [['core/analysis/values/origins', 'core/analysis/calls/call-graph']],
   },
   {

@@ -34,7 +34,9 @@ function guardOf(spot: Spot): Protection | undefined {
 
 /** Whether a lock is held on every way to the call. */
 export function isLockedByCallers(code: Code, call: Spot): Answer {
-  const isAlone = (spot: Spot) => guardOf(spot)?.kind === 'lock' || stepAt(spot).under.some((by) => doesAny(splitName(by), 'isolates'));
+  // A transaction of Mnesia does not guard a dirty operation.
+  const isolates = (by: string) => doesAny(splitName(by), 'isolates') && !stepAt(call).calls.startsWith(':mnesia.');
+  const isAlone = (spot: Spot) => guardOf(spot)?.kind === 'lock' || stepAt(spot).under.some(isolates);
   const at = onEveryWayTo(code, call, (spot) => (runsElsewhere(stepAt(spot)) ? false : isAlone(spot) || undefined));
   return at ? { holds: true, because: 'Every caller holds a lock.', at } : { holds: false };
 }

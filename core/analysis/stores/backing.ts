@@ -2,10 +2,11 @@
 
 import type { Call } from '../../elixir/ir';
 import { modulesThat, splitName } from '../../libraries/functions';
-import { calleesOf, depth, libraryOf, type Spot, searchFor } from '../calls/call-graph';
+import { calleesOf, depth, libraryOf, type Spot, searchFor, stepAt } from '../calls/call-graph';
+import { lastPart } from '../sources/project-sources';
 import { type Code, onceInCode } from '../summaries/project-code';
 import type { Step } from '../summaries/summary';
-import { privateModules, serverModules } from './operations';
+import { nounOfRead, privateModules, serverModules } from './operations';
 
 /**
  * `server`: another process, node or system. `cast`: the same, without waiting. `table`: memory of this node. `private`: a file or the process
@@ -48,6 +49,33 @@ const external = searchFor(externalStores, (_, { calls }) => externalStores.test
 
 /** Whether the call gets to a store outside the BEAM, which nodes share whether or not they are connected. */
 export const isExternal = (code: Code, call: Spot | undefined): boolean => call !== undefined && external(code, call) !== undefined;
+
+const clusterStores = /:mnesia|DeltaCrdt|:khepri|:ra\.|:e?rpc\b|:global\b/;
+const inCluster = searchFor(
+  clusterStores,
+  (code, { calls, args }) =>
+    args[0]?.constant === ':global' ||
+    (calls.startsWith(':mnesia.') ? isReplicated(code) : !calls.startsWith(':global.') && clusterStores.test(calls)),
+);
+
+/** Mnesia keeps a table on the node that creates it, unless it is told otherwise. */
+const isReplicated = (code: Code): boolean =>
+  !code.mentions('create_table') ||
+  code.filesWith([/add_table_copy|extra_db_nodes|_copies(?::|,)\s*(?!\[(?:node|Node\.self)\(\)\])\S/]).length > 0;
+
+/** Whether the processes of several nodes would write the same data by this call. */
+export const isSharedByNodes = (code: Code, call: Spot): boolean =>
+  isExternal(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || inCluster(code, call) !== undefined;
+
+/** Whether a call gets its answer from a store. What cannot be followed counts if it is asked about itself, or is named like a read. */
+export function readsStore(code: Code, call: Asked, hops = depth): boolean {
+  const own = backingOfLibrary(code, call);
+  const callees = own || hops === 0 ? [] : calleesOf(code, call);
+  if (callees.length > 0) return callees.some(({ steps }) => steps.some((step) => readsStore(code, step, hops - 1)));
+  if (own && !own.includes('unknown')) return own.length > 0;
+  const name = lastPart(call.calls).replace(/!$/, '');
+  return hops === depth || hops === 0 || nounOfRead(name) !== undefined || /^h?(?:get|call|command|request|select)|^q$/.test(name);
+}
 
 /** Whether the call only computes a value, so that it can be repeated or run by another process. */
 export function isPureCall(code: Code, { module, name, args }: Call): boolean {

@@ -2,8 +2,9 @@
 
 import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { summaryAround } from '../calls/call-graph';
+import { spotOf, summaryAround } from '../calls/call-graph';
 import { protectionOf } from '../processes/mutual-exclusion';
+import { type Code, codeAround } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import {
   branchEndsOf,
@@ -18,6 +19,7 @@ import {
 } from '../values/data-flow';
 import { namesProcess } from '../values/name-words';
 import { mayComeFrom } from '../values/origins';
+import { writerOnEveryNode } from './single-writer';
 
 export interface StoreAccess {
   readonly call: Call;
@@ -53,8 +55,20 @@ export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
 }
 
 /** Whether only one process at a time runs the read and the write for this key. */
-export const isGuarded = (file: FileFacts, { read, write }: LostUpdate): boolean =>
-  isOwnKey(file, write.key) || protectionOf(file, write.call) !== undefined || protectionOf(file, read.call) !== undefined;
+export function isGuarded(file: FileFacts, { read, write }: LostUpdate, code = codeAround(file, undefined)): boolean {
+  const protections = [write, read].flatMap(({ call }) => protectionOf(file, call) ?? []);
+  if (isOwnKey(file, write.key) || protections.some(({ kind }) => kind !== 'process')) return true;
+  return protections.length > 0 && !isWrittenByEveryNode(code, file, write.call);
+}
+
+/** Whether each node has a server that writes the same data by this call. */
+export function isWrittenByEveryNode(code: Code, file: FileFacts, write: Call): boolean {
+  const spot = spotOf(file, write);
+  return spot !== undefined && writerOnEveryNode(code, spot) !== undefined && !namesThisNode(file, write);
+}
+
+export const namesThisNode = (file: FileFacts, write: Call): boolean =>
+  [...dependenciesOf(file, write)].some((e) => e.kind === 'call' && mayComeFrom(file, e, 'this-node'));
 
 /** Whether the value is a changed form of what was read: not that again, a part of it, or a default in its place. */
 export function changesValue(file: FileFacts, value: Expr, read: Call): boolean {

@@ -9,7 +9,7 @@ import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
 import { wordsIn } from '../values/name-words';
 import { mayComeFrom } from '../values/origins';
 import { isArgumentOf } from './agent-updates';
-import { backingOf } from './backing';
+import { backingOf, readsStore } from './backing';
 import { changesValue, isGuarded, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
 import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './operations';
 
@@ -30,7 +30,7 @@ export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[
       const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
       if (writes.length === 0 || (call.args[0] && isRebound(file, call, call.args[0]))) return [];
       const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
-      return update && !isGuarded(file, update) ? update : [];
+      return update && !isGuarded(file, update, code) ? update : [];
     },
   );
 }
@@ -105,6 +105,8 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (/^(?:Application|:application)$/.test(module)) return isSum;
   const steps = code.functionsNamed(`${call.module}.${call.name}`).flatMap((callee) => callee.steps);
   if (!isSum && steps.some(({ calls }) => /^(?:Application\.put|:application\.set)_env$/.test(calls))) return false;
+  const read = reading.call;
+  if (!readsStore(code, { calls: `${reading.isWrapped ? read.module : module}.${read.name}`, arity: read.args.length })) return false;
   const [first] = place;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });

@@ -1,40 +1,109 @@
 /** Whether only one process at a time gets to a write. */
 
 import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
+import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
-import { type Answer, type Spot, spotsOf, stepAt } from '../calls/call-graph';
-import { type Entry, entriesOf, entriesOfFunction, isInTask } from '../processes/entry-points';
+import { type Answer, callersOfFunction, depth, placeOf, runsElsewhere, type Spot, stepAt, stepsIn } from '../calls/call-graph';
+import { type Entry, entriesOf, entriesOfFunction, isInTask, lifetimeOf } from '../processes/entry-points';
+import { type Instances, instancesOf } from '../processes/instances';
 import type { Code } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
-import { isExternal } from './backing';
+import { definitionOf } from '../values/data-flow';
+import { namesLease } from '../values/name-words';
+import { comesOnlyFrom } from '../values/origins';
+import { writesLike, writesOfField } from './accesses';
+import { isSharedByNodes } from './backing';
 
 /** Helpers for tests and benchmarks that are compiled with the production code. */
 export const isTestSupport = ({ module, path }: Summary): boolean =>
   /(?:^|\.)(?:Test(?:Support|Helpers?|Utils?)|Bench(?:marks?)?)(?:\.|$)/.test(module) || /test_support\//.test(path);
 
-/** Whether every production call chain starts at boot, in the one server of a node, or in the server of the key that is written. */
-export function isRunByOneServer(code: Code, call: Spot): Answer {
-  const all = entriesOf(code, call)
+/** The entries in production, and through the project's own behaviours. */
+export const writersOf = (code: Code, call: Spot): readonly Entry[] =>
+  entriesOf(code, call)
     .flatMap((entry) => dispatchersOf(code, entry))
     .filter(({ by }) => !isTestSupport(by) && !by.path.endsWith('.exs'));
-  // Nodes that boot together do race for an external store.
-  const entries = all.some(isBoot) && !isExternal(code, call) ? all.filter((entry) => !isBoot(entry)) : all;
+
+/** A write, and what it is of. */
+export interface Written {
+  readonly call: Spot;
+  /** Of a row in the database. */
+  readonly field?: string | undefined;
+  /** Its key holds the name of the node. */
+  readonly isOfNode?: boolean;
+}
+
+/** The one module whose processes run a call. */
+interface Server {
+  readonly module: string;
+  readonly instances: Instances | undefined;
+  readonly entries: readonly [Entry, ...Entry[]];
+}
+
+function serverOf(code: Code, [first, ...others]: readonly Entry[]): Server | undefined {
+  if (!first) return undefined;
+  const { module } = first.by;
+  const isOwn = (entry: Entry): boolean => {
+    const { kind, by } = entry;
+    const isProcess = kind === 'callback' && knownBehaviours.get(by.behaviour ?? '')?.isProcess && lifetimeOf(entry) === undefined;
+    return by.module === module && (isProcess === true || (kind === 'task' && by.name === 'start_link'));
+  };
+  return [first, ...others].every(isOwn) ? { module, instances: instancesOf(code, module), entries: [first, ...others] } : undefined;
+}
+
+/**
+ * Whether every production call chain starts at boot, in the one server that there is, or in the server of the key that is written. Of data that nodes
+ * share that must be the only one in the cluster.
+ */
+export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written): Answer {
+  const all = writersOf(code, call);
+  const isShared = !isOfNode && isSharedByNodes(code, call);
+  // Nodes that boot together do race for what they share.
+  const entries = isShared ? all : all.filter((entry) => !isBoot(entry));
   if (entries.length === 0)
     return all.length > 0 ? { holds: true, because: 'Only application startup reaches this code.' } : { holds: false };
-  const module = entries[0]?.by.module ?? '';
-  const isOwn = ({ kind, by }: Entry) => kind === 'callback' && by.module === module && knownBehaviours.get(by.behaviour ?? '')?.isProcess;
-  if (!entries.every(isOwn)) return { holds: false };
-  const spots = code.functionsOf(module).flatMap(spotsOf);
-  const nameAt = (spot: Spot) => (/\.start(?:_link)?$/.test(stepAt(spot).calls) ? stepAt(spot).args.at(-1)?.options : undefined);
-  const isAddressed = (spot: Spot) => /^GenServer\.(?:call|cast)$/.test(stepAt(spot).calls) && stepAt(spot).args[0]?.constant === module;
-  const single = spots.find((spot) => nameAt(spot)?.name === module) ?? spots.find(isAddressed);
-  if (single)
-    return { holds: true, because: `Only ${module} reaches this code, and each node has one process with this name.`, at: single };
-  const named = spots.find((spot) => 'name' in (nameAt(spot) ?? {}));
-  return named && entries.every((entry) => isKeyedByState(entry, call))
-    ? { holds: true, because: `Only ${module} reaches this code, and each of its processes writes its own key.`, at: named }
-    : { holds: false };
+  const server = serverOf(code, entries);
+  if (!server?.instances) return { holds: false };
+  const { module, instances } = server;
+  if (isShared && instances.per !== 'cluster') return { holds: false };
+  if (instances.isKeyed && !entries.every((entry) => isKeyedByState(entry, call))) return { holds: false };
+  const others = !isShared ? [] : field === undefined ? writesLike(code, call) : writesOfField(code, field);
+  const other = others.find((spot) => writersOf(code, spot).some((entry) => entry.by.module !== module && !isBoot(entry)));
+  if (other) return { holds: false, shows: 'Another process writes it here.', at: other };
+  const how = instances.isKeyed
+    ? 'each of its processes writes its own key'
+    : `${instances.per === 'cluster' ? 'the cluster' : 'each node'} has one such process`;
+  return { holds: true, because: `Only ${module} reaches this code, and ${how}.`, at: server.entries[0].through[0] ?? call };
 }
+
+/** The callback that runs the call on every node, where only one server does and the nodes share what it writes. */
+export function writerOnEveryNode(code: Code, call: Spot): Entry | undefined {
+  const server = isSharedByNodes(code, call) ? serverOf(code, writersOf(code, call)) : undefined;
+  return server && runsOnEveryNode(code, server) ? server.entries[0] : undefined;
+}
+
+/** A server that asks who leads may work on one node only. */
+const runsOnEveryNode = (code: Code, { module, instances }: Server): boolean =>
+  instances?.per === 'node' && !stepsIn(code, module).some(({ calls }) => namesLease(calls));
+
+/** Whether every caller gives its own pid for this parameter of the function, which is the key. */
+export function isKeyedByCallers(code: Code, { by }: Spot, parameter: number, hops = depth): Answer {
+  const callers = hops > 0 ? callersOfFunction(code, by) : [];
+  const givesOwn = (caller: Spot): boolean => {
+    const handedOn = stepAt(caller).args[parameter]?.parameter;
+    if (handedOn !== undefined) return !runsElsewhere(stepAt(caller)) && isKeyedByCallers(code, caller, handedOn, hops - 1).holds;
+    return code.gatherIn(caller.by.path, ownPidsIn).includes(`${placeOf(caller).range.start} ${parameter}`);
+  };
+  const [at] = callers;
+  return at && callers.every(givesOwn) ? { holds: true, because: 'Every caller writes under its own pid.', at } : { holds: false };
+}
+
+/** The arguments that are `self()`, or a tuple with it: where the call stands, and their index. */
+const ownPidsIn = (file: FileFacts): readonly string[] =>
+  collect(file.exprs, (e) => {
+    const isOwn = (arg: Expr) => [arg, ...tupleItems(definitionOf(file, arg))].some((part) => comesOnlyFrom(file, part, 'self'));
+    return e.kind === 'call' && !isInTask(file, e) ? e.args.flatMap((arg, at) => (isOwn(arg) ? `${e.callee.start} ${at}` : [])) : [];
+  });
 
 /** A captured function that takes arguments is a handler, which runs later. */
 const isBoot = ({ kind, by, through }: Entry): boolean =>
@@ -42,8 +111,12 @@ const isBoot = ({ kind, by, through }: Entry): boolean =>
 
 /** Whether an argument of the write before its value comes from the state, the last parameter of the callback. */
 function isKeyedByState({ by, through }: Entry, write: Spot): boolean {
-  const { args } = stepAt(write);
-  let sources = [...args.slice(0, -1).flatMap(({ from }) => from), args.at(-1)?.first];
+  const { calls, args } = stepAt(write);
+  // A whole row, or a command, has the key in it.
+  let sources = [
+    ...(args.length === 1 || /command!?$/.test(calls) ? args : args.slice(0, -1)).flatMap(({ from }) => from),
+    args.at(-1)?.first,
+  ];
   for (const spot of [...through].reverse()) {
     sources = [...new Set(sources)].flatMap((at) => (typeof at === 'number' ? (stepAt(spot).args[at]?.from ?? []) : []));
   }

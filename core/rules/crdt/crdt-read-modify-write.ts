@@ -1,3 +1,4 @@
+import { ranked } from '../../analysis/ranking';
 import { type Api, lostUpdates } from '../../analysis/stores/lost-updates';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
@@ -17,16 +18,17 @@ export default {
   hasSuggestions: true,
   triggers: { calls: writing },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const { read, write } of lostUpdates(file, deltaCrdtApi(file))) {
       if (write.call.args.slice(1).some((arg) => namesWriter(file, arg))) continue;
-      yield {
+      const race = { read: read.call, write: write.call, value: write.value };
+      yield ranked(file, project, race, {
         range: write.call.range,
         message:
           'Lost update in a CRDT: when two nodes write this key at once, only one value survives. Use a key per node, such as `{key, node()}`, and combine them on read.',
         related: read.call.range.start < write.call.range.start ? [{ message: 'The value is read here.', range: read.call.range }] : [],
         suggestions: () => counterSuggestions(file, read.call, write.call),
-      };
+      });
     }
   },
 } satisfies Rule;

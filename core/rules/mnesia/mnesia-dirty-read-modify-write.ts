@@ -1,5 +1,6 @@
 import { spotOf } from '../../analysis/calls/call-graph';
 import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
+import { ranked } from '../../analysis/ranking';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
@@ -20,7 +21,8 @@ export default {
     const updates = [...rowUpdates(file), ...helperUpdates(file)];
     for (const update of updates) {
       const { read, write, kind } = update;
-      yield {
+      const race = { read, write, value: write.args.at(write.args.length === 1 ? 0 : 1) };
+      yield ranked(file, project, race, {
         range: write.range,
         ...((isAlone(file, update, updates) || !mayRunConcurrently(codeAround(file, project), file, write)) && {
           severity: 'info' as const,
@@ -31,7 +33,7 @@ export default {
             : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
         related: [{ message: 'The row is read here.', range: read.range }],
         suggestions: () => transactionSuggestions(file, update),
-      };
+      });
     }
   },
 } satisfies Rule;

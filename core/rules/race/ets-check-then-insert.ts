@@ -1,12 +1,12 @@
 import { mayBeCallback } from '../../analysis/processes/entry-points';
 import { protectionOf } from '../../analysis/processes/mutual-exclusion';
+import { ranked } from '../../analysis/ranking';
 import { isOwnKey } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
 import { hasTableOption, isWritableByMany } from './analysis/stores';
-import { unlessOneWriter } from './analysis/writers';
 import { firstInsertSuggestions } from './edits/ets';
 import { insertFirst } from './edits/insert-new';
 
@@ -40,13 +40,13 @@ export default {
       )
         continue;
       const fix = insertFirst(file, found);
-      yield {
+      const race = { write: insert };
+      yield ranked(file, project, race, {
         range: insert.range,
         message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : ' and check its result'}.`,
         related: [{ message: 'The key is checked here.', range: asked.range }],
         ...(fix ? { fix } : { suggestions: () => firstInsertSuggestions(codeAround(file, project), file, found) }),
-        ...unlessOneWriter(file, insert, project),
-      };
+      });
     }
   },
 } satisfies Rule;

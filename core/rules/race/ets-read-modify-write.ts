@@ -1,10 +1,10 @@
+import { ranked } from '../../analysis/ranking';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isCounter, isRate } from './analysis/ets-counters';
 import { etsApi, isWritableByMany } from './analysis/stores';
-import { unlessOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 import { useUpdateCounter } from './edits/update-counter';
 
@@ -27,7 +27,8 @@ export default {
       const { read, write } = update;
       const fix = useUpdateCounter(file, update);
       const remedy = counter ? '`:ets.update_counter/4`' : '`:ets.select_replace/2` with a retry';
-      yield {
+      const race = { ...write, read: read.call, write: write.call, isApproximate: isRate(file, update) };
+      yield ranked(file, project, race, {
         range: write.call.range,
         about: `write ${write.call.id}`,
         message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}, or let one process write.`,
@@ -35,8 +36,7 @@ export default {
         ...(!sum && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
         ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(codeAround(file, project), file, update, updates, project) }),
-        ...unlessOneWriter(file, write.call, project),
-      };
+      });
     }
   },
 } satisfies Rule;

@@ -1,5 +1,6 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
+import { ranked } from '../../analysis/ranking';
 import { agentUpdates } from '../../analysis/stores/agent-updates';
 import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
@@ -16,7 +17,7 @@ import type { Rule } from '../../lint/rule';
 import { isHarmless } from './analysis/harmless-updates';
 import { mayLoseUpdate, writesStore } from './analysis/store-words';
 import { libraryStores, overwriting, redisCommandOf } from './analysis/stores';
-import { mayHaveOneWriter, unlessOneWriter } from './analysis/writers';
+import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 
 export default {
@@ -47,7 +48,8 @@ export default {
         : [read, write].map(({ call }) => redisCommandOf(file, call)?.verb ?? call.name);
       const remedy = write.call.module === 'Agent' ? '`Agent.get_and_update/3`' : libraryFunctionOf(write.call)?.atomic;
       const defect = `Lost update: \`${got}\` followed by \`${put}\` is not atomic.`;
-      yield {
+      const race = { ...write, read: read.call, write: write.call };
+      yield ranked(file, project, race, {
         range: write.call.range,
         about: `read ${read.call.id}`,
         ...(isOnArray(write.call) && { formerRule: 'atomics-read-modify-write' }),
@@ -57,8 +59,7 @@ export default {
         ...((isOneOff(file, write.call) || isGivenArray(file, write.call) || mayHaveOneWriter(code, file, write.call)) && {
           severity: 'info',
         }),
-        ...unlessOneWriter(file, write.call, project),
-      };
+      });
     }
   },
 } satisfies Rule;

@@ -1,14 +1,16 @@
 import { findIn, spotsIn, stepAt } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
+import { ranked } from '../../analysis/ranking';
 import { described } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { isUnique } from '../../project/indexes';
+import { type Uniqueness, uniquenessIn } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
 import { statementsIn, transactionOf } from './analysis/commits';
+import { stakeOfInsert } from './analysis/repeated-steps';
 import { holdsRowLock } from './analysis/repo';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
 import { schemasDefinedIn } from './analysis/schemas';
@@ -28,22 +30,26 @@ export default {
       const clause = functionClauseOf(file, insert);
       if (!clause || holdsRowLock(clause.clause) || isInOwnProcess(file, insert)) continue;
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
-      const isSafe =
-        table === undefined || !found.columns ? undefined : isKey(found.columns, key?.name) || isUnique(project, table, found.columns);
+      const index = uniquenessOf(project, table, found, key?.name);
+      const isSafe = index && index.kind !== 'partial' ? index.kind === 'unique' : undefined;
       const isRescued = spotsIn(file, insert).some((spot) => stepAt(spot).under.includes('rescue'));
       if (isSafe !== false && (isRescued || !raises)) continue;
       const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
-      yield {
+      const stake = isSafe === false ? stakeOfInsert(file, project, found) : undefined;
+      const race = { write: insert, stake };
+      yield ranked(file, project, race, {
         range: insert.callee,
+        cause: [found.schema, ...(found.columns ?? [])].join(' '),
         ...(!isLong && { severity: 'info' as const }),
-        message:
-          isSafe === false
-            ? 'Check-then-insert race: two requests can both insert the row, and later lookups raise on the duplicate. Add a unique index, and pass `on_conflict:`.'
-            : `Check-then-insert race: two requests can both find no row, and the second insert raises${isSafe ? '' : ' or adds a duplicate'}. Pass \`on_conflict:\`${isSafe ? '' : ', with a unique index'}.`,
-        suggestions: () => upsertSuggestions(file, project, insert, found.columns, isSafe !== false),
+        message: `Check-then-insert race: ${consequenceOf(index)}`,
+        // An upsert needs an index that has the looked-up columns and every row.
+        suggestions: () =>
+          index?.kind === 'wider' || index?.kind === 'partial'
+            ? []
+            : upsertSuggestions(file, project, insert, index?.columns ?? found.columns, isSafe !== false),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
         ...(project && { unless: spotsIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
-      };
+      });
     }
   },
 } satisfies Rule;
@@ -65,6 +71,31 @@ function waitsMeanwhile(
     );
 }
 
-/** Whether one of the columns is the primary key: `id`, as `Repo.get` calls it, or that of `@primary_key {:code, :string, []}`. */
-const isKey = (columns: readonly string[], key: string | undefined): boolean =>
-  columns.includes('id') || (key !== undefined && columns.includes(key));
+/** `id` is the primary key as `Repo.get` calls it, and `key` that of `@primary_key {:code, :string, []}`. */
+function uniquenessOf(
+  project: ProjectFacts | undefined,
+  table: string | undefined,
+  { columns, isNarrowed }: ConditionalInsert,
+  key: string | undefined,
+): Uniqueness | undefined {
+  if (table === undefined || !columns) return undefined;
+  if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique' };
+  const found = project && uniquenessIn(project, table, columns);
+  // A query, or the repository itself, may ask for the other columns of the index.
+  return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? { ...found, kind: 'unique' } : found;
+}
+
+function consequenceOf(index: Uniqueness | undefined): string {
+  switch (index?.kind) {
+    case 'none':
+      return 'two requests can both insert the row, and later lookups raise on the duplicate. Add a unique index, and pass `on_conflict:`.';
+    case 'wider':
+      return 'the unique index has more columns than the lookup, so two requests can both insert. Make the looked-up columns unique, or take a lock.';
+    case 'partial':
+      return 'two requests can both find no row, and the unique index covers only some rows. Pass `on_conflict:`, with its condition in the target.';
+    case 'unique':
+      return 'two requests can both find no row, and the second insert raises. Pass `on_conflict:`.';
+    case undefined:
+      return 'two requests can both find no row, and the second insert raises or adds a duplicate. Pass `on_conflict:`, with a unique index.';
+  }
+}

@@ -1,4 +1,6 @@
 import { isInOwnProcess, isOneOff } from '../../analysis/processes/entry-points';
+import { ranked } from '../../analysis/ranking';
+import { stakeOfField } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
@@ -24,16 +26,21 @@ export default {
 
   *check(file, { project }) {
     if (usesOptimisticLock(file, project)) return;
-    const updates = [...fieldUpdates(file, project), ...handedSums(codeAround(file, project), file)];
+    const code = codeAround(file, project);
+    const updates = [...fieldUpdates(file, project), ...handedSums(code, file)];
     // One update writes all of its fields at once: they are one finding.
     for (const [first, ...others] of groupBy(updates, ({ update }) => update).values()) {
       if (!first) continue;
       const { update, row, field, value, read } = first;
       if (isOneOff(file, update) || isLocked(file, update, project)) continue;
       const increments = rowIncrementSuggestions(file, project, first);
-      yield {
+      const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
+      const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
+      const race = { write: update, field, stake };
+      yield ranked(file, project, race, {
         range: value?.range ?? update.callee,
         about: field,
+        cause: field,
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Lost update: this read-modify-write can overwrite a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])}. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
         suggestions: () => [
@@ -41,7 +48,7 @@ export default {
           ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read }) : []),
         ],
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
-      };
+      });
     }
   },
 } satisfies Rule;

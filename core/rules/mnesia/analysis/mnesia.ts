@@ -1,6 +1,8 @@
 /** Mnesia: tables, where their copies are, and what becomes of them in a partition. */
 
 import { protectionOf } from '../../../analysis/processes/mutual-exclusion';
+import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
+import { codeAround } from '../../../analysis/summaries/project-code';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -161,6 +163,7 @@ export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
 /** One process, or a lock, or a transaction of something else around the call. */
 function isGuarded(file: FileFacts, call: Call): boolean {
   const protection = protectionOf(file, call);
+  if (protection?.kind === 'process') return !isWrittenByEveryNode(codeAround(file, undefined), file, call);
   return protection !== undefined && !(protection.kind === 'transaction' && /^(?::mnesia|Memento)\./.test(protection.by ?? ''));
 }
 

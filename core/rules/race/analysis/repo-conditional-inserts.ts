@@ -17,16 +17,18 @@ export interface ConditionalInsert {
   /** What is written in the function: the search itself, or a function of the project that only does that. */
   readonly asked: Call;
   readonly insert: Call;
+  /** The code that runs where no row is found. */
+  readonly branch: Expr;
   /** A conflict is no error that is returned: of `insert!`, and of a struct, which has no constraints that name the index. */
   readonly raises: boolean;
   readonly schema: string;
   /** The columns that are searched by, where they are known. */
   readonly columns: readonly string[] | undefined;
+  /** It searches a query, which may ask for more columns. */
+  readonly isNarrowed: boolean;
 }
 
-interface Search {
-  readonly schema: string;
-  readonly columns: readonly string[] | undefined;
+interface Search extends Pick<ConditionalInsert, 'schema' | 'columns' | 'isNarrowed'> {
   readonly absent: 'nil' | 'false';
 }
 
@@ -48,10 +50,10 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
     if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, insertText, 1)) return [];
     const search = accessBy(asked, searchText)?.search;
     const branches = search ? notFoundBranches(file, { call: asked, absent: search.absent }) : [];
-    for (const insert of branches.flatMap((branch) => [...descendants(branch)])) {
+    for (const [branch, insert] of branches.flatMap((branch) => [...descendants(branch)].map((e) => [branch, e] as const))) {
       const made = insert.kind === 'call' ? accessBy(insert, insertText)?.insert : undefined;
       if (search && made && insert.kind === 'call' && made.schema === search.schema)
-        return [{ asked, insert, raises: made.raises, ...search }];
+        return [{ asked, insert, branch, raises: made.raises, ...search }];
     }
     return [];
   });
@@ -76,7 +78,7 @@ function searchOf(file: FileFacts, call: Call): Search | undefined {
   const schema = absent && schemaOf(file, queryable);
   if (!schema) return undefined;
   const columns = call.name === 'get' ? ['id'] : call.name === 'get_by' && keys.length > 0 ? [...optionsIn(file, by).keys()] : undefined;
-  return { schema, columns, absent };
+  return { schema, columns, absent, isNarrowed: !queryable || definitionOf(file, queryable).kind !== 'alias' };
 }
 
 /** Not of an insert that says what to do about a conflict. */

@@ -15,6 +15,8 @@ export interface Transition {
   /** The call in this file that updates the row, itself or through functions of the project. */
   readonly update: Call;
   readonly field: string;
+  /** What it is set to, where that is written in the code. */
+  readonly value: string | undefined;
   /** What lets only rows in the old state pass: after the update it would not. */
   readonly test: Expr;
   /** The code that only runs where the test lets the row pass. */
@@ -35,7 +37,7 @@ export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined
         const isQueried = ({ id = -1 }: Reference): boolean => file.byId[id]?.kind === 'variable';
         const ends = endedBy(file, project, field, value.text);
         const test = tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow)));
-        if (test) return [{ row, update, field, ...test }];
+        if (test) return [{ row, update, field, value: value.text, ...test }];
       }
     }
     return [];

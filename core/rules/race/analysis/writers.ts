@@ -2,24 +2,17 @@
 
 import { spotOf } from '../../../analysis/calls/call-graph';
 import { entriesOf, isRunByMany } from '../../../analysis/processes/entry-points';
+import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { knownBehaviours } from '../../../libraries/functions';
-import type { Finding } from '../../../lint/rule';
-import type { ProjectFacts } from '../../../project/project';
-
-/** A race needs two processes. The callers of a package are not known. */
-export function unlessOneWriter(file: FileFacts, write: Call, project: ProjectFacts | undefined): Pick<Finding, 'unless'> {
-  const call = project && !project.package && spotOf(file, write);
-  const conditions = ['one server runs it', 'its callers hold a lock'] as const;
-  return call ? { unless: conditions.map((unless) => ({ unless, call })) } : {};
-}
 
 /** Whether the callers point to one owner: one server, or callbacks that the project dispatches itself, and no task or request. */
 export function mayHaveOneWriter(code: Code, file: FileFacts, write: Call): boolean {
   const entries = entriesOf(code, spotOf(file, write));
-  if (entries.some(({ kind }) => kind === 'task') || isRunByMany(code, file, write)) return false;
+  if (entries.some(({ kind }) => kind === 'task') || isRunByMany(code, file, write) || isWrittenByEveryNode(code, file, write))
+    return false;
   const servers = new Set(entries.flatMap(({ kind, by }) => (kind === 'callback' ? by.module : [])));
   const isDispatched = (module: string) => code.moduleNamed(module)?.behaviours.some((name) => !knownBehaviours.has(name));
   return servers.size === 1 || (servers.size === 0 && entries.some(({ by, through }) => through.length > 0 && isDispatched(by.module)));

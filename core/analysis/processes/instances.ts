@@ -1,0 +1,113 @@
+/** How many processes run the callbacks of a module, by the name that it takes and by where it is started. */
+
+import { ancestorsOf, callsIn, collect, type FileFacts, moduleOf, parentOf } from '../../elixir/facts';
+import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
+import { modulesThat, registries, singletons, takesOver } from '../../libraries/functions';
+import { stepsIn } from '../calls/call-graph';
+import { lastPart } from '../sources/project-sources';
+import { perModule } from '../summaries/descriptions';
+import type { Code } from '../summaries/project-code';
+import { definitionOf } from '../values/data-flow';
+import { optionsIn } from '../values/evaluation/evaluate';
+import { mayComeFrom } from '../values/origins';
+
+export interface Instances {
+  /** There is one in the `cluster`, or one on each `node`. With `some nodes` the code does not show which of them have one. */
+  readonly per: 'cluster' | 'node' | 'some nodes';
+  /** One for each key: its name has a variable part. */
+  readonly isKeyed: boolean;
+}
+
+/** Undefined where the project does not show it. */
+export function instancesOf(code: Code, module: string, hops = 2): Instances | undefined {
+  const taken = code.gatherAt(module, namesIn).find((each) => each.module === module)?.data;
+  const named = taken && taken.per !== 'some nodes' ? taken : (addressed(code, module) ?? taken);
+  if (named?.per === 'cluster') return named;
+  const starts = code.gather([lastPart(module)], startsIn).filter((each) => each.module === module);
+  const [start, other] = starts;
+  if (start && starts.every(({ how }) => how === 'singleton')) return { per: 'cluster', isKeyed: named?.isKeyed ?? false };
+  const isEverywhere = !starts.some(({ how }) => how === 'conditional' || how === 'singleton');
+  if (named?.per === 'node') return isEverywhere ? named : { ...named, per: 'some nodes' };
+  if (!start || other || start.how === 'dynamic' || code.mayCall(`${module}.start_link`)) return named;
+  const isRoot = code.moduleNamed(start.within)?.behaviours.includes('Application');
+  const above = isRoot ? oneOnEachNode : hops > 0 ? instancesOf(code, start.within, hops - 1) : undefined;
+  if (!above || above.isKeyed) return named;
+  // A name that is handed in may be one of the cluster.
+  if (named) return { per: above.per === 'cluster' ? 'cluster' : 'some nodes', isKeyed: false };
+  return above.per === 'node' && !isEverywhere ? { ...above, per: 'some nodes' } : above;
+}
+
+const oneOnEachNode: Instances = { per: 'node', isKeyed: false };
+
+/** Its own functions call it by the name of the module. */
+const addressed = (code: Code, module: string): Instances | undefined =>
+  stepsIn(code, module).some(({ calls, args }) => /^GenServer\.(?:call|cast)$/.test(calls) && args[0]?.constant === module)
+    ? oneOnEachNode
+    : undefined;
+
+const namesIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    const calls = callsIn(file, module).filter((call) => moduleOf(file, call) === module);
+    const all = collect(calls, (call) => nameTakenBy(file, call) ?? []);
+    return all.find(({ per }) => per === 'cluster') ?? all[0];
+  });
+
+function nameTakenBy(file: FileFacts, { module, name, args }: Call): Instances | undefined {
+  const [first, second] = args;
+  if (module === ':global' && name === 'register_name' && first && second && mayComeFrom(file, second, 'self'))
+    return instancesUnder(file, first, 'cluster');
+  if (!/^start(?:_link)?$/.test(name) || !args.some((arg) => arg.kind === 'alias' && arg.name === moduleOf(file, arg)?.name))
+    return undefined;
+  const given = optionsIn(file, args.at(-1)).get('name');
+  return given && (instancesNamed(file, given) ?? { per: 'some nodes', isKeyed: true });
+}
+
+function instancesNamed(file: FileFacts, given: Expr): Instances | undefined {
+  const name = definitionOf(file, given);
+  if (name.kind === 'atom' || name.kind === 'alias') return oneOnEachNode;
+  // The default of an option is the name that the application uses.
+  const otherwise =
+    name.kind === 'binary' && name.operator === '||' ? name.right : name.kind === 'call' && name.module === 'Keyword' && name.args[2];
+  if (otherwise) return instancesNamed(file, otherwise);
+  const [tag, second, third] = name.kind === 'tuple' ? name.items : [];
+  if (isAtom(tag, 'global') && second) return instancesUnder(file, second, 'cluster');
+  if (!isAtom(tag, 'via') || !second || !third) return undefined;
+  const registry = second.kind === 'alias' ? second.name : second.kind === 'atom' ? `:${second.value}` : '';
+  if (registry === 'Registry') return instancesUnder(file, third, 'node');
+  return registries.includes(registry) ? instancesUnder(file, third, 'cluster') : undefined;
+}
+
+function instancesUnder(file: FileFacts, key: Expr, per: Instances['per']): Instances {
+  const parts = [...descendants(definitionOf(file, key))].map((part) => definitionOf(file, part));
+  const variable = parts.filter(({ kind }) => kind === 'variable' || kind === 'call' || kind === 'field');
+  const others = variable.filter((part) => !mayComeFrom(file, part, 'this-node'));
+  return { per: others.length < variable.length ? 'node' : per, isKeyed: others.length > 0 };
+}
+
+interface Start {
+  readonly module: string;
+  readonly within: string;
+  /** `listed`: in a list that is written out. `dynamic`: in any other way, which may happen many times. */
+  readonly how: 'singleton' | 'listed' | 'conditional' | 'dynamic';
+}
+
+const onOneNode = [...singletons, ...modulesThat('starts child').filter(takesOver)];
+
+/** Where a module is named as a child may be: `Poller`, `{Poller, options}`. */
+const startsIn = (file: FileFacts): readonly Start[] =>
+  collect(file.exprs, (e): readonly Start[] => {
+    const within = e.kind === 'alias' ? moduleOf(file, e)?.name : undefined;
+    if (e.kind !== 'alias' || within === undefined || within === e.name) return [];
+    const holder = parentOf(file, e);
+    const around = holder?.kind === 'tuple' && holder.items[0] === e ? parentOf(file, holder) : holder;
+    if (!around || around.kind === 'map' || (around.kind === 'call' && !/child|start/.test(around.name))) return [];
+    const above = [...ancestorsOf(file, e)];
+    const starterOf = (at: Expr) =>
+      at.kind === 'call' ? at.module : at.kind === 'tuple' && at.items[0]?.kind === 'alias' && at.items[0].name;
+    const start = (how: Start['how']) => [{ module: e.name, within, how }];
+    if (above.some((at) => onOneNode.includes(starterOf(at) || ''))) return start('singleton');
+    if (around.kind !== 'list' || above.some(({ kind }) => kind === 'for' || kind === 'fn')) return start('dynamic');
+    // A list that a function returns is mostly chosen by its clauses.
+    const isChosen = above.some(({ kind }) => /^(?:if|case|cond)$/.test(kind)) || !above.some(({ kind }) => /^(?:match|call)$/.test(kind));
+    return start(isChosen ? 'conditional' : 'listed');
+  });

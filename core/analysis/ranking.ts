@@ -1,0 +1,123 @@
+/** How much a lost update or a check-then-act race weighs: by what is lost, and by who can race. All rules of such races ask here. */
+
+import type { FileFacts } from '../elixir/facts';
+import type { Call, Expr } from '../elixir/ir';
+import { knownBehaviours } from '../libraries/functions';
+import type { Place, Range } from '../text/positions';
+import { type Spot, spotOf, stepAt } from './calls/call-graph';
+import type { Condition } from './conditions';
+import { type Entry, isInOwnProcess } from './processes/entry-points';
+import { tagsOf } from './stores/accesses';
+import { isSumOf, isWrittenByEveryNode, namesThisNode } from './stores/lost-updates';
+import { writerOnEveryNode, writersOf } from './stores/single-writer';
+import { type Stake, stakeOfValue } from './stores/stakes';
+import { type Code, codeAround } from './summaries/project-code';
+import { parameterOf } from './values/bindings';
+
+export interface Race {
+  readonly write: Call;
+  /** Of a store: what is at stake follows from these. A claim has no `value`. */
+  readonly read?: Call | undefined;
+  readonly value?: Expr | undefined;
+  readonly key?: Expr | undefined;
+  /** A rate or an average, which an update more or less hardly changes. */
+  readonly isApproximate?: boolean;
+  /** Of a row in the database. */
+  readonly field?: string | undefined;
+  /** Where the rule knows it better. */
+  readonly stake?: Stake | undefined;
+  /** Which of the requests and jobs that reach the write can meet there; by default all. */
+  readonly meets?: (entry: Entry) => boolean;
+}
+
+/** What is ranked of a finding. */
+interface Ranked {
+  readonly severity?: string;
+  readonly strict?: boolean;
+  readonly cause?: string;
+  readonly related?: readonly { readonly message: string; readonly range: Range; readonly path?: string }[];
+  readonly unless?: readonly Condition[];
+}
+
+interface Around {
+  readonly code: Code;
+  readonly package?: Place;
+}
+
+/** The finding with its rank, and with the conditions under which one process writes. What cannot be classified stays as it is. */
+export function ranked<const Finding extends Ranked>(file: FileFacts, project: Around | undefined, race: Race, finding: Finding): Finding {
+  const { write, read, value } = race;
+  const call = spotOf(file, write);
+  if (!call) return finding;
+  const code = codeAround(file, project);
+  const stake = race.stake ?? (read && !finding.strict ? stakeOfValue(code, file, read, write, value) : undefined);
+  const everyNode = isWrittenByEveryNode(code, file, write) ? writerOnEveryNode(code, call) : undefined;
+  const racer = everyNode ?? racerOf(code, call, race, stake);
+  const isMild = stake !== undefined && 'at' in stake;
+  // Of a value that is no sum, the names around it do not tell that the valuable part is what is lost.
+  const isGrave = stake && !isMild && racer && !race.isApproximate && (!read || !value || isSumOf(file, value, read));
+  const related = [
+    ...(finding.related ?? []),
+    ...(isMild ? [{ message: mild[stake.kind], ...stake.at }] : []),
+    ...(racer && (isGrave || everyNode) ? [placeOfRacer(racer, isMild ? undefined : stake, racer === everyNode)] : []),
+  ];
+  const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
+  return {
+    ...(read && { cause: [stepAt(call).calls, ...tagsOf(call)].join(' ') }),
+    ...finding,
+    ...(isMild ? { severity: 'info' } : isGrave && { severity: 'warning' }),
+    ...(everyNode && { onlyInCluster: true }),
+    ...(related.length > 0 && { related }),
+    ...(unless.length > 0 && { unless }),
+  };
+}
+
+/** A race needs two processes. The callers of a package are not known, so it has none of these. */
+function oneWriterConditions(file: FileFacts, call: Spot, { write, key, field }: Race): readonly Condition[] {
+  const parameter = key && parameterOf(file, key);
+  return [
+    { unless: 'one server runs it', call, field, isOfNode: namesThisNode(file, write) },
+    { unless: 'its callers hold a lock', call },
+    ...(parameter === undefined ? [] : [{ unless: 'its callers are the keys', call, parameter } as const]),
+  ];
+}
+
+/** Whether only the callbacks of its own server run a write, and nothing shows that another node or user has such a server for the same data. */
+export function staysInOneServer(file: FileFacts, project: Around | undefined, write: Call): boolean {
+  const [code, call] = [codeAround(file, project), spotOf(file, write)];
+  if (!call || !isInOwnProcess(file, write) || writersOf(code, call).some(perOf)) return false;
+  return !isWrittenByEveryNode(code, file, write);
+}
+
+const perOf = ({ kind, by }: Entry): string | undefined => (kind === 'callback' ? knownBehaviours.get(by.behaviour ?? '')?.per : undefined);
+
+/** A request or a job that reaches the write. A job that counts attempts counts its own, one after the other. */
+function racerOf(code: Code, call: Spot, { meets }: Race, stake: Stake | undefined): Entry | undefined {
+  if (!stake || 'at' in stake) return undefined;
+  return writersOf(code, call).find((entry) => {
+    const per = perOf(entry);
+    return per !== undefined && !(per === 'job' && stake.kind === 'attempts') && (meets?.(entry) ?? true);
+  });
+}
+
+const mild = {
+  statistic: 'This is a statistic: no decision in the project depends on it.',
+  copy: 'This is a copy: it is made again here, from the database.',
+};
+
+const racers: Readonly<Record<string, string>> = { request: 'requests', job: 'jobs', LiveView: 'LiveViews', connection: 'connections' };
+
+const losses: Readonly<Record<string, string>> = {
+  money: 'money is lost or counted twice',
+  payment: 'one payment is processed twice',
+  stock: 'stock is lost or given out twice',
+  tokens: 'tokens are lost or spent twice',
+  attempts: 'attempts go uncounted',
+  ownership: 'both become the owner',
+};
+
+function placeOfRacer(entry: Entry, stake: Stake | undefined, isOnEveryNode: boolean) {
+  const who = isOnEveryNode ? 'Every node runs this process' : `Two ${racers[perOf(entry) ?? ''] ?? 'processes'} can run this at once`;
+  const what = stake ? `so ${losses[stake.kind]}` : 'and all write the same data';
+  return { message: `${who}, ${what}.`, path: entry.by.path, range: entry.by.places.name };
+}

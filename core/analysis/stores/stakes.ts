@@ -1,0 +1,147 @@
+/** What is lost when an update is: something of value, a statistic, or a copy that is made again. */
+
+import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../elixir/ir';
+import type { Doing } from '../../libraries/library';
+import type { Place } from '../../text/positions';
+import { does, placeOf, type Spot, spotOf, stepAt, stepsIn } from '../calls/call-graph';
+import { entriesOf, lifetimeOf } from '../processes/entry-points';
+import { lastPart } from '../sources/project-sources';
+import type { Code } from '../summaries/project-code';
+import { plain } from '../summaries/summary';
+import { callBehind } from '../values/bindings';
+import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
+import { wordsIn, wordsOf } from '../values/name-words';
+import { accessesLike, isSamePlace, isWrite } from './accesses';
+import { isSumOf } from './lost-updates';
+import { decisionByField, type Fate, fateOf } from './value-fates';
+
+export type Valuable = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | 'ownership';
+
+export type Stake =
+  | { readonly kind: Valuable }
+  /** With the place that shows it. */
+  | { readonly kind: 'statistic' | 'copy'; readonly at: Place };
+
+const valuables: readonly (readonly [Valuable, RegExp])[] = [
+  ['money', /^(?:balances?|credits?|money|wallets?|funds|coins)$/],
+  ['stock', /^(?:stocks?|inventory|seats)$/],
+  ['tokens', /^tokens$/],
+  ['attempts', /^(?:attempts|tries|guesses)$/],
+  ['ownership', /^(?:owner|holder|claimed|assignee)$/],
+];
+
+export const valuableIn = (words: readonly string[]): Valuable | undefined =>
+  valuables.find(([, names]) => words.some((word) => names.test(word)))?.[0];
+
+const statisticWords = /^(?:stats|statistics?|metrics?|telemetry|analytics|histogram|latency|latencies|timings?|durations?)$/;
+
+/** `total_tokens` and `lifetime_spend` add up what has happened; nobody spends them. */
+const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion|usage)$/;
+
+/** What is at stake in a field of a row that a call adds to or takes from. */
+export function stakeOfField(code: Code, file: FileFacts, write: Call, field: string, isMoney: boolean): Stake | undefined {
+  const words = wordsIn(field);
+  const named = valuableIn(words);
+  const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word));
+  if (isTally && (named || isMoney) && words.length > 1 && !words.includes('balance') && !decisionByField(code, field))
+    return { kind: 'statistic', at: { path: file.path, range: write.callee } };
+  if (named || isMoney) return { kind: named ?? 'money' };
+  if (words.some((word) => /^(?:attempt|failed)$/.test(word)) && decisionByField(code, field)) return { kind: 'attempts' };
+  return isLimited(file, write, field) ? { kind: 'stock' } : undefined;
+}
+
+/** Whether the function takes from a field after it has checked that enough is left, or adds to it up to a limit in the same row. */
+function isLimited(file: FileFacts, write: Call, field: string): boolean {
+  const all = [...descendants(functionClauseOf(file, write)?.clause ?? write)];
+  const isField = (e: Expr): boolean => (e.kind === 'field' || e.kind === 'variable') && e.name === field;
+  const operations = all.flatMap((e) => (e.kind === 'binary' && (isField(e.left) || isField(e.right)) ? e : []));
+  const checks = operations.filter(({ operator, id }) => /^[<>]=?$/.test(operator) && id < write.id);
+  const takes = operations.some(({ operator, left }) => operator === '-' && isField(left));
+  return checks.some(({ left, right }) => takes || (left.kind === 'field' && right.kind === 'field'));
+}
+
+/** What is at stake in a value that is read from a store and written back. */
+export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Call, value: Expr | undefined): Stake | undefined {
+  const words = wordsAround(file, read, write);
+  const valuable = valuableIn(words);
+  const [reading, writing] = [spotOf(file, read), spotOf(file, write)];
+  const kept = valuable && { kind: valuable };
+  if (!reading || !writing || !value) return kept;
+  const accesses = accessesLike(code, reading);
+  const writes = [writing, ...accesses.filter(isWrite)];
+  const isNamed = words.some((word) => statisticWords.test(word));
+  const refill = reloadOf(code, file, value) ?? refillOf(code, reading, writing, writes);
+  // Money that is only shown is still money, and a list that is only shown is still data.
+  const mayBeStatistic = isNamed ? valuable !== 'money' && valuable !== 'stock' : !valuable && isSumOf(file, value, read);
+  if (refill && !valuable) return { kind: 'copy', at: placeOf(refill) };
+  if (!refill && !mayBeStatistic) return kept;
+
+  const own = fateOf(code, reading, writes);
+  const readers = accesses.filter((other) => !isWrite(other) && !takesNoValue.test(lastPart(stepAt(other).calls)));
+  const fates = readers.map((other): readonly [Spot, Fate] => [other, fateOf(code, other, writes)]);
+  if (own.decides || fates.some(([, { decides }]) => decides)) return kept;
+  if (refill) return { kind: 'copy', at: placeOf(refill) };
+  const sinks = fates.flatMap(([other, { reported, shown }]) =>
+    isSamePlace(reading, other) || isWhole(other) ? (reported ?? shown ?? []) : [],
+  );
+  // Of the commands that one function sends, the others may be about any key.
+  const sink = own.reported ?? (stepAt(reading).calls === stepAt(writing).calls ? undefined : sinks[0]);
+  if (isNamed) return { kind: 'statistic', at: sink ?? placeOf(writing) };
+  // A number that is drawn and then shown, as that of a ticket is, must not come twice.
+  const isFollowed = !own.shown && !own.escapes && fates.every(([, { escapes }]) => !escapes);
+  return sink && isFollowed ? { kind: 'statistic', at: sink } : kept;
+}
+
+const takesNoValue = /^(?:new|del|dirty_delete|clear|start|stop|create|whereis|info|member|init|child_spec|wait|transaction)/;
+
+/** It reads all keys of the store. */
+const isWhole = (spot: Spot): boolean => /^(?:tab2list|to_map|to_list|all|select|match_object|foldl)$/.test(lastPart(stepAt(spot).calls));
+
+/** The words of both calls, of the names that the value has between them, and of their function and module. */
+function wordsAround(file: FileFacts, read: Call, write: Call): readonly string[] {
+  const between = [...dependenciesOf(file, write)].filter((e) => e.kind === 'variable' && dependsOn(file, e, read));
+  const place = [...read.args, ...read.args.map((arg) => definitionOf(file, arg))].flatMap((arg) => [...descendants(arg)]);
+  const texts = place.flatMap((e) => (e.kind === 'string' ? e.parts.filter((part) => typeof part === 'string') : []));
+  const names = [
+    read.name,
+    write.name,
+    lastPart(read.module ?? ''),
+    functionClauseOf(file, write)?.def.name,
+    lastPart(moduleOf(file, write)?.name ?? ''),
+  ];
+  const constants = place.filter(({ kind }) => kind === 'atom' || kind === 'attribute');
+  return [...wordsOf(...between, ...constants), ...[...names, ...texts].flatMap((name) => wordsIn(name ?? ''))];
+}
+
+const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
+const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']);
+const repeating: ReadonlySet<Doing> = new Set(['repeats']);
+
+/** The value is what the database answers now; the old one only says what to ask for. */
+function reloadOf(code: Code, file: FileFacts, value: Expr): Spot | undefined {
+  const made = value.kind === 'call' ? value : callBehind(file, value);
+  const spot = made && !plain.has(made.module ?? '') ? spotOf(file, made) : undefined;
+  return spot && does(code, stepAt(spot), rowsRead, 2) && !does(code, stepAt(spot), rowsWritten, 2) ? spot : undefined;
+}
+
+/** A write that makes the value again from the database: on a miss, at intervals, or at any time if the database is written together with the copy. */
+function refillOf(code: Code, reading: Spot, writing: Spot, writes: readonly Spot[]): Spot | undefined {
+  const read = stepAt(reading).calls;
+  const isWrittenThrough = writing.by.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
+  // The store is the database itself.
+  if (does(code, stepAt(reading), rowsRead, 2) && does(code, stepAt(writing), rowsWritten, 2)) return undefined;
+  return writes.find((fill) => {
+    const sources = stepAt(fill).args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
+    if (!isSamePlace(writing, fill) || sources.includes(read) || !sources.some((calls) => does(code, { calls }, rowsRead, 2))) return false;
+    const isOnMiss = fill.by !== writing.by && fill.by.steps.some(({ calls }) => calls === read);
+    return isWrittenThrough || isOnMiss || isRepeated(code, fill);
+  });
+}
+
+const isRepeated = (code: Code, spot: Spot): boolean =>
+  entriesOf(code, spot).some(
+    (entry) =>
+      lifetimeOf(entry) === 'job' ||
+      (entry.by.name === 'handle_info' && stepsIn(code, entry.by.module).some((step) => does(code, step, repeating, 0))),
+  );

@@ -1,0 +1,143 @@
+/** Ecto: what each of two requests does that have both passed a check, and what it costs that it happens twice. */
+
+import { libraryOf, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../../analysis/calls/call-graph';
+import { clientOr, hasEffect } from '../../../analysis/calls/external-effects';
+import type { Entry } from '../../../analysis/processes/entry-points';
+import type { Race } from '../../../analysis/ranking';
+import { lastPart } from '../../../analysis/sources/project-sources';
+import { type Stake, valuableIn } from '../../../analysis/stores/stakes';
+import { type Code, codeAround } from '../../../analysis/summaries/project-code';
+import type { Step } from '../../../analysis/summaries/summary';
+import { precedes } from '../../../analysis/values/data-flow';
+import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
+import { type FileFacts, type FunctionClause, functionClauseOf, textOf } from '../../../elixir/facts';
+import { type Call, descendants } from '../../../elixir/ir';
+import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../../../libraries/functions';
+import type { ProjectFacts } from '../../../project/project';
+import type { ConditionalInsert } from './repo-conditional-inserts';
+import type { Transition } from './row-transitions';
+import { additionBy, isWorth } from './row-updates';
+
+export interface Twice {
+  readonly what: string;
+  /** Nothing in the step shows that anybody loses by it: a second job may find nothing to do, another system may know the request. */
+  readonly isMild: boolean;
+  readonly at: Call;
+  /** It adds to a field of a row. */
+  readonly isSum?: true;
+  /** It pays or delivers. */
+  readonly stake?: Stake;
+  /** The other system refuses it the second time. */
+  readonly isRefused?: boolean;
+}
+
+/** What each of two requests does that get past the test, and others notice: on the way to the update, by it, or behind it. The gravest. */
+export function doneTwice(
+  file: FileFacts,
+  { update, test, guarded, row }: Transition,
+  noticed: readonly Twice[],
+  project: ProjectFacts | undefined,
+): Twice | undefined {
+  const all = noticed.filter(({ at, isSum }) => {
+    if (at.range.start < Math.max(test.range.start, guarded.range.start) || at.range.end > guarded.range.end) return false;
+    if (at === update) return !isSum;
+    const isOnTheWay = precedes(file, update, at) || precedes(file, at, update);
+    return isOnTheWay && (!isSum || additionBy(file, at, row, project) !== undefined);
+  });
+  return all.find(({ isMild }) => !isMild) ?? all.find(({ stake }) => stake) ?? all[0];
+}
+
+/** What a function does that others notice each time. */
+export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: ProjectFacts | undefined): readonly Twice[] {
+  const code = codeAround(file, project);
+  const spots = new Map(spotsIn(file, clause.body).map((spot) => [placeOf(spot).range.start, spot]));
+  const text = textOf(file, clause.range);
+  return [...descendants(clause.body)].flatMap((at): readonly Twice[] => {
+    const spot = at.kind === 'call' ? spots.get(at.callee.start) : undefined;
+    if (at.kind !== 'call' || !spot) return [];
+    const sum = additionBy(file, at, undefined, project);
+    const stake: Stake = { kind: valuableIn(wordsIn(sum?.field ?? '')) ?? 'money' };
+    const does = seenByOthers(code, spot);
+    const changed: readonly Twice[] =
+      sum && isWorth(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
+    // A charge cannot be refunded in full twice.
+    const isRefused =
+      /idempoten/i.test(text) || (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !/\bamount\b/.test(text));
+    const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, spot);
+    if (paid) return [{ what: `\`${at.name}\` runs twice`, isMild: true, at, stake: paid }];
+    return does ? [...changed, { what: whatIs(stepAt(does)), isMild: true, at, isRefused }] : changed;
+  });
+}
+
+const paying = /^(?:credit|debit|refund|payout|charge|deposit|withdraw|award|reward|bonus|coins|credits|wallets?|ledger)$/;
+const idempotence = /on_conflict|exists\?|idempoten/;
+const delivering = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
+
+/** A function of the project that is named for paying or delivering, and adds a row, adds to one or asks another system each time. */
+function stakeOfStep(code: Code, spot: Spot): Stake | undefined {
+  const { module, name } = splitName(stepAt(spot).calls);
+  const named = module === spot.by.module ? name : `${lastPart(module)} ${name}`;
+  const kind = hasWord(named, paying) ? 'money' : hasWord(named, delivering) ? 'stock' : undefined;
+  // `send_refund_email` tells of it.
+  if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
+  const effect = accumulating(code, spot);
+  const mayFindItDone = code.mayReach(stepAt(spot).calls, idempotence, 1);
+  return effect && !mayFindItDone && !/Refund\.create/.test(stepAt(effect).calls) ? { kind } : undefined;
+}
+
+const accumulating = searchFor(clientOr('insert', 'update_all'), (code, step) =>
+  libraryOf(code, step)?.does === 'inserts rows' ? hasEffect(step) : isNoticed(code, step) && !isMail(step),
+);
+
+const senders = namesOf([...modulesThat('sends mail'), ...modulesThat('inserts job')]);
+const seenByOthers = searchFor(clientOr(...senders, 'update_all'), isNoticed);
+
+function isNoticed(code: Code, step: Step): boolean {
+  const { calls, args } = step;
+  if (isJob(step))
+    return !args.some(({ from }) => from.some((source) => typeof source === 'string' && isUniqueWorker(code, splitName(source).module)));
+  if (/Repo\.update_all$/.test(calls)) return args.some(({ options }) => options !== undefined && 'inc' in options);
+  const { does, idempotent } = libraryOf(code, step) ?? {};
+  return isMail(step) || (does === 'asks another system' && !idempotent && /\.(?:post|request|create|capture)!?$/.test(calls));
+}
+
+const isJob = ({ calls }: Step): boolean => doesAny(splitName(calls), 'inserts job');
+const isMail = ({ calls }: Step): boolean => doesAny(splitName(calls), 'sends mail');
+
+const isUniqueWorker = (code: Code, worker: string): boolean =>
+  code.moduleNamed(worker)?.uses.some(({ module, options }) => knownBehaviours.get(module)?.per === 'job' && 'unique' in options) ?? false;
+
+function whatIs(step: Step): string {
+  if (isMail(step)) return 'the email is sent twice';
+  if (isJob(step)) return 'the job is inserted twice';
+  return step.calls.endsWith('update_all') ? 'a number is changed twice' : `\`${step.calls}\` runs twice`;
+}
+
+const payments = /^(?:paid|payments?|payouts?|refund(?:ed|s)?|purchases?|checkout|charged?|withdrawals?|redeem(?:ed)?|redemptions?)$/;
+
+/** The race of a transition. Where the step itself shows no loss, the row does: it is about a payment, or gets its owner. */
+export function raceOf(file: FileFacts, project: ProjectFacts | undefined, transition: Transition, twice: Twice | undefined): Race {
+  const { update, row, field, value = '' } = transition;
+  const code = codeAround(file, project);
+  const names = [field, value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOf(row)];
+  const isPayment = names.some((name) => hasWord(name, payments)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
+  const isClaim = !twice || (value === '' && (field.endsWith('_id') || valuableIn(wordsIn(field)) === 'ownership'));
+  const ofRow: Stake | undefined = isPayment ? { kind: 'payment' } : isClaim ? { kind: 'ownership' } : undefined;
+  // One LiveView takes a double click in turn, and of a unique job there is one for the row.
+  const meets = ({ by }: Entry): boolean =>
+    !isUniqueWorker(code, by.module) && (twice?.stake !== undefined || !isPayment || !knownBehaviours.get(by.behaviour ?? '')?.isProcess);
+  return { write: update, field, stake: twice?.stake ?? (twice?.isRefused ? undefined : ofRow), meets };
+}
+
+/** What a duplicate row costs: it is a payment, or is inserted together with one. */
+export function stakeOfInsert(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  { insert, schema, branch }: ConditionalInsert,
+): Stake | undefined {
+  const code = codeAround(file, project);
+  if (hasWord(lastPart(schema), payments) && !hasWord(lastPart(schema), /^(?:method|setting|account|config)s?$/))
+    return { kind: 'payment' };
+  const others = spotsIn(file, branch).filter((spot) => placeOf(spot).range.start !== insert.callee.start);
+  return others.map((spot) => stakeOfStep(code, spot)).find(Boolean);
+}
