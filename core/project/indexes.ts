@@ -20,13 +20,13 @@ type Change = { readonly table: string } & (
 
 /** What the database does with a second row that has the same values in the columns of a lookup. */
 export interface Uniqueness {
-  /** `wider`: an index has some of them, and others that may differ. `partial`: it has them, for the rows that meet a condition. */
+  /** `wider`: an index has them, and others that may differ. `partial`: it has them, for the rows that meet a condition. */
   readonly kind: 'unique' | 'partial' | 'wider' | 'none';
   /** Of the index, where they are known. */
   readonly columns?: readonly string[] | undefined;
 }
 
-/** Undefined where no migration creates the table. */
+/** Undefined where the migrations do not tell. */
 export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
   const { indexes, isCreated } = tableAfter(changesOf(project, table), table);
   const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));
@@ -34,9 +34,9 @@ export function uniquenessIn(project: ProjectFacts, table: string, columns: read
   if (whole) return { kind: 'unique', columns: whole.columns };
   if (within.length > 0) return { kind: 'partial' };
   if (indexes.some((index) => index.columns.length === 0)) return { kind: 'unique' };
-  const wider = indexes.find((index) => index.columns.some((column) => columns.includes(column)));
-  if (wider) return { kind: 'wider', columns: wider.columns };
-  return isCreated ? { kind: 'none' } : undefined;
+  if (indexes.some((index) => columns.every((column) => index.columns.includes(column)))) return { kind: 'wider' };
+  // Other columns of an index may follow from those that are looked up.
+  return isCreated && !indexes.some((index) => index.columns.some((column) => columns.includes(column))) ? { kind: 'none' } : undefined;
 }
 
 /** Those of the migrations that name the table, now or formerly, in the order of their versions. */

@@ -82,7 +82,7 @@ function uniquenessOf(
   if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique' };
   const found = project && uniquenessIn(project, table, columns);
   // A query, or the repository itself, may ask for the other columns of the index.
-  return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? { ...found, kind: 'unique' } : found;
+  return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? undefined : found;
 }
 
 function consequenceOf(index: Uniqueness | undefined): string {
@@ -90,7 +90,7 @@ function consequenceOf(index: Uniqueness | undefined): string {
     case 'none':
       return 'two requests can both insert the row, and later lookups raise on the duplicate. Add a unique index, and pass `on_conflict:`.';
     case 'wider':
-      return 'the unique index has more columns than the lookup, so two requests can both insert. Make the looked-up columns unique, or take a lock.';
+      return 'the unique index has more columns than the lookup, so two requests that differ in those both insert. Narrow the index, or take a lock.';
     case 'partial':
       return 'two requests can both find no row, and the unique index covers only some rows. Pass `on_conflict:`, with its condition in the target.';
     case 'unique':
