@@ -265,7 +265,7 @@ says(
   raises,
   claim(created, 'drop_if_exists unique_index(:wins, :crew)', 'create index(:wins, ["crew"], unique: true)'),
 );
-says('dropped on the way down', raises, claim(created, 'def down, do: drop(index(:wins, [:crew]))'));
+says('dropped on the way down', raises, claim(created, 'def down, do: undo()\ndefp undo, do: drop(index(:wins, [:crew]))'));
 says('its column is removed', duplicates, claim(created, 'alter table(:wins) do\nremove :crew\nend'));
 says(
   'a wider index',
