@@ -102,7 +102,7 @@ function racerOf(code: Code, call: Spot, { meets }: Race, stake: Stake | undefin
 
 const mild = {
   statistic: 'This is a statistic: no decision in the project depends on it.',
-  copy: 'This is a copy: it is made again here, from the database.',
+  copy: 'This is a copy: it is made again here.',
 };
 
 const racers: Readonly<Record<string, string>> = { request: 'requests', job: 'jobs', LiveView: 'LiveViews', connection: 'connections' };

@@ -21,23 +21,26 @@ type Change = { readonly table: string } & (
 
 /** What the database does with a second row that has the same values in the columns of a lookup. */
 export interface Uniqueness {
-  /** `wider`: an index has them, and others that may differ. `partial`: it has them, for the rows that meet a condition. */
-  readonly kind: 'unique' | 'partial' | 'wider' | 'none';
+  /**
+   * `wider`: an index has them, and others that may differ. `partial`: it has them, for the rows that meet a condition. `other`: it has some of them,
+   * or an expression, and may refuse the row.
+   */
+  readonly kind: 'unique' | 'partial' | 'wider' | 'other' | 'none';
   /** Of the index, where they are known. */
   readonly columns?: readonly string[] | undefined;
 }
 
-/** Undefined where the migrations do not tell. */
+/** Undefined where no migration creates the table. */
 export function uniquenessIn(project: ProjectFacts, table: string, columns: readonly string[]): Uniqueness | undefined {
   const { indexes, isCreated } = tableAfter(changesOf(project, table), table);
   const within = indexes.filter((index) => index.columns.length > 0 && index.columns.every((column) => columns.includes(column)));
   const whole = within.find(({ isPartial }) => !isPartial);
   if (whole) return { kind: 'unique', columns: whole.columns };
   if (within.length > 0) return { kind: 'partial' };
-  if (indexes.some((index) => index.columns.length === 0)) return { kind: 'unique' };
-  if (indexes.some((index) => columns.every((column) => index.columns.includes(column)))) return { kind: 'wider' };
-  // Other columns of an index may follow from those that are looked up.
-  return isCreated && !indexes.some((index) => index.columns.some((column) => columns.includes(column))) ? { kind: 'none' } : undefined;
+  const isComputed = indexes.some((index) => index.columns.length === 0);
+  if (!isComputed && indexes.some((index) => columns.every((column) => index.columns.includes(column)))) return { kind: 'wider' };
+  if (isComputed || indexes.some((index) => index.columns.some((column) => columns.includes(column)))) return { kind: 'other' };
+  return isCreated ? { kind: 'none' } : undefined;
 }
 
 /** Those of the migrations that name the table, now or formerly, in the order of their versions. */

@@ -117,6 +117,14 @@ says('a credit that is booked once', /^nothing/, {
   Ledger: 'def credit(order), do: Repo.insert!(%Entry{order_id: order.id}, on_conflict: :nothing)',
   ...settling,
 });
+says('an order that was paid is mailed twice', /^warning/, { Orders: transition(mail, 'done').replace(':pending', ':paid'), ...settling });
+const assigning = (...steps: readonly string[]) => ({
+  Orders: `def settle(%Order{agent_id: nil} = order) do\n${steps.join('\n')}\nend`,
+  ...settling,
+});
+const assign = 'order |> Ecto.Changeset.change(agent_id: Agents.next()) |> Repo.update!()';
+says('two become the owner', /^warning.*both become the owner/, assigning(assign, mail));
+says('an id that another system gives is no owner', /^info/, assigning('Req.post!("/agents")', assign));
 says('a mail about something else', /^info/, { Orders: transition(mail, 'archived'), ...settling });
 says('a full refund is refused the second time', /^info/, {
   Orders: transition('Stripe.Refund.create(%{charge: id})', 'refunded'),
@@ -169,6 +177,9 @@ says('a number that is drawn and shown', /^warning/, {
   Tickets: 'def draw do\nn = Store.get(:last) + 1\nStore.put(:last, n)\nn\nend',
   Web: request('Tickets.draw()'),
 });
+says('timings that are logged', /^info.*statistic/, {
+  Probe: 'def add(id, elapsed), do: Store.put(id, [elapsed | Store.get(id)])\ndef log(id), do: Logger.info(inspect(Store.get(id)))',
+});
 says('a list that is only shown', /^warning/, {
   Inbox: 'def add(id, note), do: Store.put(id, [note | Store.get(id)])\ndef all(id), do: Store.get(id)',
   Web: request('Inbox.all(id)'),
@@ -186,6 +197,18 @@ says('a cache that is filled on a miss', /^info.*copy/, {
   Tags: cached('def all do\nwith {:ok, nil} <- Cachex.get(:shop, :tags), do: Cachex.put(:shop, :tags, Repo.all(Tag))\nend'),
 });
 says('a copy that is rebuilt at intervals', /^info.*copy/, { Tags: cached(fill()), Refresh: server('Tags.fill()') });
+says('a cache with a loader', /^info.*copy/, {
+  Tags: cached('def all, do: Cachex.fetch(:shop, :tags, fn _ -> {:commit, Repo.all(Tag)} end)'),
+});
+says('a count that is taken again', /^info.*copy/, {
+  Hits: counter(''),
+  Recount: job(':ets.insert(:hits, {id, Repo.aggregate(Visit, :count)})'),
+});
+says('a value that is overwritten at intervals', /^info.*copy/, {
+  Hits: counter(''),
+  Sync: server(':ets.insert(:hits, {id, Upstream.count(id)})'),
+});
+says('a counter that is reset at intervals', /^warning/, { Hits: counter(''), Sync: server(':ets.insert(:hits, {id, 0})') });
 says('data that is only loaded at the start', /^warning/, { Tags: cached(fill()), App: application('[Tags.fill()]') });
 says('another key is rebuilt', /^warning/, { Tags: cached(fill(':brands')), Refresh: server('Tags.fill()') });
 says('a copy of stock that decides', /^warning/, {
@@ -270,7 +293,7 @@ says('its column is removed', duplicates, claim(created, 'alter table(:wins) do\
 says(
   'a wider index',
   /more columns than the lookup/,
-  claim(created, 'drop index(:wins, [:crew])\ncreate unique_index(:wins, [:crew, :driver])'),
+  claim(created, 'drop index(:wins, [:crew])\ncreate unique_index(:wins, [:crew, :day, :driver])'),
 );
 says('a partial index', /only some rows/, claim('create table(:wins)\ncreate unique_index(:wins, [:crew], where: "day > 0")'));
 says('an index in SQL', raises, claim('create table(:wins)\nexecute "CREATE UNIQUE INDEX one ON wins (crew, day)", "DROP INDEX one"'));
@@ -287,7 +310,7 @@ says(
 test('the upsert names the index that exists, and there is none for a wider one', () => {
   const editsOf = (modules: Modules) => JSON.stringify(linted(modules).findings.flatMap(({ suggestions }) => suggestions?.() ?? []));
   assert.match(editsOf(claim(created)), /conflict_target: \[:crew\]/);
-  assert.equal(editsOf(claim('create table(:wins)\ncreate unique_index(:wins, [:crew, :driver])')), '[]');
+  assert.equal(editsOf(claim('create table(:wins)\ncreate unique_index(:wins, [:crew, :day, :driver])')), '[]');
 });
 
 says('a bonus is granted with a row that is not unique', /^warning.*money/, {

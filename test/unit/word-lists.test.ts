@@ -407,6 +407,61 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
+  valuables: {
+    stays: 'one project needs it',
+    cases: [
+      {
+        after: 'MailerSense/Passwordless',
+        rule: 'repo-read-modify-write',
+        says: 'warning',
+        code: 'def verify(conn, otp), do: otp |> Ecto.Changeset.change(attempts: otp.attempts + 1) |> Repo.update()',
+      },
+    ],
+  },
+  statisticWords: {
+    stays: 'it keeps a warning off a counter that only a dashboard reads',
+    cases: [{ rule: 'kv-get-then-put', says: 'info', module: 'Metrics', code: 'def count(key), do: Store.put(key, Store.get(key) + 1)' }],
+  },
+  tallyWords: {
+    stays: 'it keeps a warning off a total that nobody spends',
+    cases: [
+      {
+        rule: 'repo-read-modify-write',
+        says: 'info',
+        code: 'def add(chat, n), do: chat |> Ecto.Changeset.change(total_tokens: chat.total_tokens + n) |> Repo.update()',
+      },
+    ],
+  },
+  payments: {
+    stays: 'one project needs it',
+    cases: [
+      {
+        after: 'Rutaba/picsello',
+        rule: 'repo-check-then-update',
+        says: 'warning',
+        code: `
+          def webhook(conn, %Bill{paid_at: nil} = bill) do
+            bill |> Ecto.Changeset.change(paid_at: DateTime.utc_now()) |> Repo.update!()
+            Mailer.deliver(Emails.thanks(bill))
+          end`,
+      },
+    ],
+  },
+  stakeOfStep: {
+    stays: 'there is no API for it',
+    cases: [
+      {
+        rule: 'repo-check-then-update',
+        says: 'warning',
+        code: `
+          def confirm(conn, %Order{status: :open} = order) do
+            order |> Ecto.Changeset.change(status: :done) |> Repo.update!()
+            ship(order)
+          end
+          defp ship(order), do: Repo.insert!(%Parcel{order_id: order.id})`,
+      },
+    ],
+  },
   finds: {
     cases: [
       {

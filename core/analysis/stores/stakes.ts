@@ -2,6 +2,7 @@
 
 import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { splitName } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Place } from '../../text/positions';
 import { does, placeOf, type Spot, spotOf, stepAt, stepsIn } from '../calls/call-graph';
@@ -11,9 +12,10 @@ import type { Code } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import { callBehind } from '../values/bindings';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
-import { wordsIn, wordsOf } from '../values/name-words';
+import { hasWord, wordsIn, wordsOf } from '../values/name-words';
 import { accessesLike, isSamePlace, isWrite } from './accesses';
 import { isSumOf } from './lost-updates';
+import { privateModules } from './operations';
 import { decisionByField, type Fate, fateOf } from './value-fates';
 
 export type Valuable = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | 'ownership';
@@ -34,7 +36,7 @@ const valuables: readonly (readonly [Valuable, RegExp])[] = [
 export const valuableIn = (words: readonly string[]): Valuable | undefined =>
   valuables.find(([, names]) => words.some((word) => names.test(word)))?.[0];
 
-const statisticWords = /^(?:stats|statistics?|metrics?|telemetry|analytics|histogram|latency|latencies|timings?|durations?)$/;
+const statisticWords = /^(?:stats|statistics?|metrics?|telemetry|analytics|histogram|latency|latencies|timings)$/;
 
 /** `total_tokens` and `lifetime_spend` add up what has happened; nobody spends them. */
 const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion|usage)$/;
@@ -43,7 +45,7 @@ const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion
 export function stakeOfField(code: Code, file: FileFacts, write: Call, field: string, isMoney: boolean): Stake | undefined {
   const words = wordsIn(field);
   const named = valuableIn(words);
-  const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word));
+  const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word) || (named === 'tokens' && word === 'used'));
   if (isTally && (named || isMoney) && words.length > 1 && !words.includes('balance') && !decisionByField(code, field))
     return { kind: 'statistic', at: { path: file.path, range: write.callee } };
   if (named || isMoney) return { kind: named ?? 'money' };
@@ -71,9 +73,11 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   const accesses = accessesLike(code, reading);
   const writes = [writing, ...accesses.filter(isWrite)];
   const isNamed = words.some((word) => statisticWords.test(word));
-  const refill = reloadOf(code, file, value) ?? refillOf(code, reading, writing, writes);
+  const refill = reloadOf(code, file, value) ?? refillOf(code, reading, writing, accesses);
   // Money that is only shown is still money, and a list that is only shown is still data.
-  const mayBeStatistic = isNamed ? valuable !== 'money' && valuable !== 'stock' : !valuable && isSumOf(file, value, read);
+  const mayBeStatistic = isNamed
+    ? valuable !== 'money' && valuable !== 'stock'
+    : !valuable && (isSumOf(file, value, read) || isTiming(file, value));
   if (refill && !valuable) return { kind: 'copy', at: placeOf(refill) };
   if (!refill && !mayBeStatistic) return kept;
 
@@ -92,6 +96,9 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   const isFollowed = !own.shown && !own.escapes && fates.every(([, { escapes }]) => !escapes);
   return sink && isFollowed ? { kind: 'statistic', at: sink } : kept;
 }
+
+const isTiming = (file: FileFacts, value: Expr): boolean =>
+  [...dependenciesOf(file, value)].some((e) => e.kind === 'variable' && hasWord(e.name, /^(?:durations?|elapsed|latency|ms)$/));
 
 const takesNoValue = /^(?:new|del|dirty_delete|clear|start|stop|create|whereis|info|member|init|child_spec|wait|transaction)/;
 
@@ -125,19 +132,32 @@ function reloadOf(code: Code, file: FileFacts, value: Expr): Spot | undefined {
   return spot && does(code, stepAt(spot), rowsRead, 2) && !does(code, stepAt(spot), rowsWritten, 2) ? spot : undefined;
 }
 
-/** A write that makes the value again from the database: on a miss, at intervals, or at any time if the database is written together with the copy. */
-function refillOf(code: Code, reading: Spot, writing: Spot, writes: readonly Spot[]): Spot | undefined {
-  const read = stepAt(reading).calls;
-  const isWrittenThrough = writing.by.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
+/** A call that makes the value again: at intervals, or from the database on a miss, or at any time if that is written together with the copy. */
+function refillOf(code: Code, reading: Spot, writing: Spot, accesses: readonly Spot[]): Spot | undefined {
   // The store is the database itself.
   if (does(code, stepAt(reading), rowsRead, 2) && does(code, stepAt(writing), rowsWritten, 2)) return undefined;
-  return writes.find((fill) => {
-    const sources = stepAt(fill).args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
-    if (!isSamePlace(writing, fill) || sources.includes(read) || !sources.some((calls) => does(code, { calls }, rowsRead, 2))) return false;
-    const isOnMiss = fill.by !== writing.by && fill.by.steps.some(({ calls }) => calls === read);
-    return isWrittenThrough || isOnMiss || isRepeated(code, fill);
+  const read = stepAt(reading).calls;
+  const store = splitName(read).module;
+  const isWrittenThrough = writing.by.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
+  const isQuery = (calls: string): boolean =>
+    querying.test(calls) || does(code, { calls }, rowsRead, 2) || code.mayReach(calls, querying, 2);
+  return accesses.find((fill) => {
+    const { calls, args } = stepAt(fill);
+    const loads = /\.(?:fetch|get_or|get_lazy)\w*!?$/.test(calls);
+    const sources = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
+    if (!(loads || isWrite(fill)) || !isSamePlace(writing, fill) || sources.some((source) => splitName(source).module === store))
+      return false;
+    const isOnMiss = loads || (fill.by !== writing.by && fill.by.steps.some((step) => step.calls === read));
+    if (sources.some(isQuery)) return isWrittenThrough || isOnMiss || isRepeated(code, fill);
+    const isElsewhere = (source: string): boolean => {
+      const { module } = splitName(source);
+      return module !== fill.by.module && module !== writing.by.module && !privateModules.has(module) && module !== ':os';
+    };
+    return fill.by !== writing.by && sources.length > 0 && sources.every(isElsewhere) && isRepeated(code, fill);
   });
 }
+
+const querying = /Repo\.(?:aggregate|query)/;
 
 const isRepeated = (code: Code, spot: Spot): boolean =>
   entriesOf(code, spot).some(

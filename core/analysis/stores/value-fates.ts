@@ -117,7 +117,8 @@ const shows = ({ name }: Call): boolean => /^(?:json|text|html|render|assign|sen
 /** More expressions than these are not followed. */
 const maxReached = 200;
 
-function flowFrom(file: FileFacts, start: readonly Expr[], onlyByOrder = false): Flow {
+/** A field that is tested for `nil` or matched decides nothing about its number. */
+function flowFrom(file: FileFacts, start: readonly Expr[], isOfField = false): Flow {
   const flow: Flow = { passed: [] };
   const reached = new Set(start);
   const decidedBy = (test: Expr): readonly Expr[] => {
@@ -126,7 +127,7 @@ function flowFrom(file: FileFacts, start: readonly Expr[], onlyByOrder = false):
     return branch ? [branch] : [];
   };
   const matched = (patterns: readonly Expr[]): readonly Expr[] => {
-    const literal = onlyByOrder ? undefined : patterns.find(testsValue);
+    const literal = isOfField ? undefined : patterns.find(testsValue);
     if (literal) flow.decides ??= placeIn(file, literal.range);
     return patterns.flatMap((pattern) => usesIn(file, pattern));
   };
@@ -146,10 +147,12 @@ function flowFrom(file: FileFacts, start: readonly Expr[], onlyByOrder = false):
       case 'block':
         return parent.body.at(-1) === e ? [parent] : [];
       case 'if':
-        return parent.condition !== e ? [parent] : onlyByOrder ? [] : decidedBy(e);
+        return parent.condition !== e ? [parent] : isOfField ? [] : decidedBy(e);
       case 'clause':
         return parent.body === e ? [parent] : [];
       case 'binary':
+        // `limit - row.used` is what is left, wherever that is compared.
+        if (isOfField && parent.operator === '-' && parent.right === e) flow.decides ??= placeIn(file, parent.range);
         if (!/^(?:[<>]=?|[=!]==?|in)$/.test(parent.operator)) return [parent];
         return [parent.left, parent.right].some((side) => side.kind === 'atom' && side.value === 'nil') ? [] : decidedBy(parent);
       case 'call':

@@ -31,7 +31,7 @@ export default {
       if (!clause || holdsRowLock(clause.clause) || isInOwnProcess(file, insert)) continue;
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
       const index = uniquenessOf(project, table, found, key?.name);
-      const isSafe = index && index.kind !== 'partial' ? index.kind === 'unique' : undefined;
+      const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = spotsIn(file, insert).some((spot) => stepAt(spot).under.includes('rescue'));
       if (isSafe !== false && (isRescued || !raises)) continue;
       const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
@@ -44,7 +44,7 @@ export default {
         message: `Check-then-insert race: ${consequenceOf(index)}`,
         // An upsert needs an index that has the looked-up columns and every row.
         suggestions: () =>
-          index?.kind === 'wider' || index?.kind === 'partial'
+          index && index.kind !== 'unique' && index.kind !== 'none'
             ? []
             : upsertSuggestions(file, project, insert, index?.columns ?? found.columns, isSafe !== false),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
@@ -82,7 +82,7 @@ function uniquenessOf(
   if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique' };
   const found = project && uniquenessIn(project, table, columns);
   // A query, or the repository itself, may ask for the other columns of the index.
-  return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? undefined : found;
+  return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? { kind: 'other' } : found;
 }
 
 function consequenceOf(index: Uniqueness | undefined): string {
@@ -95,6 +95,7 @@ function consequenceOf(index: Uniqueness | undefined): string {
       return 'two requests can both find no row, and the unique index covers only some rows. Pass `on_conflict:`, with its condition in the target.';
     case 'unique':
       return 'two requests can both find no row, and the second insert raises. Pass `on_conflict:`.';
+    case 'other':
     case undefined:
       return 'two requests can both find no row, and the second insert raises or adds a duplicate. Pass `on_conflict:`, with a unique index.';
   }

@@ -117,11 +117,16 @@ const payments = /^(?:paid|payments?|payouts?|refund(?:ed|s)?|purchases?|checkou
 
 /** The race of a transition. Where the step itself shows no loss, the row does: it is about a payment, or gets its owner. */
 export function raceOf(file: FileFacts, project: ProjectFacts | undefined, transition: Transition, twice: Twice | undefined): Race {
-  const { update, row, field, value = '' } = transition;
+  const { update, row, field, test, value = '' } = transition;
   const code = codeAround(file, project);
-  const names = [field, value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOf(row)];
-  const isPayment = names.some((name) => hasWord(name, payments)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
-  const isClaim = !twice || (value === '' && (field.endsWith('_id') || valuableIn(wordsIn(field)) === 'ownership'));
+  // Another field of a payment, such as `reminded_at`, is about something else.
+  const around = hasWord(field, /^(?:status|state|processed|completed)$/)
+    ? [value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOf(row, test)]
+    : [];
+  const isPayment = [field, ...around].some((name) => hasWord(name, payments)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
+  // An id that is set after the step is mostly what the step has made.
+  const setsOwner = value === '' && (field.endsWith('_id') || valuableIn(wordsIn(field)) === 'ownership');
+  const isClaim = !twice || (setsOwner && twice.at !== update && precedes(file, update, twice.at));
   const ofRow: Stake | undefined = isPayment ? { kind: 'payment' } : isClaim ? { kind: 'ownership' } : undefined;
   // One LiveView takes a double click in turn, and of a unique job there is one for the row.
   const meets = ({ by }: Entry): boolean =>
