@@ -14,7 +14,6 @@ import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
 import { isNamedLike, isOfAnotherApp, type Workload } from './platforms/yaml';
 import { type App, type Dependency, isBefore, type ProjectFacts } from './project';
-import { lostSignals } from './shutdown';
 import { type TextFile, textFileOf } from './text-files';
 
 export interface ProjectInput {
@@ -63,7 +62,6 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     replicas: () =>
       workloads().map(({ count, kind, name, path, range }) => ({ count, kind, path, range, ...(name !== undefined && { name }) })),
     release: () => releaseOf(mixes, sources, texts),
-    lostSignals: () => lostSignals(texts),
     migrations: () => migrationsOf(texts),
     config: () => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots),
     topologies: () => topologiesOf(code),

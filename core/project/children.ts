@@ -19,7 +19,8 @@ export const childrenIn = onceFor((file: FileFacts): readonly Child[] => (/Super
 /** An expression, and whether it is a list of children or one child. */
 type Work = readonly [Expr, 'list' | 'child'];
 
-const lists: readonly string[] = ['Supervisor.start_link', 'Supervisor.init', 'Supervisor.Spec.supervise', '?.supervise'];
+/** The functions that are given a list of children. */
+export const supervising: readonly string[] = ['Supervisor.start_link', 'Supervisor.init', 'Supervisor.Spec.supervise', '?.supervise'];
 
 function collect(file: FileFacts): readonly Child[] {
   const children = new Map<string, Child>();
@@ -50,7 +51,7 @@ interface Collector {
 function starts(file: FileFacts): Work[] {
   const work: Work[] = [];
   const isName = (name: string): boolean => /^(?:\w+_)?(?:children|child_specs|workers)$/.test(name);
-  for (const name of lists) for (const call of file.calls.get(name) ?? []) if (call.args[0]) work.push([call.args[0], 'list']);
+  for (const name of supervising) for (const call of file.calls.get(name) ?? []) if (call.args[0]) work.push([call.args[0], 'list']);
   for (const e of file.exprs) {
     if (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name)) work.push([e.value, 'list']);
   }

@@ -7,7 +7,6 @@ import type { Read } from '../incremental/reads';
 import { compareVersions } from '../libraries/versions';
 import type { Place, Range } from '../text/positions';
 import type { MigrationsOfDeployment } from './migrations';
-import type { LostSignal } from './shutdown';
 import type { TextFile } from './text-files';
 
 /**
@@ -46,8 +45,6 @@ export interface ProjectFacts {
   readonly releases: readonly Release[];
   /** Its files that are not Elixir, and the deployment files of the repository above it, whose paths start with `../`. For `formation`. */
   readonly deploymentFiles: readonly TextFile[];
-  /** Images whose first process is a shell, which keeps the signal to stop from the node. */
-  readonly lostSignals: readonly LostSignal[];
   readonly migrations: MigrationsOfDeployment;
   /** Voting members or nodes, where the project says how many. */
   readonly clusterSize: (Place & { readonly size: number }) | undefined;

@@ -1,50 +1,98 @@
 /** Containers whose first process is a shell that waits for the BEAM: a shell passes no signal on. */
 import type { Place } from '../text/positions';
-import { isForTrial } from './manifests';
-import type { Command } from './platforms/dockerfile';
+import type { Launch } from './formation/launch';
+import { isOneOff } from './formation/problem';
+import { isForTrial, isManifest } from './manifests';
+import type { OwnContainer } from './platforms/containers';
+import { at, textAt } from './platforms/documents';
+import { type Argv, isStoppedByHook, type Override, overridesOf } from './platforms/lifecycle';
+import { environmentIn } from './platforms/workload';
 import type { TextFile } from './text-files';
 
-/** The instruction of an image after which SIGTERM ends at a shell, and the line of the script that starts the BEAM. */
+/** The command after which SIGTERM ends at a shell, and the line of the script that starts the BEAM. */
 export interface LostSignal extends Place {
   readonly script?: Place;
-  /** The programs that need an `exec` before them. */
-  readonly programs: readonly Place[];
+  /** The programs that need an `exec` before them; undefined for one that a template puts together. */
+  readonly programs: readonly (Place | undefined)[];
 }
 
-export function lostSignals(texts: readonly TextFile[]): readonly LostSignal[] {
-  const scripts = texts.filter(({ kind }) => kind === 'script' || kind === 'shell');
-  return texts.flatMap((image): LostSignal[] => {
+/** Whether a container runs a node in production. A Compose file that shows no sign of that may be for development. */
+export function isProductionNode(container: OwnContainer): boolean {
+  const { service, isSure, place } = container;
+  if (isOneOff(container)) return false;
+  if (!service || isSure || environmentIn(place.path) !== undefined || at(service, 'stop_grace_period')) return true;
+  return /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '');
+}
+
+/** Judges what each container runs, and the command of an image unless every deployment replaces it. */
+export function lostSignals(files: readonly TextFile[], launches: readonly Launch[] = []): readonly LostSignal[] {
+  const runs = launches.flatMap(({ container, image }) =>
+    (container ? overridesOf(container, files) : []).map((override) => {
+      const { lost, starts } = outcomeOf(files, image, commandsOf(image, override));
+      const isHeard = container !== undefined && isStoppedByHook(container);
+      return { image, lost: isHeard ? undefined : lost, counts: starts || (container !== undefined && isProductionNode(container)) };
+    }),
+  );
+  const ofImages = files.flatMap((image) => {
     if (image.kind !== 'image' || isForTrial(image.path) || isOfAnotherLanguage(image.text)) return [];
-    for (const { words, range } of executed(image.facts.commands)) {
-      const place = { path: image.path, range };
-      const line = shellLineOf(words);
-      if (line !== undefined && /\btrap\b/.test(line)) return [];
-      const last =
-        line
-          ?.split(/&&|;/)
-          .filter((command) => command.trim() !== '')
-          .at(-1) ?? '';
-      const called = line === undefined ? words : last.trim().split(/\s+/);
-      const script = scripts.find(({ path }) => called.some((word) => nameOf(word) === nameOf(path)));
-      const end = script && lastLineOf(script);
-      const scriptWaits = script && end && isStart(end.line);
-      const starts = isStart(last) || (end !== undefined && isStart(end.line.replace(/\bexec\s+/, '')));
-      const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && staysParent(image, words, /&&|;/.test(line));
-      const programs = [...(shellWaits ? programIn(image, place, last) : []), ...(scriptWaits ? programIn(script, end, end.line) : [])];
-      if (scriptWaits) return [{ ...place, script: { path: end.path, range: end.range }, programs }];
-      if (shellWaits) return [{ ...place, programs }];
-      // The shell form of `ENTRYPOINT` ignores `CMD`.
-      if (line !== undefined) return [];
-    }
-    return [];
+    const { lost } = outcomeOf(files, image, commandsOf(image));
+    const own = runs.filter((run) => run.image === image && run.counts);
+    return lost && (own.length === 0 || own.some((run) => run.lost && causeOf(run.lost) === causeOf(lost))) ? lost : [];
   });
+  const causes = new Map<string, LostSignal>();
+  for (const lost of runs.flatMap((run) => run.lost ?? []).reverse()) if (isManifest(lost.path)) causes.set(causeOf(lost), lost);
+  for (const lost of ofImages) causes.delete(causeOf(lost));
+  return [...ofImages, ...causes.values()].filter(({ path }) => isManifest(path));
 }
 
-/** `ENTRYPOINT ["sh", "-c"]` takes its command line from `CMD`. */
-function executed(commands: readonly Command[]): readonly Command[] {
-  const [entrypoint, cmd] = commands;
-  const isBareShell = entrypoint?.words.length === 2 && shellLineOf([...entrypoint.words, '']) !== undefined;
-  return isBareShell && cmd ? [{ words: [...entrypoint.words, ...cmd.words], range: cmd.range }] : commands;
+const causeOf = (lost: LostSignal): string => lost.programs.map((each = lost) => `${each.path} ${each.range.start}`).join();
+
+/** The entry point and its arguments. */
+function commandsOf(image: TextFile | undefined, override?: Override): readonly Argv[] {
+  const ofImage = (isEntrypoint: true | undefined): Argv | undefined => {
+    const command = image?.facts.commands.find((each) => each.isEntrypoint === isEntrypoint);
+    return image && command && { words: command.words, place: { path: image.path, range: command.range } };
+  };
+  const entrypoint = override?.entrypoint ?? ofImage(true);
+  const args = override?.entrypoint ? override.args : (override?.args ?? ofImage(undefined));
+  // `ENTRYPOINT ["sh", "-c"]` takes its command line from the arguments.
+  if (entrypoint && args && shellLineOf(entrypoint.words) === undefined) {
+    const words = [...entrypoint.words, ...args.words];
+    const places = args.places && [...entrypoint.words.map(() => entrypoint.place), ...args.places];
+    if (shellLineOf(words) !== undefined) return [{ words, place: args.place, ...(places && { places }) }];
+  }
+  return [entrypoint, args].flatMap((each) => each ?? []);
+}
+
+/** `starts`: the commands are seen to start a release. */
+function outcomeOf(
+  files: readonly TextFile[],
+  image: TextFile | undefined,
+  commands: readonly Argv[],
+): { readonly starts: boolean; readonly lost?: LostSignal } {
+  const scripts = files.filter(({ kind, path }) => (kind === 'script' || kind === 'shell') && !path.startsWith('../'));
+  for (const { words, place: whole, places } of commands) {
+    const line = shellLineOf(words);
+    if (line !== undefined && /\btrap\b/.test(line)) break;
+    const place = (line === undefined ? undefined : places?.[words.indexOf(line)]) ?? whole;
+    const parts = (line ?? '')
+      .replace(/\\\r?\n|(?<=^|\s)#.*/g, '')
+      .split(/&&|[;\n]/)
+      .filter((command) => command.trim() !== '');
+    const last = parts.at(-1) ?? '';
+    const called = line === undefined ? words : last.trim().split(/\s+/);
+    const script = scripts.find(({ path }) => called.some((word) => nameOf(word) === nameOf(path)));
+    const end = script && lastLineOf(script);
+    const scriptWaits = end !== undefined && isStart(end.line);
+    const starts = [called.join(' '), end?.line ?? ''].some((command) => isStart(command.replace(/\bexec\s+/, '')));
+    const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && staysParent(image, words, parts.length > 1);
+    const programs = [...(shellWaits ? [programIn(files, place, last)] : []), ...(scriptWaits ? [programIn(files, end, end.line)] : [])];
+    if (programs.length > 0)
+      return { starts, lost: { ...place, programs, ...(scriptWaits && { script: { path: end.path, range: end.range } }) } };
+    // Neither a command line nor a script that starts the release runs its arguments.
+    if (starts || line !== undefined) return { starts };
+  }
+  return { starts: false };
 }
 
 /** The command line of `sh -c`, also with other flags: `bash -eo pipefail -c`. */
@@ -54,10 +102,11 @@ function shellLineOf([shell = '', ...rest]: readonly string[]): string | undefin
 }
 
 /** Bash and Alpine's `sh` replace themselves with the last command of a line. Debian's and Ubuntu's `sh` does not, even for a single one. */
-function staysParent({ text, facts: { base = '' } }: TextFile, [shell = '']: readonly string[], isList: boolean): boolean {
-  if (!/^(?:da)?sh$/.test(nameOf(shell)) || /alpine|busybox/i.test(base)) return false;
+function staysParent(image: TextFile | undefined, [shell = '']: readonly string[], isList: boolean): boolean {
+  const base = image?.facts.base ?? '';
+  if (!image || !/^(?:da)?sh$/.test(nameOf(shell)) || /alpine|busybox/i.test(base)) return false;
   const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie|(?:^|library\/)(?:elixir|erlang)(?::[^$]*)?$/i.test(base);
-  return isDebian || (isList && !/\balpine\b/i.test(text));
+  return isDebian || (isList && !/\balpine\b/i.test(image.text));
 }
 
 /** An image of a service beside the Elixir application. */
@@ -76,12 +125,15 @@ function isStart(command: string): boolean {
 }
 
 /** Where the program of the last command of a place is written. */
-function programIn({ text }: TextFile, { path, range }: Place, command: string): readonly Place[] {
-  const program = programOf(command);
-  const written = text.slice(range.start, range.end);
+function programIn(files: readonly TextFile[], { path, range }: Place, command: string): Place | undefined {
+  const [program = '', argument = ''] = withoutVariables(command).trim().split(/\s+/);
+  const written = files.find((file) => file.path === path)?.text.slice(range.start, range.end) ?? '';
   // In a JSON string, quotes are escaped.
-  const at = written.lastIndexOf(/^\[\s*["\\]/.test(written) ? JSON.stringify(program).slice(1, -1) : program);
-  return at < 0 ? [] : [{ path, range: { start: range.start + at, end: range.start + at + program.length } }];
+  const spelt = [JSON.stringify(program).slice(1, -1), program].find((each) => written.includes(each)) ?? program;
+  const index = written.lastIndexOf(spelt);
+  const rest = written.slice(index + spelt.length).replace(/^[\s\\]*/, '');
+  const start = range.start + index;
+  return index >= 0 && rest.startsWith(argument) ? { path, range: { start, end: start + spelt.length } } : undefined;
 }
 
 function lastLineOf({ path, text }: TextFile): (Place & { readonly line: string }) | undefined {

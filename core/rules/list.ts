@@ -11,6 +11,7 @@ export { default as clusterLooksForOtherNames } from './configuration/cluster-lo
 export { default as discoveryFindsNoNodes } from './configuration/discovery-finds-no-nodes';
 export { default as distributionPortShared } from './configuration/distribution-port-shared';
 export { default as dnsClusterNotStarted } from './configuration/dns-cluster-not-started';
+export { default as gracePeriodTooShort } from './configuration/grace-period-too-short';
 export { default as invalidNodeName } from './configuration/invalid-node-name';
 export { default as ipv6WithoutProtoDist } from './configuration/ipv6-without-proto-dist';
 export { default as libclusterMissingOrUnknownKey } from './configuration/libcluster-missing-or-unknown-key';
@@ -93,6 +94,7 @@ export { default as cacheKeyOmitsArgument } from './race/cache-key-omits-argumen
 export { default as childUsesLaterSibling } from './race/child-uses-later-sibling';
 export { default as conflictTakenForInsert } from './race/conflict-taken-for-insert';
 export { default as effectInTransaction } from './race/effect-in-transaction';
+export { default as endpointBeforeDependency } from './race/endpoint-before-dependency';
 export { default as etsCheckThenInsert } from './race/ets-check-then-insert';
 export { default as etsEmptiedThenFilled } from './race/ets-emptied-then-filled';
 export { default as etsReadModifyWrite } from './race/ets-read-modify-write';

@@ -156,7 +156,7 @@ test('which start commands lose SIGTERM, and where `exec` belongs', () => {
   ] as const) {
     const files: Record<string, string> = { Dockerfile: dockerfile, ...scripts };
     const programs = lostSignals(Object.entries(files).flatMap(([path, text]) => textFileOf(path, text) ?? [])).map((signal) =>
-      signal.programs.map(({ path, range }) => `${path} ${files[path]?.slice(range.start, range.end)}`),
+      signal.programs.map((at) => at && `${at.path} ${files[at.path]?.slice(at.range.start, at.range.end)}`),
     );
     assert.deepEqual(programs, expected.length > 0 ? [expected] : [], dockerfile);
   }

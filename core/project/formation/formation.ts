@@ -115,7 +115,7 @@ const analysisOf = onceFor((project: ProjectFacts): Analysis => apart(() => anal
 const analysisWith = (file: FileFacts, project: ProjectFacts): Analysis =>
   analyse(project, [...sitesOf(project).filter(({ path }) => path !== file.path), ...discoverySitesIn(file)]);
 
-const launchesIn = onceFor((project: ProjectFacts) => launchesOf(project));
+export const launchesIn = onceFor((project: ProjectFacts) => launchesOf(project));
 
 const sampleLimit = 4;
 

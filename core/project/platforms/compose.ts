@@ -55,6 +55,7 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
     environment: environmentIn(place.path) ?? place.path,
     place,
     names: [name],
+    service,
     ...(image !== undefined && { image }),
     ...(build && (isBuiltHere || !isAbove) && { isBuiltHere, dockerfile }),
     ...environmentOf(files, directory, layers),

@@ -19,7 +19,7 @@ interface Entry {
 const counts = /^(?:(?:http_service|services)\.min_machines_running|(?:vm|scale)\.count)$/;
 
 export interface FlyFacts extends DeploymentFacts {
-  /** Every string, by its dotted path. */
+  /** Every string, and `kill_timeout` as one, by its dotted path. That of an item of an array ends in `[]`. */
   readonly strings?: readonly { readonly path: string; readonly value: string; readonly range: Range; readonly valueRange: Range }[];
 }
 
@@ -37,10 +37,17 @@ export function readFly(text: string): FlyFacts {
   const named = app?.type === 'TOMLValue' && app.kind === 'string' && { name: app.value };
   for (const { path, pair } of entries) {
     const { value } = pair;
+    for (const item of value.type === 'TOMLArray' ? value.elements : []) {
+      if (item.type !== 'TOMLValue' || item.kind !== 'string') continue;
+      const [start, end] = item.range;
+      strings.push({ path: `${path}[]`, value: item.value, range: { start, end }, valueRange: { start: start + 1, end: end - 1 } });
+    }
     if (value.type !== 'TOMLValue') continue;
     const [start, end] = value.range;
     if (value.kind === 'integer' && value.value >= 0 && counts.test(path))
       workloads.push({ count: value.value, kind: 'fly', images: [], range: { start, end }, ...named });
+    if (value.kind === 'integer' && path.endsWith('kill_timeout'))
+      strings.push({ path, value: String(value.value), range: { start: pair.range[0], end }, valueRange: { start, end } });
     if (value.kind !== 'string') continue;
     const quotes = value.multiline ? 3 : 1;
     const [range, valueRange] = [
@@ -108,6 +115,6 @@ function entriesOf(nodes: readonly AST.TOMLNode[], prefix: string): readonly Ent
     if (node.type !== 'TOMLTable' && node.type !== 'TOMLKeyValue') return [];
     const path = prefix + node.key.keys.map((key) => (key.type === 'TOMLBare' ? key.name : key.value)).join('.');
     if (node.type === 'TOMLTable') return entriesOf(node.body, `${path}.`);
-    return node.value.type === 'TOMLValue' ? [{ path, pair: node }] : entriesOf([node.value], `${path}.`);
+    return [{ path, pair: node }, ...entriesOf([node.value], `${path}.`)];
   });
 }

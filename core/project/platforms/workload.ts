@@ -29,6 +29,8 @@ export interface Container {
   /** Where the file chooses a network that does not carry multicast. */
   readonly withoutMulticast?: Place;
   readonly pod?: Pod;
+  /** Its service in a Compose file. */
+  readonly service?: Data;
 }
 
 /** The texts of a project's deployment files by path. */

@@ -1,6 +1,8 @@
 import { insertAt } from '../../lint/edits/basic';
 import { editIn, suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
+import { launchesIn } from '../../project/formation/formation';
+import { lostSignals } from '../../project/shutdown';
 
 export default {
   id: 'shutdown-signal-lost',
@@ -8,13 +10,13 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
-  triggers: { manifestWords: ['CMD', 'ENTRYPOINT', 'cmd', 'entrypoint', 'Cmd', 'Entrypoint'] },
+  triggers: { manifestWords: ['CMD', 'ENTRYPOINT', 'cmd', 'entrypoint', 'Cmd', 'Entrypoint', 'command', 'args', 'processes', 'exec'] },
 
   *check() {},
 
   *checkProject(project) {
-    for (const { path, range, script, programs } of project.lostSignals) {
-      const edits = programs.map((program) => editIn(project, program.path, () => insertAt(program.range.start, 'exec ')));
+    for (const { path, range, script, programs } of lostSignals(project.deploymentFiles, launchesIn(project))) {
+      const edits = programs.map((program) => program && editIn(project, program.path, () => insertAt(program.range.start, 'exec ')));
       yield {
         path,
         range,

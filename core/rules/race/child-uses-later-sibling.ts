@@ -4,10 +4,12 @@ import { lastPart } from '../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
 import { exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
-import type { Rule } from '../../lint/rule';
+import { suggest } from '../../lint/edits/code';
+import type { Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
 import { isAtStart } from '../../project/usage/startup';
-import { startAfter } from './edits/child-order';
+import { contains, type Range } from '../../text/positions';
+import { listAround, moveBehind } from './edits/child-order';
 
 export default {
   id: 'child-uses-later-sibling',
@@ -34,7 +36,8 @@ export default {
         const isNeeded = between.some((child) => usesAtStart(code, child.module).some(({ name }) => owners.get(name) === at));
         yield {
           range,
-          suggestions: () => (isNeeded ? [] : startAfter(file, range, other)),
+          suggestions: () => (isNeeded ? [] : startAfter(file, range, other.range)),
+          cause: String(children[0]?.range.start),
           ...(found.isLater && { severity: 'info' }),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
           related: [{ message: 'The later child is used here.', ...placeOf(found.spot) }],
@@ -43,6 +46,14 @@ export default {
     }
   },
 } satisfies Rule;
+
+function startAfter(file: FileFacts, child: Range, other: Range): readonly Suggestion[] {
+  const list = listAround(file, [child, other]);
+  const [from = -1, to = -1] = [child, other].map((range) => list?.items.findIndex((item) => contains(item.range, range)));
+  return list && from >= 0 && from < to
+    ? suggest('Start it after the child that it uses', moveBehind(file, list, list.items.slice(from, from + 1), to))
+    : [];
+}
 
 /** The children by the function that lists them. */
 function listsOf(file: FileFacts): readonly (readonly Child[])[] {

@@ -1,23 +1,86 @@
-/** Starts a child after the sibling that it uses. */
+/** Moves children, each with its comments. */
 
-import { lastPart } from '../../../analysis/sources/project-sources';
-import { ancestorsOf, exprsAt, type FileFacts, textOf } from '../../../elixir/facts';
-import { replace } from '../../../lint/edits/basic';
-import { losesComment, suggest } from '../../../lint/edits/code';
-import type { Suggestion } from '../../../lint/rule';
-import type { Child } from '../../../project/children';
-import { contains, type Range } from '../../../text/positions';
+import { definitionOf } from '../../../analysis/values/data-flow';
+import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import type { Expr, List } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
+import { codeOf, indented, losesComment } from '../../../lint/edits/code';
+import { contains, indentationAt, type Range, type TextEdit } from '../../../text/positions';
 
-/** Rotates the items of the list that holds both. Comments between them would end up at another child. */
-export function startAfter(file: FileFacts, child: Range, other: Child): readonly Suggestion[] {
-  const list = exprsAt(file, child)
-    .flatMap((e) => [...ancestorsOf(file, e)])
-    .find((e) => e.kind === 'list' && contains(e.range, other.range));
-  const items = list?.kind === 'list' ? list.items : [];
-  const [from = -1, to = -1] = [child, other.range].map((range) => items.findIndex((item) => contains(item.range, range)));
-  const moved = from < 0 ? [] : items.slice(from, to + 1).map(({ range }) => range);
-  const span = { start: (items[from - 1] ?? { range: { end: list?.range.start ?? 0 } }).range.end, end: moved.at(-1)?.end ?? 0 };
-  if (moved.length < 2 || losesComment(file, span, moved)) return [];
-  const edits = moved.map((range, at) => replace(range, textOf(file, moved[(at + 1) % moved.length] as Range)));
-  return suggest(`Start it after \`${lastPart(other.module)}\``, ...edits);
+/** The innermost list that holds all the ranges. */
+export function listAround(file: FileFacts, [first, ...others]: readonly Range[]): List | undefined {
+  const lists = (first ? exprsAt(file, first) : []).flatMap((e) => [...ancestorsOf(file, e)]).filter((e) => e.kind === 'list');
+  return lists.find((list) => others.every((range) => contains(list.range, range)));
+}
+
+/** Puts the items of `moved` behind the one at `index`; -1 is the beginning. */
+export function moveBehind(file: FileFacts, list: List, moved: readonly Expr[], index: number): TextEdit | undefined {
+  const items = itemsOf(file, list);
+  const staying = (some: readonly Item[]): readonly Item[] => some.filter(({ e }) => !moved.includes(e));
+  const moving = items?.filter(({ e }) => moved.includes(e)) ?? [];
+  return items && rewrite(file, list, [...staying(items.slice(0, index + 1)), ...moving, ...staying(items.slice(index + 1))]);
+}
+
+/** Takes items out of their list, and adds them to the end of all children, `root`. */
+export function moveToEnd(file: FileFacts, list: List, moved: readonly Expr[], root: Expr): readonly (TextEdit | undefined)[] {
+  const items = itemsOf(file, list) ?? [];
+  const [moving, staying] = [items.filter(({ e }) => moved.includes(e)), items.filter(({ e }) => !moved.includes(e))];
+  const isPortable = functionClauseOf(file, list) === functionClauseOf(file, root) || moved.every(({ kind }) => kind === 'alias');
+  if (moving.length === 0 || !isPortable) return [];
+  const sum = parentOf(file, list);
+  const head = sum?.kind === 'binary' && sum.left === list ? { start: list.range.start, end: sum.right.range.start } : undefined;
+  const removal =
+    staying.length > 0 ? rewrite(file, list, staying) : head && !losesComment(file, head, [list.range]) ? replace(head, '') : undefined;
+  const whole = definitionOf(file, root, 1);
+  let last = whole;
+  while (last.kind === 'binary' && last.operator === '++') last = last.right;
+  const others = last.kind === 'list' && last !== list ? itemsOf(file, last) : undefined;
+  if (last.kind === 'list' && others) return [removal, rewrite(file, last, [...others, ...moving])];
+  const takesMore = (e: Expr): boolean => e.kind === 'variable' || (e.kind === 'call' && !e.piped && !e.blocks && e.parens !== undefined);
+  const end = last !== whole && takesMore(last) ? last : root;
+  const isPiped = /^\s*\|>/.test(file.text.slice(end.range.end, end.range.end + 200));
+  const added = indented(` ++ ${codeOfList(moving, false)}`, indentationAt(file.text, end.range.start));
+  return [removal, takesMore(end) && !isPiped ? insertAt(end.range.end, added) : undefined];
+}
+
+interface Item {
+  readonly e: Expr;
+  readonly code: string;
+  /** Comments and blank lines above it, and the comment behind it. */
+  readonly above: readonly string[];
+  readonly behind: string;
+}
+
+const restOfLine = ({ text }: FileFacts, offset: number): string =>
+  /^,?(?:[ \t]*#[^\r\n]*)?/.exec(text.slice(offset, offset + 1000))?.[0] ?? '';
+
+function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly Item[] | undefined {
+  if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair')) return undefined;
+  let start = range.start + 1;
+  const found = items.map((e, at): Item => {
+    const lines = textOf(file, { start, end: e.range.start })
+      .split('\n')
+      .map((line) => line.trim());
+    const rest = restOfLine(file, e.range.end);
+    start = e.range.end + rest.length;
+    return { e, code: codeOf(file, e.range), above: lines.slice(at === 0 && lines[0] ? 0 : 1, -1), behind: rest.replace(/^,/, '') };
+  });
+  // An item in parentheses has a range without them.
+  const gaps = items.map((e, at) => textOf(file, { start: items[at - 1]?.range.end ?? range.start + 1, end: e.range.start }));
+  return gaps.every((gap) => /^\s*,?\s*$/.test(gap.replace(/#.*/g, ''))) ? found : undefined;
+}
+
+function rewrite(file: FileFacts, list: List, items: readonly Item[]): TextEdit {
+  const end = list.items.at(-1)?.range.end ?? list.range.end;
+  const below = textOf(file, { start: end + restOfLine(file, end).length, end: list.range.end }).match(/#.*/g) ?? [];
+  const isBroken = textOf(file, list.range).includes('\n');
+  const closing = isBroken ? list.range.end - 1 : list.range.start;
+  return replace(list.range, indented(codeOfList(items, isBroken, below), indentationAt(file.text, closing)));
+}
+
+function codeOfList(items: readonly Item[], isBroken: boolean, below: readonly string[] = []): string {
+  if (!isBroken && items.every(({ above, behind, code }) => above.length === 0 && behind === '' && !code.includes('\n')))
+    return `[${items.map(({ code }) => code).join(', ')}]`;
+  const lines = items.flatMap(({ above, code, behind }, at) => [...above, `${code}${at < items.length - 1 ? ',' : ''}${behind}`]);
+  return `[\n  ${indented([...lines, ...below].join('\n').trimStart(), '  ')}\n]`;
 }

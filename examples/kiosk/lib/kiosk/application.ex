@@ -4,7 +4,12 @@ defmodule Kiosk.Application do
   @impl true
   def start(_type, _args) do
     topologies = Application.get_env(:libcluster, :topologies, [])
-    children = [{Cluster.Supervisor, [topologies, [name: Kiosk.Cluster]]}]
+
+    children = [
+      {Cluster.Supervisor, [topologies, [name: Kiosk.Cluster]]},
+      {Bandit, plug: Kiosk.Status, thousand_island_options: [shutdown_timeout: 30_000]}
+    ]
+
     Supervisor.start_link(children, strategy: :one_for_one, name: Kiosk.Supervisor)
   end
 end

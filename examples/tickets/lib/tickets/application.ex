@@ -9,7 +9,6 @@ defmodule Tickets.Application do
     children = [
       {Cluster.Supervisor, [topologies, [name: Tickets.ClusterSupervisor]]},
       Tickets.Repo,
-      {Phoenix.PubSub, name: Tickets.PubSub},
       {Cachex, [:concerts]},
       {Oban, Application.fetch_env!(:tickets, Oban)},
       {Oban, Application.fetch_env!(:tickets, Tickets.PosterJobs)},
@@ -19,7 +18,8 @@ defmodule Tickets.Application do
       Tickets.Neighbours,
       Tickets.Doors,
       {Tickets.Scans, System.fetch_env!("BROKER_URL")},
-      TicketsWeb.Endpoint
+      TicketsWeb.Endpoint,
+      {Phoenix.PubSub, name: Tickets.PubSub}
     ]
 
     with {:ok, supervisor} <- Supervisor.start_link(children, strategy: :one_for_one) do

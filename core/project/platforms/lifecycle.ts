@@ -1,0 +1,130 @@
+/** What each platform runs in a container, and how it stops it. */
+import type { Place } from '../../text/positions';
+import type { TextFile } from '../text-files';
+import { at, countOf, type Data, entryPlace, itemsAt, textAt, textsAt } from './documents';
+import type { Container } from './workload';
+
+/** The words of a command, with the place of each where they are written apart. */
+export interface Argv {
+  readonly words: readonly string[];
+  readonly place: Place;
+  readonly places?: readonly Place[];
+}
+
+/** `entrypoint` replaces both the `ENTRYPOINT` and the `CMD` of the image, and `args` only its `CMD`. */
+export interface Override {
+  readonly entrypoint: Argv | undefined;
+  readonly args: Argv | undefined;
+}
+
+/** One for each kind of process that the container runs: Fly.io has one for each process group. */
+export function overridesOf(container: Container, files: readonly TextFile[]): readonly Override[] {
+  const { pod, service, entrypoint, command } = container;
+  if (pod) return [{ entrypoint: argvOf(at(pod.container, 'command')), args: argvOf(at(pod.container, 'args')) }];
+  if (service) return [{ entrypoint: argvOf(at(service, 'entrypoint')), args: argvOf(at(service, 'command')) }];
+  if (container.platform !== 'fly') {
+    const args = command && { words: command.words.slice(entrypoint?.words.length ?? 0), place: command.place };
+    return [{ entrypoint: argvOf(entrypoint?.data), args }];
+  }
+  const settings = flySettings(container, files);
+  const [exec, own, cmd] = ['exec', 'entrypoint', 'cmd'].map((key) => argvOf(settings.get(`experimental.${key}`)));
+  if (exec) return [{ entrypoint: exec, args: undefined }];
+  const groups = [...settings].flatMap(([key, data]) => (key.startsWith('processes.') ? [argvOf(data)] : []));
+  return (groups.length > 0 ? groups : [cmd]).map((args) => ({ entrypoint: own, args: args?.words.length ? args : undefined }));
+}
+
+/** Compose and Fly.io split a string into words themselves, and start no shell for it. */
+function argvOf(data: Data | undefined): Argv | undefined {
+  if (data?.items) return { words: textsAt(data), place: data.place, places: data.items.map(({ place }) => place) };
+  const words = textAt(data)?.match(/(?:"(?:[^"\\]|\\[\s\S])*"|'[^']*'|[^\s"'])+/g);
+  const unquoted = (word: string): string => word.replace(/^"([\s\S]*)"$|^'([\s\S]*)'$/, '$1$2').replaceAll('\\"', '"');
+  return data?.scalar === undefined ? undefined : { words: (words ?? []).map(unquoted), place: data.place };
+}
+
+function flySettings({ place: { path } }: Container, files: readonly TextFile[]): ReadonlyMap<string, Data> {
+  const settings = new Map<string, Data>();
+  for (const { path: key, value, range, valueRange } of files.find((file) => file.path === path)?.facts.strings ?? []) {
+    const data: Data = { scalar: value, place: { path, range: valueRange }, outer: range };
+    const list = key.endsWith('[]') ? key.slice(0, -2) : undefined;
+    settings.set(
+      list ?? key,
+      list === undefined ? data : { place: data.place, outer: range, items: [...itemsAt(settings.get(list)), data] },
+    );
+  }
+  return settings;
+}
+
+/** How long a platform waits for a container to stop before it kills it. */
+export interface Grace {
+  /** The name of the setting. */
+  readonly key: string;
+  readonly seconds: number;
+  /** The setting, or the workload where the default holds. */
+  readonly place: Place;
+  /** Absent where the default holds. */
+  readonly value?: Place;
+  /** The most that the platform accepts. */
+  readonly limit?: number;
+  /** A `preStop` hook sleeps through so much of it before the signal is sent. */
+  readonly sleep?: Place & { readonly seconds: number };
+  /** The signal is SIGINT, on which the VM halts at once: by default, or by this setting. */
+  readonly interrupt?: { readonly place?: Place; readonly value?: Place };
+}
+
+/** Undefined where the files do not tell. */
+export function graceOf(container: Container, files: readonly TextFile[]): Grace | undefined {
+  const { pod, service, place } = container;
+  if (pod) {
+    const key = 'terminationGracePeriodSeconds';
+    // A value at install time, or a patch that is not followed, may set it.
+    const maySet = ({ path, text }: TextFile): boolean =>
+      text.replace(/(?<=^|\s)#.*/g, '').includes(key) && (path === place.path ? pod.bundle.isChart === true : !/\bimage:/.test(text));
+    if (!at(pod.spec, key) && files.some(maySet)) return undefined;
+    const [grace, sleep] = [settingIn(pod.spec, key, 30, place), sleepIn(preStopOf(container))];
+    return grace && { ...grace, ...(sleep && { sleep }) };
+  }
+  if (service) {
+    const isPlain = !at(service, 'extends') && /^(?:SIG)?TERM$/.test(textAt(service, 'stop_signal') ?? 'TERM');
+    return isPlain ? settingIn(service, 'stop_grace_period', 10, place) : undefined;
+  }
+  if (container.platform !== 'fly') return undefined;
+  const settings = flySettings(container, files);
+  const [timeout, signal] = [settings.get('kill_timeout') ?? settings.get('experimental.kill_timeout'), settings.get('kill_signal')];
+  const [seconds, name] = [timeout ? secondsOf(timeout) : 5, textAt(signal) ?? 'SIGINT'];
+  if (settings.size === 0 || seconds === undefined || !/^SIG(?:INT|TERM)$/.test(name)) return undefined;
+  const placesOf = (data: Data | undefined) => data && { place: entryPlace(undefined, data), value: data.place };
+  const isHandled = files.some(({ text }) => /^[ \t]*(?:STOPSIGNAL|trap\b.*INT)\b/m.test(text));
+  const interrupt = name === 'SIGINT' && !isHandled && { interrupt: { ...placesOf(signal) } };
+  return { key: 'kill_timeout', seconds, limit: 300, place, ...placesOf(timeout), ...interrupt };
+}
+
+function settingIn(data: Data, key: string, otherwise: number, place: Place): Grace | undefined {
+  const value = at(data, key);
+  if (!value) return { key, seconds: otherwise, place };
+  const seconds = secondsOf(value);
+  return seconds === undefined ? undefined : { key, seconds, place: entryPlace(data.keys?.get(key), value), value: value.place };
+}
+
+const units: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.001 };
+
+/** A number of seconds, or a duration such as `1m30s`. */
+function secondsOf(data: Data): number | undefined {
+  const text = textAt(data) ?? '';
+  if (!/^(?:\d+(?:\.\d+)?(?:h|ms|m|s))+$/.test(text)) return countOf(data);
+  return [...text.matchAll(/([\d.]+)([a-z]+)/g)].reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (units[unit] ?? 0), 0);
+}
+
+const preStopOf = ({ pod }: Container): Data | undefined => at(pod?.container, 'lifecycle', 'preStop');
+
+function sleepIn(hook: Data | undefined): Grace['sleep'] {
+  const command = at(hook, 'exec', 'command');
+  const written = at(hook, 'sleep', 'seconds') ?? command;
+  // What a loop sleeps is not known.
+  const line = textsAt(command).join(' ');
+  const seconds = countOf(written) ?? (/\b(?:while|until|for)\b/.test(line) ? 0 : Number(/\bsleep (\d+)s?(?![\w.])/.exec(line)?.[1]));
+  return written && seconds > 0 ? { ...written.place, seconds } : undefined;
+}
+
+/** Whether a hook stops the node, which then needs no signal. */
+export const isStoppedByHook = (container: Container): boolean =>
+  /\bstop\b|\bp?kill\b/.test(textsAt(preStopOf(container), 'exec', 'command').join(' '));

@@ -1,0 +1,162 @@
+/** The order in which a supervisor starts its children, through `++`, conditions and the helpers of its file. */
+
+import type { Code } from '../analysis/summaries/project-code';
+import { parameterOf } from '../analysis/values/bindings';
+import { branchEndsOf, clausesCalledBy, definitionOf, definitionsOf } from '../analysis/values/data-flow';
+import { constantOf, optionsIn } from '../analysis/values/evaluation/evaluate';
+import { collect, type FileFacts, fullNameOf, functionsIn, moduleOf, onceFor } from '../elixir/facts';
+import { type Call, descendants, type Expr, keywordValue, stringValue, tupleItems } from '../elixir/ir';
+import { step } from '../elixir/step-budget';
+import { splitName } from '../libraries/functions';
+import { supervising } from './children';
+import { bitOf, environmentsAt } from './environment';
+
+/** Each specification, with those that may be started after it. Branches that exclude each other do not meet. */
+export interface Order {
+  readonly later: ReadonlyMap<Expr, ReadonlySet<Expr>>;
+  /** Those that only some branch has. */
+  readonly optional: ReadonlySet<Expr>;
+}
+
+export interface ChildList extends Order {
+  /** What the supervisor is given. */
+  readonly root: Expr;
+}
+
+export const childListsIn = onceFor((file: FileFacts): readonly ChildList[] =>
+  collect(supervising, (name) => file.calls.get(name) ?? []).flatMap(({ args: [root] }) => (root ? { root, ...orderOf(file, root) } : [])),
+);
+
+/** A call of a helper, whose parameters are its arguments. */
+interface Frame {
+  readonly call?: Call;
+  readonly outer?: Frame;
+  readonly depth: number;
+  readonly known: Map<Expr, Order>;
+}
+
+const empty: Order = { later: new Map(), optional: new Set() };
+
+/** Of production. */
+export function orderOf(file: FileFacts, e: Expr, frame: Frame = { depth: 0, known: new Map() }): Order {
+  const known = frame.known.get(e);
+  if (known) return known;
+  step();
+  frame.known.set(e, empty);
+  const order = environmentsAt(file, e) & bitOf('prod') ? findOrder(file, e, frame) : empty;
+  frame.known.set(e, order);
+  return order;
+}
+
+function findOrder(file: FileFacts, e: Expr, frame: Frame): Order {
+  const of = (part: Expr): Order => orderOf(file, part, frame);
+  const ends = branchEndsOf(e);
+  if (ends) return oneOf([...ends.map(of), ...(e.kind === 'if' && !e.alternative ? [empty] : [])]);
+  switch (e.kind) {
+    case 'list':
+      return joined([...e.items, ...(e.tail ? [e.tail] : [])].map(of));
+    case 'binary':
+      if (e.operator === '++') return joined([of(e.left), of(e.right)]);
+      return e.operator === '--' ? of(e.left) : oneOf([/^(?:&&|and)$/.test(e.operator) ? empty : of(e.left), of(e.right)]);
+    case 'for':
+      return oneOf([of(e.body), empty]);
+    case 'variable':
+    case 'attribute': {
+      const given = frame.call?.args[parameterOf(file, e) ?? -1];
+      return given && frame.outer ? orderOf(file, given, frame.outer) : oneOf(definitionsOf(file, e).map(of));
+    }
+    case 'call':
+      return orderOfCall(file, e, frame);
+    case 'alias':
+    case 'tuple':
+    case 'map':
+      return single(e);
+    default:
+      return empty;
+  }
+}
+
+function orderOfCall(file: FileFacts, call: Call, frame: Frame): Order {
+  const args = (): Order[] => call.args.map((arg) => orderOf(file, arg, frame));
+  const clauses = clausesCalledBy(file, call);
+  if (clauses.length > 0) {
+    if (frame.depth > 5) return empty;
+    const inner: Frame = { call, outer: frame, depth: frame.depth + 1, known: new Map() };
+    const isForTrial = (pattern: Expr): boolean =>
+      /^(?:test|dev)$/.test((pattern.kind === 'atom' ? pattern.value : stringValue(pattern)) ?? '');
+    return oneOf(clauses.filter(({ patterns }) => !patterns.some(isForTrial)).map(({ body }) => orderOf(file, body, inner)));
+  }
+  const name = `${call.module}.${call.name}`;
+  if (/^(?:Enum\.concat|Kernel\.\+\+)$/.test(name)) return joined(args());
+  if (/^(?:Enum\.(?:filter|reject|uniq)|List\.(?:flatten|wrap|delete))$/.test(name)) return args()[0] ?? empty;
+  return call.module === 'Enum' || call.module === 'List' ? empty : single(call);
+}
+
+const single = (e: Expr): Order => ({ ...empty, later: new Map([[e, new Set()]]) });
+
+function merged(orders: readonly Order[], areInTurn: boolean): Order {
+  const later = new Map<Expr, Set<Expr>>();
+  for (const order of orders) {
+    step(1 + ((later.size + order.later.size) * order.later.size) / 50);
+    for (const before of areInTurn ? later.values() : []) for (const e of order.later.keys()) before.add(e);
+    for (const [e, after] of order.later) later.set(e, new Set([...(later.get(e) ?? []), ...after]));
+  }
+  const isLeftOut = (e: Expr): boolean => !areInTurn && orders.some((order) => !order.later.has(e));
+  return { later, optional: new Set([...orders.flatMap(({ optional }) => [...optional]), ...[...later.keys()].filter(isLeftOut)]) };
+}
+
+const joined = (orders: readonly Order[]): Order => merged(orders, true);
+const oneOf = (orders: readonly Order[]): Order => (orders.length === 1 ? (orders[0] ?? empty) : merged(orders, false));
+
+/** A child specification as plain data. */
+export interface Spec {
+  /** The module that is started, or `Module.function` of another file that returns children. */
+  readonly module: string;
+  /** The name that it is given, as `Term.constant` has it. */
+  readonly name: string | undefined;
+  /** Its option `plug:`. */
+  readonly plug: string | undefined;
+  /** The modules that it names, and the functions that it calls. */
+  readonly mentions: readonly string[];
+}
+
+export function specOf(file: FileFacts, e: Expr): Spec {
+  const [module, argument] = partsOf(file, e);
+  const first = argument?.kind === 'list' ? argument.items[0] : argument;
+  const options = optionsIn(file, first?.kind === 'list' ? first : argument);
+  const mentions = [...descendants(e)].flatMap((each) =>
+    each.kind === 'alias' ? each.name : each.kind === 'call' || each.kind === 'capture' ? `${each.module}.${each.name}` : [],
+  );
+  const plug = options.get('plug');
+  const name = constantOf(file, options.get('name') ?? (first?.kind === 'atom' ? first : undefined));
+  return { module, name, plug: constantOf(file, tupleItems(plug)[0] ?? plug), mentions };
+}
+
+function partsOf(file: FileFacts, e: Expr): readonly [module: string, argument?: Expr | undefined] {
+  if (e.kind === 'alias') return [e.name];
+  if (e.kind === 'call') {
+    const [first, second] = e.args;
+    if (e.name === 'child_spec' && e.module !== 'Supervisor') return [e.module ?? '', first];
+    if (!first || !/^(?:child_spec|worker|supervisor)$/.test(e.name)) return [`${e.module}.${e.name}`];
+    const inner = definitionOf(file, first);
+    return inner === e ? [''] : e.name === 'child_spec' ? partsOf(file, inner) : [constantOf(file, inner) ?? '', second];
+  }
+  const [module, ...rest] = tupleItems(e.kind === 'map' ? keywordValue(e, 'start') : e);
+  return [constantOf(file, module) ?? '', rest.at(-1)];
+}
+
+/** The child, and all that is started below it by supervisors of the project. */
+export function withDescendants(code: Code, spec: Spec, depth = 3): readonly Spec[] {
+  const isFunction = /\.[a-z]/.test(spec.module);
+  const below =
+    depth > 0 ? code.gatherAt(isFunction ? splitName(spec.module).module : spec.module, isFunction ? returnedIn : supervisedIn) : [];
+  return [spec, ...below.flatMap(({ by, child }) => (by === spec.module ? withDescendants(code, child, depth - 1) : []))];
+}
+
+const specsOf = (file: FileFacts, by: string | undefined, { later }: Order) =>
+  [...later.keys()].map((e) => ({ by, child: specOf(file, e) }));
+
+const supervisedIn = (file: FileFacts) => childListsIn(file).flatMap((list) => specsOf(file, moduleOf(file, list.root)?.name, list));
+
+const returnedIn = (file: FileFacts) =>
+  functionsIn(file).flatMap((def) => def.clauses.flatMap(({ clause }) => specsOf(file, fullNameOf(def), orderOf(file, clause.body))));

@@ -1,0 +1,53 @@
+/** Gives a node the time to drain, in the file of its platform. */
+
+import { insertAt, replace } from '../../../lint/edits/basic';
+import { editIn, suggestionOf } from '../../../lint/edits/lists';
+import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import type { Grace } from '../../../project/platforms/lifecycle';
+import type { Container } from '../../../project/platforms/workload';
+import type { ProjectFacts } from '../../../project/project';
+import { indentationAt, type Place } from '../../../text/positions';
+
+/** Raises the grace period to at least `seconds`, and sends SIGTERM in place of SIGINT. */
+export function longerGrace(
+  project: ProjectFacts,
+  container: Container,
+  grace: Grace,
+  seconds: number,
+  path: string,
+): readonly Suggestion[] {
+  const { key, value, interrupt } = grace;
+  const written = container.service ? `${seconds}s` : `${seconds}`;
+  const rewrite = ({ path, range }: Place, to: (old: string) => string | undefined): SuggestedEdit | undefined =>
+    editIn(project, path, (text) => {
+      const now = to(text.slice(range.start, range.end));
+      return now === undefined ? undefined : replace(range, now);
+    });
+  const isShort = grace.seconds < seconds;
+  const added = [...(interrupt && !interrupt.value ? [['kill_signal', '"SIGTERM"']] : []), ...(isShort && !value ? [[key, written]] : [])];
+  const edits = [
+    ...(interrupt?.value ? [rewrite(interrupt.value, () => 'SIGTERM')] : []),
+    // What a template computes is left alone.
+    ...(isShort && value
+      ? [rewrite(value, (old) => (/^\d+$/.test(old) ? written : /^\d[\w.]*$/.test(old) ? `${seconds}s` : undefined))]
+      : []),
+    ...(added.length > 0 ? [addSettings(project, container, added)] : []),
+  ];
+  return suggestionOf(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', edits, path);
+}
+
+/** Below the name of the application in `fly.toml`, below that of the service, or above the containers of the pod. */
+function addSettings(project: ProjectFacts, { pod, service, place }: Container, settings: readonly string[][]): SuggestedEdit | undefined {
+  const { path, range } = pod?.spec.keys?.get('containers') ?? place;
+  return editIn(project, path, (text) => {
+    const lines = settings.map((setting) => setting.join(pod || service ? ': ' : ' = '));
+    if (pod) {
+      const margin = indentationAt(text, range.start);
+      const isKey = text.startsWith(`\n${margin}containers:`, range.start - margin.length - 1);
+      return isKey ? insertAt(range.start, `${lines.join()}\n${margin}`) : undefined;
+    }
+    if (range.end === 0) return insertAt(0, `${lines.join('\n')}\n`);
+    const rest = (service ? /^:(?: +&\S+)? *(?:#.*)?(?=(?:\s*\n *#.*)*\s*\n( +)\S)/ : /^.*/).exec(text.slice(range.end, range.end + 2000));
+    return rest ? insertAt(range.end + rest[0].length, lines.map((line) => `\n${rest[1] ?? ''}${line}`).join('')) : undefined;
+  });
+}

@@ -1,0 +1,97 @@
+import { groupBy } from '../../elixir/facts';
+import type { ProjectFinding, Rule } from '../../lint/rule';
+import { launchesIn } from '../../project/formation/formation';
+import { isManifest } from '../../project/manifests';
+import type { OwnContainer } from '../../project/platforms/containers';
+import { type Grace, graceOf } from '../../project/platforms/lifecycle';
+import type { ProjectFacts } from '../../project/project';
+import { isProductionNode } from '../../project/shutdown';
+import { type Drain, drainsOf } from './analysis/drains';
+import { longerGrace } from './edits/grace-period';
+
+export default {
+  id: 'grace-period-too-short',
+  summary: 'The platform kills a stopping node before its jobs or requests have drained.',
+  category: 'availability',
+  severity: 'warning',
+  hasSuggestions: true,
+  triggers: { manifestWords: ['containers', 'image', 'services', 'app', 'http_service', 'kill_timeout', 'terminationGracePeriodSeconds'] },
+
+  *check() {},
+
+  *checkProject(project) {
+    const containers = [...new Set(launchesIn(project).flatMap(({ container }) => container ?? []))].filter(isProductionNode);
+    const production = containers.filter(({ environment }) => !/stag|qa|uat|preprod|sandbox|demo|review/.test(environment));
+    const deployments = groupBy(
+      production.length > 0 ? production : containers,
+      ({ platform, environment }) => `${platform} ${environment}`,
+    );
+    const drains = deployments.size > 0 ? drainsOf(project) : [];
+    const seen = new Set<string>();
+    for (const deployment of deployments.values()) {
+      const workloads = deployment.map((container) => ({ container, grace: graceOf(container, project.deploymentFiles) }));
+      for (const { container, grace } of workloads) {
+        const own = drains.filter((drain) => runnersOf(drain, workloads).includes(container));
+        const finding = grace && findingOf(project, container, grace, own);
+        const place = finding && `${finding.path} ${finding.range.start}`;
+        if (!finding || !place || seen.has(place)) continue;
+        seen.add(place);
+        yield finding;
+      }
+    }
+  },
+} satisfies Rule;
+
+interface Workload {
+  readonly container: OwnContainer;
+  readonly grace: Grace | undefined;
+}
+
+const secondsLeft = ({ seconds, sleep }: Grace): number => Math.max(0, seconds - (sleep?.seconds ?? 0));
+
+/** Workloads of one release often have roles. Where their names do not tell them, one that has the time is taken to do the work. */
+function runnersOf(drain: Drain, workloads: readonly Workload[]): readonly OwnContainer[] {
+  const isForJobs = ({ container }: Workload): boolean => /worker|job|oban|queue|background/i.test(container.names.join());
+  const named = workloads.filter((each) => isForJobs(each) === (drain.of === 'jobs'));
+  if (named.length > 0 && named.length < workloads.length) return named.map(({ container }) => container);
+  const hasTime = workloads.length > 1 && workloads.some(({ grace }) => !grace || secondsLeft(grace) >= drain.seconds);
+  return hasTime ? [] : workloads.map(({ container }) => container);
+}
+
+/** Seconds for the rest of the application to stop. A drain that is shorter is not meant to wait for anything. */
+const margin = 5;
+
+function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace, drains: readonly Drain[]): ProjectFinding | undefined {
+  const { interrupt, sleep, value, key } = grace;
+  const left = secondsLeft(grace);
+  const cut = drains.filter(({ seconds }) => seconds > left || (interrupt && seconds >= margin));
+  const drain = cut.find(({ place }) => place) ?? cut[0];
+  const place = interrupt?.place ?? grace.place;
+  if (!drain || !isManifest(place.path)) return undefined;
+  // The project asks for time, and its own deployment gives none.
+  const isVoid = interrupt ? grace.seconds > margin : sleep !== undefined && left === 0;
+  const waits = `${drain.place ? `\`${drain.name}\` is` : `${drain.name} waits`} ${drain.seconds} s`;
+  const killed = `the node is killed ${left} s after SIGTERM`;
+  // Jobs and requests drain one after the other.
+  const longest = [...groupBy(drains, ({ of }) => of).values()].map(([first]) => first).filter((each) => each?.place || each === drain);
+  const needed = Math.ceil(longest.reduce((sum, each) => sum + (each?.seconds ?? 0), (sleep?.seconds ?? 0) + margin));
+  const seconds = Math.min(
+    Math.max(needed, ...cut.map((each) => Math.ceil(each.seconds) + (sleep?.seconds ?? 0))),
+    grace.limit ?? Infinity,
+  );
+  const remedy = seconds < drain.seconds ? `Fly.io waits at most ${seconds} s.` : `${value ? 'Raise' : 'Set'} \`${key}\`.`;
+  return {
+    ...place,
+    ...(!drain.place && !isVoid && { severity: 'info', strict: !value && !sleep && !interrupt && drain.of === 'requests' }),
+    message: interrupt
+      ? `No graceful shutdown: Fly.io sends SIGINT, which halts the node at once, so every deploy cuts off running ${drain.of}. Set \`kill_signal = "SIGTERM"\`.`
+      : `Grace period too short: ${waits}, but ${killed}, cutting off ${drain.of}. ${remedy}`,
+    related: [
+      ...cut.flatMap(({ place, of, seconds }) => (place ? { message: `The node waits up to ${seconds} s for its ${of}.`, ...place } : [])),
+      ...(sleep
+        ? [{ message: `The \`preStop\` hook uses ${sleep.seconds} s of the grace period.`, path: sleep.path, range: sleep.range }]
+        : []),
+    ],
+    suggestions: () => (seconds < drain.seconds ? [] : longerGrace(project, container, grace, seconds, place.path)),
+  };
+}

@@ -1,0 +1,204 @@
+/** What the requests of an endpoint need of the other children, and what those need of the endpoint. */
+
+import {
+  callersOfFunction,
+  does,
+  libraryOf,
+  maxFunctions,
+  placeOf,
+  runsElsewhere,
+  stepAt,
+  stepsIn,
+} from '../../../analysis/calls/call-graph';
+import { lastPart } from '../../../analysis/sources/project-sources';
+import type { Code } from '../../../analysis/summaries/project-code';
+import type { Step, Summary } from '../../../analysis/summaries/summary';
+import { keyOf } from '../../../analysis/values/evaluation/value';
+import { collect, type FileFacts, firstFound } from '../../../elixir/facts';
+import { descendants, keywordValue, tupleItems } from '../../../elixir/ir';
+import { knownBehaviours, splitName } from '../../../libraries/functions';
+import type { Doing } from '../../../libraries/library';
+import * as web from '../../../libraries/web-servers';
+import { isBefore, type ProjectFacts } from '../../../project/project';
+import type { Spec } from '../../../project/start-order';
+import type { Place } from '../../../text/positions';
+import { workersIn } from '../../jobs/analysis/oban';
+
+const usesOneOf = (code: Code, module: string, used: readonly string[]): boolean =>
+  code.moduleNamed(module)?.uses.some((use) => used.includes(use.module)) ?? false;
+
+/** The module that takes the requests, if the child is an endpoint or a web server. */
+export function servedBy(code: Code, { module, plug }: Spec): string | undefined {
+  if (web.webServers.includes(module)) return plug;
+  return code.gatherAt(module, routesIn).some((each) => each.module === module && each.isEndpoint) ? module : undefined;
+}
+
+/** A module that an endpoint, a router or a socket names. */
+interface Route extends Place {
+  readonly macro: string;
+  /** As it is written: the alias of a `scope` comes before it. */
+  readonly to: string;
+}
+
+const routesIn = (file: FileFacts) =>
+  file.modules.map(({ name, uses, body, imports, nameRange }) => ({
+    module: name,
+    path: file.path,
+    isEndpoint: uses.some(({ module }) => module === web.endpoint.module),
+    routes: [
+      ...imports.map(({ module }): Route => ({ macro: 'import', to: module, path: file.path, range: nameRange })),
+      ...collect(
+        body.flatMap((e) => [...descendants(e)]),
+        (e): readonly Route[] =>
+          e.kind !== 'call'
+            ? []
+            : [...e.args, keywordValue(e.args.at(-1), 'to'), keywordValue(e.args.at(-1), 'on_mount')]
+                .flatMap((arg) => (arg?.kind === 'list' ? arg.items : arg))
+                .map((arg) => tupleItems(arg)[0] ?? arg)
+                .flatMap((arg) => (arg?.kind === 'alias' ? { macro: e.name, to: arg.name, path: file.path, range: e.callee } : [])),
+      ),
+    ],
+  }));
+
+export interface Served {
+  readonly module: string;
+  readonly routes: readonly Route[];
+  /** The files of the endpoint, and of its routers, plugs and sockets. */
+  readonly paths: ReadonlySet<string>;
+}
+
+export function servedFrom(code: Code, module: string): Served {
+  const [modules, paths, routes] = [new Set([module]), new Set<string>(), [] as Route[]];
+  for (const name of modules) {
+    for (const found of code.gatherAt(name, routesIn).filter((each) => each.module === name)) {
+      paths.add(found.path);
+      routes.push(...found.routes);
+      for (const { macro, to } of found.routes) if (web.forwarding.includes(macro)) modules.add(to);
+    }
+  }
+  return { module, routes, paths };
+}
+
+/** `request`, `LiveView` or `connection`, if the endpoint runs the function for one. */
+function clientOf({ module, routes, paths }: Served, by: Summary): string | undefined {
+  if (by.name === '') return paths.has(by.path) ? 'request' : undefined;
+  const per = /^(?:on_mount|connect)$/.test(by.name) ? 'connection' : knownBehaviours.get(by.behaviour ?? '')?.per;
+  if (by.name === 'init' || per === 'job' || per === 'pool') return undefined;
+  if (by.behaviour === web.liveComponent) return routes.some(({ macro }) => macro === 'live') ? per : undefined;
+  return by.module === module || routes.some(({ to }) => `.${by.module}`.endsWith(`.${to}`)) ? per : undefined;
+}
+
+export interface Use extends Place {
+  /** The name of the process or table. */
+  readonly name: string;
+  /** An endpoint or an application is of little use without it. */
+  readonly isVital: boolean;
+}
+
+/** A place where a request, a channel or a LiveView fails while the child is not running. */
+export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | undefined {
+  const { code } = project;
+  const name = nameOf(spec);
+  const isOfEndpoint = spec.module === web.pubSubChild && (pubSubOf(project, served.module) ?? name) === name;
+  const channel = isOfEndpoint ? served.routes.find(({ macro }) => macro === 'channel') : undefined;
+  if (channel) return { name, isVital: true, path: channel.path, range: channel.range };
+  const isOwn = code.defines(spec.module);
+  if (!isOwn && spec.name === undefined && spec.module !== web.jobsChild) return undefined;
+  const tables = stepsIn(code, spec.module).flatMap(({ calls, args }) => (calls === ':ets.new' ? (args[0]?.constant ?? []) : []));
+  const isUsed = isOwn && usesOneOf(code, spec.module, web.usedProcesses);
+  const isUse = (call: Step): boolean => {
+    const { module, name: called } = splitName(call.calls);
+    const library = libraryOf(code, call);
+    const first = call.args[0]?.constant;
+    if (/^(?:start(?:_link)?|child_spec|whereis|cast|new|info|config)$/.test(called)) return false;
+    if (isOfEndpoint && module === served.module && library?.topic !== undefined) return true;
+    if (module === spec.module && isUsed) return code.functionsNamed(call.calls).length === 0;
+    if (module === spec.module && name === web.jobsChild) return library !== undefined;
+    if (module === spec.module && !isOwn) return call.args.some(({ constant }) => constant === name);
+    return first !== undefined && web.takingNames.test(module) && (first === name || (module === ':ets' && tables.includes(first)));
+  };
+  const words = [name, ...tables, ...(isOfEndpoint ? [served.module] : [])].map((each) => lastPart(each).replace(/^:/, ''));
+  const functions = [...new Set(words.flatMap((word) => code.filesWith([word])))].flatMap((file) => file.functions);
+  const uses = functions.flatMap((by): readonly (readonly [Summary, Place])[] => {
+    if (looksFirst(by)) return [];
+    const at = by.steps.findIndex((call) => isUse(call) && !isPrepared(call));
+    if (at >= 0) return [[by, placeOf({ by, at })]];
+    // A function that only builds `{:via, Registry, {Name, key}}`.
+    const isVia = /Registry$/.test(spec.module) && by.answer?.constant === ':via' && by.names.includes(name);
+    return isVia ? [[by, { path: by.path, range: by.places.name }]] : [];
+  });
+  const isRepo = usesOneOf(code, spec.module, web.repos);
+  const isJobs = spec.module === web.jobsChild || usesOneOf(code, spec.module, [web.jobsChild]);
+  // Sockets are closed at once, but a request may run until the web server's drain ends.
+  return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
+    const seen = new Set<Summary>();
+    const isClient = (by: Summary): boolean => (onlyRequests ? clientOf(served, by) === 'request' : clientOf(served, by) !== undefined);
+    const found = uses.find(([by]) => isRunFor(code, by, isClient, seen));
+    return found && { ...found[1], name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
+  });
+}
+
+export const nameOf = ({ name, module }: Spec): string => name ?? module;
+
+function pubSubOf({ config }: ProjectFacts, endpoint: string): string | undefined {
+  const setting = config.filter(({ keys }) => keys[0] === endpoint && keys[1] === 'pubsub_server').at(-1);
+  return setting && keyOf(setting.evaluated);
+}
+
+const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
+
+/** A call of a server that is not there exits, and the others raise. */
+const isPrepared = (call: Step): boolean =>
+  runsElsewhere(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
+
+/** `seen` has the functions that have led nowhere. */
+function isRunFor(code: Code, start: Summary, isClient: (by: Summary) => boolean, seen: Set<Summary>): boolean {
+  const ways = new Set([start]);
+  for (const by of ways) {
+    if (isClient(by)) return true;
+    if (seen.has(by) || seen.add(by).size > 4 * maxFunctions || by.callback !== undefined || by.name === '') continue;
+    for (const caller of callersOfFunction(code, by)) {
+      const call = stepAt(caller);
+      if (!runsElsewhere(call) && !call.under.includes('catch') && !looksFirst(caller.by)) ways.add(caller.by);
+    }
+  }
+  return false;
+}
+
+const reaches = (code: Code, module: string, names: readonly string[], word: RegExp, hops = 3): boolean =>
+  names.some((name) => code.mayReach(`${module}.${name}`, word, hops));
+
+/** Whether the child may need the endpoint as soon as it runs: for its URL, its secret, or a broadcast. */
+export function needsEndpoint(project: ProjectFacts, served: Served, { module, mentions }: Spec): boolean {
+  const { code } = project;
+  const ownsPubSub = isBefore(project, web.endpoint.package, web.endpoint.ownsPubSubBefore);
+  if (ownsPubSub && (usesOneOf(code, module, web.trackers) || reaches(code, module, ['start_link', 'init'], /PubSub|pubsub/))) return true;
+  if (web.draining.test(module)) return true;
+  if (mentions.some((each) => each === served.module || each.startsWith(`${served.module}.`))) return true;
+  if (mentions.some((each) => /\.[a-z]/.test(each) && code.mayReach(each, web.usingEndpoint, 3))) return true;
+  if (module === web.jobsChild || usesOneOf(code, module, [web.jobsChild]))
+    return code
+      .gather([web.jobsChild, 'Worker'], workersIn)
+      .some(({ name }) => reaches(code, name, ['perform', 'process'], web.usingEndpoint, 6));
+  const later = reaches(code, module, ['init'], /\bsend\(self/, 1) ? ['handle_info'] : [];
+  return reaches(code, module, ['start_link', 'init', 'handle_continue', ...later], web.usingEndpoint);
+}
+
+/** Whether it needs no other child. */
+export const standsAlone = (code: Code, { module }: Spec): boolean =>
+  code.defines(module) ? usesOneOf(code, module, web.repos) : module !== web.jobsChild;
+
+const waiting: ReadonlySet<Doing> = new Set(['reads rows', 'changes rows', 'inserts rows', 'asks another system']);
+
+export const isSlowToStart = (code: Code, { module }: Spec): boolean =>
+  code.functionsNamed(`${module}.init`).some(({ steps }) => steps.some((call) => !runsElsewhere(call) && does(code, call, waiting)));
+
+export const isSlowToStop = (code: Code, { module }: Spec): boolean =>
+  web.slowToStop.includes(module) || usesOneOf(code, module, web.slowToStop);
+
+export const isDrainer = (code: Code, { module }: Spec): boolean =>
+  web.draining.test(module) || reaches(code, module, ['terminate'], web.draining);
+
+/** Whether an application stops taking requests in `prep_stop/1`, which runs before any child is stopped. */
+export const drainsFirst = (code: Code): boolean =>
+  code.filesWith(['prep_stop']).some(({ modules }) => modules.some(({ name }) => reaches(code, name, ['prep_stop'], web.draining)));

@@ -1,0 +1,136 @@
+import { roleOf } from '../../analysis/sources/file-role';
+import { lastPart } from '../../analysis/sources/project-sources';
+import { type FileFacts, onceFor, parentOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { suggest } from '../../lint/edits/code';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
+import { type ChildList, childListsIn, orderOf, type Spec, specOf, withDescendants } from '../../project/start-order';
+import {
+  drainsFirst,
+  isDrainer,
+  isSlowToStart,
+  isSlowToStop,
+  nameOf,
+  needsEndpoint,
+  servedBy,
+  servedFrom,
+  standsAlone,
+  type Use,
+  useOf,
+} from './analysis/endpoints';
+import { moveBehind, moveToEnd } from './edits/child-order';
+
+export default {
+  id: 'endpoint-before-dependency',
+  summary: 'An endpoint is started before a process that its requests use, and stopped after it.',
+  category: 'availability',
+  severity: 'warning',
+  onlyInCluster: true,
+  hasSuggestions: true,
+  triggers: { words: ['Supervisor'], pattern: /Supervisor\.(?:start_link|init)|supervise\(/ },
+
+  *check(file, { project }) {
+    if (!project || roleOf(file.path) !== 'production') return;
+    for (const list of childListsIn(file)) {
+      const siblings: Siblings = { file, project, list, specsOf: onceFor((e: Expr) => withDescendants(project.code, specOf(file, e))) };
+      const late = [...list.later.keys()].flatMap((child) => lateSiblingsOf(siblings, child));
+      const first = late.find(({ isHarmful }) => isHarmful) ?? late[0];
+      if (first) yield findingOf(siblings, first, late);
+    }
+  },
+} satisfies Rule;
+
+interface Siblings {
+  readonly file: FileFacts;
+  readonly project: ProjectFacts;
+  readonly list: ChildList;
+  /** What a child starts, with itself. */
+  specsOf(child: Expr): readonly Spec[];
+}
+
+/** A sibling that is started after an endpoint whose requests use it. */
+interface Late {
+  readonly endpoint: Expr;
+  readonly sibling: Expr;
+  readonly use: Use;
+  /** It is missing for more than an instant, or nearly all requests need it. */
+  readonly isHarmful: boolean;
+  readonly isDrained: boolean;
+  needs(child: Expr): boolean;
+}
+
+function lateSiblingsOf({ project, list, specsOf }: Siblings, endpoint: Expr): readonly Late[] {
+  const { code } = project;
+  const after = (child: Expr): readonly Expr[] => [...(list.later.get(child) ?? [])];
+  const module = after(endpoint).length > 0 ? specsOf(endpoint).flatMap((spec) => servedBy(code, spec) ?? [])[0] : undefined;
+  if (module === undefined) return [];
+  const served = servedFrom(code, module);
+  const needs = (child: Expr): boolean => specsOf(child).some((spec) => needsEndpoint(project, served, spec));
+  const earlier = new Set([...list.later].flatMap(([child, later]) => (later.has(endpoint) ? specsOf(child).map(nameOf) : [])));
+  return after(endpoint).flatMap((sibling) => {
+    const specs = specsOf(sibling).filter((spec) => !earlier.has(nameOf(spec)) && servedBy(code, spec) === undefined);
+    const uses = specs.flatMap((spec) => useOf(project, served, spec) ?? []);
+    const use = uses.find(({ isVital }) => isVital) ?? uses[0];
+    if (!use) return [];
+    const between = after(endpoint).flatMap((child) => (after(child).includes(sibling) ? specsOf(child) : []));
+    const isDrained = drainsFirst(code) || after(sibling).some((child) => specsOf(child).some((spec) => isDrainer(code, spec)));
+    if (isDrained && !between.some((spec) => isSlowToStart(code, spec))) return [];
+    const isHarmful = !isDrained && (use.isVital || between.some((spec) => isSlowToStop(code, spec))) && !needs(sibling);
+    return { endpoint, sibling, use, isHarmful, isDrained, needs };
+  });
+}
+
+function findingOf(siblings: Siblings, first: Late, all: readonly Late[]): Finding {
+  const { endpoint, sibling, use, isHarmful, isDrained, needs } = first;
+  const shown = ({ name }: Use): string => `\`${lastPart(name)}\``;
+  const when = isDrained ? '' : ' and stops after it';
+  const remedy = needs(sibling) ? 'If it needs the endpoint, drain that in `prep_stop/1`.' : 'List it before the endpoint.';
+  const late = [first, ...all].filter((each, at, some) => some.findIndex((other) => other.sibling === each.sibling) === at);
+  return {
+    range: endpoint.range,
+    ...(!isHarmful && { severity: 'info' }),
+    message: `The endpoint starts before ${shown(use)}${when}: requests can fail during a deploy. ${remedy}`,
+    related: late.flatMap(({ sibling, use }) => [
+      { message: `${shown(use)} is started here.`, range: sibling.range },
+      { message: `A request, channel or LiveView uses ${shown(use)} here.`, path: use.path, range: use.range },
+    ]),
+    suggestions: () => suggestionsFor(siblings, first, all),
+  };
+}
+
+/** Moves the endpoints behind the siblings. Where a child on the way needs an endpoint, it moves the siblings that can go first. */
+function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: Late, late: readonly Late[]): readonly Suggestion[] {
+  const list = parentOf(file, first.endpoint);
+  if (list?.kind !== 'list') return [];
+  const own = late.filter(({ endpoint }) => list.items.includes(endpoint));
+  const endpoints = [...new Set(own.map(({ endpoint }) => endpoint))];
+  const childrenOf = (item: Expr): readonly Expr[] => [...orderOf(file, item).later.keys()];
+  const isNeeding = (child: Expr): boolean => !endpoints.includes(child) && own.some(({ needs }) => needs(child));
+  const from = Math.min(...endpoints.map((each) => list.items.indexOf(each)));
+  const indexes = own.map(({ sibling }) => list.items.findIndex((item) => childrenOf(item).includes(sibling)));
+  const to = Math.max(...indexes);
+  const isInList = !indexes.includes(-1);
+  const passed = isInList
+    ? list.items.slice(from, to + 1).flatMap(childrenOf)
+    : endpoints.flatMap((each) => [...(all.later.get(each) ?? [])]);
+  const title = 'Start the endpoint after the children that it uses';
+  if (!passed.some(isNeeding)) {
+    if (isInList) return suggest(title, moveBehind(file, list, endpoints, to));
+    if (!endpoints.some((each) => all.optional.has(each))) return suggest(title, ...moveToEnd(file, list, endpoints, all.root));
+  }
+  const moved: Expr[] = [];
+  for (const [at, item] of list.items.slice(from + 1).entries()) {
+    const isFree =
+      at === moved.length || childrenOf(item).every((child) => specsOf(child).every((spec) => standsAlone(project.code, spec)));
+    if (indexes.includes(from + 1 + at) && isFree && !childrenOf(item).some(isNeeding)) moved.push(item);
+  }
+  const helps = moved.some((item) => childrenOf(item).includes(first.sibling));
+  const caveat =
+    moved.length < new Set(own.map(({ sibling }) => sibling)).size
+      ? 'Children that may need an earlier one stay where they are.'
+      : undefined;
+  return helps
+    ? suggest({ title: 'Start the children that the endpoint uses first', caveat }, moveBehind(file, list, moved, from - 1))
+    : [];
+}
